@@ -3,6 +3,7 @@ package dev.kafkarecovery;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -11,9 +12,9 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Advisor;
+import dev.kafkarecovery.advice.ClusterCheck;
 import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.advice.Evidence;
-import dev.kafkarecovery.advice.RepairCheck;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.cluster.Cluster;
@@ -25,8 +26,10 @@ import dev.kafkarecovery.operation.UnsavedCheck;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.StartRisks;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -44,7 +47,7 @@ final class AdviceArchitectureTest {
         .that()
         .doNotBelongToAnyOf(Collector.class)
         .should()
-        .callCodeUnitWhere(constructs(Evidence.class, RepairCheck.class))
+        .callCodeUnitWhere(constructs(Evidence.class, ClusterCheck.class))
         .check(MAIN);
   }
 
@@ -75,9 +78,9 @@ final class AdviceArchitectureTest {
         .that()
         .resideInAPackage(ADVICE)
         .and()
-        .doNotBelongToAnyOf(Collector.class, RepairCheck.class)
+        .doNotBelongToAnyOf(Collector.class, ClusterCheck.class)
         .and()
-        .doNotHaveSimpleName("EvidenceReader")
+        .doNotHaveSimpleName("CheckInputReader")
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(
@@ -104,5 +107,20 @@ final class AdviceArchitectureTest {
                     DescribedPredicate.<JavaClass>describe(
                         "one of " + List.of(types),
                         owner -> Stream.of(types).anyMatch(owner::isEquivalentTo)))));
+  }
+
+  /** The lab's classes are a released interface, and keep their names. */
+  @Test
+  void no_two_top_level_types_share_a_name() throws IOException {
+    List<String> names = new ArrayList<>();
+    for (String module : List.of("core", "console", "broker-addon", "dist")) {
+      try (Stream<Path> files = Files.walk(Path.of("..", module, "src", "main", "java"))) {
+        files
+            .filter(Files::isRegularFile)
+            .forEach(file -> names.add(file.getFileName().toString()));
+      }
+    }
+    names.removeIf("package-info.java"::equals);
+    assertThat(names).contains("Advisor.java").doesNotHaveDuplicates();
   }
 }

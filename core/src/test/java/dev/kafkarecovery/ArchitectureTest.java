@@ -10,7 +10,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.Ticker;
-import dev.kafkarecovery.operation.ReaderWorkflow;
+import dev.kafkarecovery.operation.ReaderOperation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -98,7 +98,7 @@ final class ArchitectureTest {
         .and()
         .resideOutsideOfPackage("..check.quorum")
         .and()
-        .doNotBelongToAnyOf(ReaderWorkflow.class)
+        .doNotBelongToAnyOf(ReaderOperation.class)
         .should()
         .callMethod(System.class, "nanoTime")
         .orShould()

@@ -88,7 +88,7 @@ public final class AddOn {
         open.push(port::close);
         ports.add(port.toString());
       }
-      open.push(RecoveryGauges.register(server, recovery, beans.logDirs().keySet()));
+      open.push(AddOnMetrics.register(server, recovery, beans.logDirs().keySet()));
       String state =
           AddOn.class.getPackage().getImplementationVersion() + " on " + String.join(",", ports);
       System.setProperty(STATE, state);

@@ -102,7 +102,7 @@ final class LogRecoveryTest {
     ObjectName logs = new ObjectName("kafka.log:type=LogManager,name=remainingLogsToRecovery");
     ObjectName bytes = new ObjectName("kafka.log:type=LogManager,name=remainingBytesToRecovery");
     broker.gauge(FakeBroker.remainingLogs(dir), 2);
-    RecoveryGauges gauges = RecoveryGauges.register(server, recovery, dirs);
+    AddOnMetrics gauges = AddOnMetrics.register(server, recovery, dirs);
     assertThat(server.getAttribute(logs, "Value")).isEqualTo(2L);
     assertThat(server.getAttribute(bytes, "Value")).as("not counted yet").isNull();
     assertThat(server.queryNames(new ObjectName(bytes + ",dir=*"), null)).hasSize(1);

@@ -7,14 +7,14 @@ import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.election.BrokerWait;
-import dev.kafkarecovery.operation.election.ElectionWorkflow;
-import dev.kafkarecovery.operation.election.Proposal;
+import dev.kafkarecovery.operation.election.ElectionOperation;
+import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.store.PlanFile;
-import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.LostBrokerText;
+import dev.kafkarecovery.text.MissingEvidenceText;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.Words;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
     },
     footer = "plan.json --bootstrap-server b1:9092")
 class ApplyCommand extends VerbCommand {
-  private static final Duration LOOK = Duration.ofSeconds(10);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
 
@@ -112,17 +112,18 @@ class ApplyCommand extends VerbCommand {
           Targets.of(
               plan.elections().stream().map(PlannedElection::id).collect(Collectors.toSet()));
       if (config().anyClusterHasShell()) {
-        var unused = connection.hosts().select(config(), cluster.clusterId(LOOK));
+        var unused = connection.hosts().select(config(), cluster.clusterId(READ_TIMEOUT));
       }
       ClusterSnapshot seen =
-          SlowBrokers.await(cluster, cluster.snapshot(targets, LOOK), targets, LOOK, output);
+          SlowBrokers.await(
+              cluster, cluster.snapshot(targets, READ_TIMEOUT), targets, READ_TIMEOUT, output);
       if (plan.clusterId().filter(id -> !id.equals(seen.clusterId())).isPresent()) {
         throw new UsageException(
             "%s is a plan for cluster %s, but this is %s"
                 .formatted(file, plan.clusterId().get(), seen.clusterId()));
       }
       RecoveryContext context = elections.admit(options.context(environment, cluster, seen));
-      context.log().witness().learn(plan);
+      context.log().lastSeen().learn(plan);
       var unused = sources.selectSavedSources(config(), seen.clusterId());
       boolean atOnce = options.yes() && !options.dryRun();
       // A pod has to be held even then, and Kubernetes has told of it already.
@@ -138,17 +139,17 @@ class ApplyCommand extends VerbCommand {
       report.seen(snapshot, decisions, basis.advice().recovery());
       report.planned(plan);
       elections.hasPlan();
-      GapText.sentences(snapshot).forEach(output::error);
+      MissingEvidenceText.sentences(snapshot).forEach(output::error);
       environment
           .withNames(Journals.leftUndone(basis.advice(), options.journal(), connection))
           .forEach(output::error);
       elections.warn(Journals.notices(context.log(), basis.history()));
-      ElectionWorkflow workflow =
-          ElectionWorkflow.propose(
+      ElectionOperation operation =
+          ElectionOperation.propose(
                   context, plan, snapshot, decisions, options.maxLoss(), BrokerWait.NONE)
               .reviewed(basis.choices());
       elections.record(basis);
-      Proposal proposal = workflow.withClients();
+      ElectionProposal proposal = operation.withClients();
       if (!proposal.plan().elections().isEmpty()) {
         output.title(
             "%s on %s%s"
@@ -159,7 +160,7 @@ class ApplyCommand extends VerbCommand {
         output.table(new ProposalText(proposal, basis.advice()).table());
       }
       elections.warn(LostBrokerText.warnings(plan.declaredLost(), snapshot));
-      elections.run(basis, workflow, BrokerWait.NONE);
+      elections.run(basis, operation, BrokerWait.NONE);
       elections.conclude(sources, basis);
     }
     return elections.finish();

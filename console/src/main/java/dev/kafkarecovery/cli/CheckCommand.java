@@ -13,7 +13,7 @@ import dev.kafkarecovery.journal.IncidentReport;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.text.ForeignText;
+import dev.kafkarecovery.text.ExternalElectionText;
 import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.Words;
 import java.util.HashSet;
@@ -72,7 +72,7 @@ final class CheckCommand extends VerbCommand {
         throw e;
       }
       Findings found = advice.findings().orElseThrow();
-      run.recall(context, found, found.health().downBrokers(), output);
+      run.journalBrokers(context, found, found.health().downBrokers(), output);
       output.title(
           "%s on %s"
               .formatted(Words.count(found.health().partitions().size(), "partition"), run.name()));
@@ -132,7 +132,7 @@ final class CheckCommand extends VerbCommand {
       // A shell does not promise that there is a log file behind it.
       boolean named = !isLog || run.connection.hosts().logs().covers(source.node());
       if (named && failed && !excused.contains(source.node())) {
-        unread.add(ForeignText.name(source));
+        unread.add(ExternalElectionText.name(source));
       }
     }
     for (StartAdvice node : advice.nodes().values()) {

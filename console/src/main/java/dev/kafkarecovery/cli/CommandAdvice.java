@@ -156,7 +156,7 @@ final class CommandAdvice {
 
   /** Null if no source tells of the brokers that do not serve. The caller closes it. */
   @Nullable RecoveryWatch watch(Consumer<Map<Integer, BrokerRecovery>> listener) {
-    return connection.tellsOfBrokers()
+    return connection.hasNodeSource()
         ? connection.recoveryWatch(environment, disks, listener)
         : null;
   }

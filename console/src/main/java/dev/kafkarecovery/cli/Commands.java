@@ -5,7 +5,7 @@ import dev.kafkarecovery.cluster.LastSeen;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.journal.IncidentEvent;
-import dev.kafkarecovery.journal.MemoryEvent;
+import dev.kafkarecovery.journal.ResumeEvent;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.node.progress.InvalidOptionException;
@@ -142,8 +142,8 @@ public final class Commands {
         IncidentEvent[].class,
         IncidentEvent.Offline.class,
         IncidentEvent.Decided.class,
-        MemoryEvent[].class,
-        MemoryEvent.Logs.class,
+        ResumeEvent[].class,
+        ResumeEvent.Logs.class,
         LastSeen.class,
         IncidentEvent.Repairs.class,
         RepairEvent.Diverged.class,
@@ -365,7 +365,7 @@ public final class Commands {
   private static int failed(String sentence, Environment environment) {
     say(environment, sentence);
     int status = environment.stop().status().orElse(ExitStatus.FAILED);
-    environment.stop().sayLastWords(sentence, status);
+    environment.stop().printFinalOutput(sentence, status);
     return status;
   }
 

@@ -113,6 +113,6 @@ record ConfiguredSources(
 
   @Override
   public boolean any() {
-    return connection.tellsOfRecovery();
+    return connection.hasProgressSource();
   }
 }

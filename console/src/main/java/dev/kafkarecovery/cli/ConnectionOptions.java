@@ -16,8 +16,8 @@ import dev.kafkarecovery.kafka.AddOns;
 import dev.kafkarecovery.node.StartInspector;
 import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.log.ElectionTraceReader;
 import dev.kafkarecovery.node.log.LiveBrokerLogs;
-import dev.kafkarecovery.node.log.NodeSources;
 import dev.kafkarecovery.node.progress.BrokerAddresses;
 import dev.kafkarecovery.node.progress.Inspector;
 import dev.kafkarecovery.node.progress.InvalidOptionException;
@@ -151,7 +151,7 @@ final class ConnectionOptions {
 
   /** Blocks. The holds and pauses that are left on Kubernetes. */
   List<String> leftOnKubernetes() {
-    kubernetes.cluster().ifPresent(KubernetesCluster::lookAgain);
+    kubernetes.cluster().ifPresent(KubernetesCluster::readAgain);
     return kubernetes.cluster().map(PodText::left).orElse(List.of());
   }
 
@@ -268,7 +268,7 @@ final class ConnectionOptions {
 
   /** Whether there is no cluster to ask, but disks, logs or ports of single brokers. */
   boolean withoutCluster() {
-    return !namesCluster() && (!logDirs.isEmpty() || tellsOfRecovery());
+    return !namesCluster() && (!logDirs.isEmpty() || hasProgressSource());
   }
 
   /** A copy of what a file says; nothing for no file. */
@@ -296,7 +296,7 @@ final class ConnectionOptions {
   BrokerDisks disksIncludingRunning(Environment environment) {
     return disks(
         environment,
-        tellsOfRecovery() ? BrokerDisks.Running.ACCEPTED : BrokerDisks.Running.DEFERRED,
+        hasProgressSource() ? BrokerDisks.Running.ACCEPTED : BrokerDisks.Running.DEFERRED,
         hosts);
   }
 
@@ -374,7 +374,7 @@ final class ConnectionOptions {
 
   /** Where elections by others are looked for. */
   ElectionSources electionSources(BrokerDisks disks, boolean throughShells) {
-    return new NodeSources(hosts::logs, disks, hosts.metadataLogs(), throughShells);
+    return new ElectionTraceReader(hosts::logs, disks, hosts.metadataLogs(), throughShells);
   }
 
   HostOptions hosts() {
@@ -472,8 +472,8 @@ final class ConnectionOptions {
   }
 
   /** Whether anything is named that tells of brokers that do not serve. */
-  boolean tellsOfBrokers() {
-    return tellsOfRecovery() || !logDirs.isEmpty();
+  boolean hasNodeSource() {
+    return hasProgressSource() || !logDirs.isEmpty();
   }
 
   /** Refuses what would be left out with a saved snapshot. */
@@ -487,14 +487,14 @@ final class ConnectionOptions {
 
   /** Refuses {@code --wait} if nothing would show that a broker is starting. */
   void checkCanWait() {
-    if (!tellsOfRecovery()) {
+    if (!hasProgressSource()) {
       throw new UsageException(
           "--wait needs --jmx, --metrics-url or --addon, or --broker-log, to detect that a broker is starting");
     }
   }
 
   /** Whether anybody is named who tells of the log recovery of starting brokers. */
-  boolean tellsOfRecovery() {
+  boolean hasProgressSource() {
     return (addOn != null && !addOn.equals("none"))
         || !progress.configured().isEmpty()
         || reachesDisks();
@@ -513,7 +513,10 @@ final class ConnectionOptions {
   /** On a connection of its own, since it is asked in the middle of a snapshot. */
   private Set<String> topicIds(Environment environment, Set<TopicPartition> partitions) {
     try (Cluster cluster = open(environment, new BrokerDisks(List.of()))) {
-      return cluster.snapshot(Targets.of(partitions), DiskComparison.LOOK).partitions().stream()
+      return cluster
+          .snapshot(Targets.of(partitions), DiskComparison.READ_TIMEOUT)
+          .partitions()
+          .stream()
           .map(PartitionState::topicId)
           .collect(Collectors.toSet());
     } catch (InterruptedException e) {

@@ -2,7 +2,7 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
-import dev.kafkarecovery.operation.ReaderWorkflow;
+import dev.kafkarecovery.operation.ReaderOperation;
 import dev.kafkarecovery.operation.SalvageTarget;
 import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.store.SnapshotFile;
@@ -166,9 +166,9 @@ public final class ConsoleCommand extends VerbCommand {
                           .map(
                               pods ->
                                   why ->
-                                      new ReaderWorkflow(
+                                      new ReaderOperation(
                                           pods,
-                                          ReaderWorkflow.Action.ADD,
+                                          ReaderOperation.Action.ADD,
                                           contexts.journals(),
                                           why)),
                   Traits.detect(environment.variables(), ascii),

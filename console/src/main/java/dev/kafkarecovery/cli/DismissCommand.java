@@ -1,6 +1,6 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.check.unfinished.DismissWorkflow;
+import dev.kafkarecovery.check.unfinished.DismissRepair;
 import dev.kafkarecovery.journal.repairs.Unfinished;
 import java.util.Locale;
 import java.util.Optional;
@@ -50,7 +50,7 @@ final class DismissCommand extends VerbCommand {
         environment,
         Optional.of("dismissing findings"),
         Optional.empty(),
-        new DismissWorkflow.Request(
+        new DismissRepair.Request(
             Unfinished.valueOf(work.name().toUpperCase(Locale.ROOT)), RepairTool.given(only)),
         (repair, found, output) ->
             RepairTool.warnUnmatched(

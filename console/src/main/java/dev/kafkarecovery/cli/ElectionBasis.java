@@ -13,7 +13,7 @@ import dev.kafkarecovery.plan.LeaderChoices;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.store.FileException;
-import dev.kafkarecovery.text.MemoryText;
+import dev.kafkarecovery.text.JournalText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +60,7 @@ record ElectionBasis(
       throws InterruptedException {
     RecoveryContext context = sources.connect(opened, /* throughShells= */ false);
     Collector collector = sources.collector();
-    ClusterSnapshot snapshot = context.log().witness().recall(seen, targets);
+    ClusterSnapshot snapshot = context.log().lastSeen().withLastSeen(seen, targets);
     collector.take(snapshot);
     if (targets.listed().isPresent() && reading != Reading.AT_ONCE) {
       collector.readPartitions();
@@ -75,7 +75,7 @@ record ElectionBasis(
           });
     }
     IncidentHistory history =
-        collector.readJournals(failure -> output.error(MemoryText.notRecorded(failure)));
+        collector.readJournals(failure -> output.error(JournalText.notRecorded(failure)));
     if (reading == Reading.ALL) {
       var unused = sources.withFindings();
     }
@@ -83,7 +83,7 @@ record ElectionBasis(
         context,
         snapshot,
         history,
-        context.log().witness().choices(snapshot, history),
+        context.log().lastSeen().choices(snapshot, history),
         sources.adviceAsTyped());
   }
 
@@ -106,7 +106,7 @@ record ElectionBasis(
       context.remember(List.of(), reviewed ? choices.takeUnrecorded() : List.of());
       return Optional.empty();
     } catch (FileException e) {
-      return Optional.of(MemoryText.notRecorded(e));
+      return Optional.of(JournalText.notRecorded(e));
     }
   }
 }

@@ -4,12 +4,12 @@ import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.NotStartedException;
 import dev.kafkarecovery.operation.RecoveryContext;
-import dev.kafkarecovery.operation.election.Applied;
 import dev.kafkarecovery.operation.election.BrokerWait;
+import dev.kafkarecovery.operation.election.ElectionOutcome;
 import dev.kafkarecovery.operation.election.ElectionProgress;
+import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.operation.election.ExecutionListener;
-import dev.kafkarecovery.operation.election.LeaderWorkflow;
-import dev.kafkarecovery.operation.election.Proposal;
+import dev.kafkarecovery.operation.election.LeaderOperation;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryReport;
@@ -63,7 +63,7 @@ final class ElectionOutput {
     runner = options.runner(environment, output);
     environment
         .stop()
-        .lastWords(
+        .finalOutput(
             (reason, status) -> {
               printResults();
               report.problem("cluster", reason);
@@ -71,7 +71,7 @@ final class ElectionOutput {
             });
   }
 
-  /** The operator has a plan, so the next step offers no command that chooses the leaders anew. */
+  /** The operator has a plan, so the next step offers no command that chooses the leaders again. */
   void hasPlan() {
     hasPlan = true;
   }
@@ -114,11 +114,11 @@ final class ElectionOutput {
   /**
    * Reviews a proposal and carries it out, unless this is a dry run or the operator declines.
    *
-   * @param wait what the workflow holds back
+   * @param wait what the operation holds back
    */
-  void run(ElectionBasis basis, LeaderWorkflow workflow, BrokerWait wait)
+  void run(ElectionBasis basis, LeaderOperation operation, BrokerWait wait)
       throws InterruptedException {
-    Proposal proposal = workflow.withClients();
+    ElectionProposal proposal = operation.withClients();
     leaveOut(proposal.overLimit());
     List<PlannedElection> elections = proposal.plan().elections();
     if (elections.isEmpty() && proposal.unsent().isEmpty() && wait.partitions().isEmpty()) {
@@ -130,7 +130,7 @@ final class ElectionOutput {
     text.remarks().forEach(output::error);
 
     try {
-      var unused = runner.run(workflow, new Presenter(proposal, text, wait));
+      var unused = runner.run(operation, new Presenter(proposal, text, wait));
     } catch (NotStartedException e) {
       if (!(e.getCause() instanceof SalvageException)) {
         throw e;
@@ -140,13 +140,14 @@ final class ElectionOutput {
     }
   }
 
-  private final class Presenter implements OperationRunner.Presenter<ElectionProgress, Applied> {
-    private final Proposal proposal;
+  private final class Presenter
+      implements OperationRunner.Presenter<ElectionProgress, ElectionOutcome> {
+    private final ElectionProposal proposal;
     private final ProposalText text;
     private final BrokerWait wait;
     private boolean announced;
 
-    Presenter(Proposal proposal, ProposalText text, BrokerWait wait) {
+    Presenter(ElectionProposal proposal, ProposalText text, BrokerWait wait) {
       this.proposal = proposal;
       this.text = text;
       this.wait = wait;
@@ -177,7 +178,7 @@ final class ElectionOutput {
         report.journal(begun.journal().toString());
         report.sending(proposal);
       } else if (progress instanceof ElectionProgress.Reached reached
-          && reached.step() == ExecutionListener.Step.WAITING) {
+          && reached.step() == ExecutionListener.Phase.WAITING) {
         printResults();
         if (!announced) {
           announced = true;
@@ -187,7 +188,7 @@ final class ElectionOutput {
     }
 
     @Override
-    public void predicted(Applied outcome) {
+    public void predicted(ElectionOutcome outcome) {
       List<ElectionResult> results = outcome.report().results();
       List<PlannedElection> elections = proposal.plan().elections();
       results.forEach(result -> settle(result, proposal));
@@ -197,7 +198,7 @@ final class ElectionOutput {
     }
 
     @Override
-    public void applied(Applied outcome) {
+    public void applied(ElectionOutcome outcome) {
       printResults();
       RecoveryReport done = outcome.report();
       stillAwaited(done.results().stream().map(ElectionResult::id), RunText::stillOffline);
@@ -225,7 +226,7 @@ final class ElectionOutput {
     }
   }
 
-  private synchronized void settle(ElectionResult result, Proposal proposal) {
+  private synchronized void settle(ElectionResult result, ElectionProposal proposal) {
     boolean fine = result.code().outcome().success();
     // Worded when it is printed, so that the other elections are verified first.
     Supplier<String> line =

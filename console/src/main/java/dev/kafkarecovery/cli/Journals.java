@@ -9,7 +9,7 @@ import dev.kafkarecovery.journal.IncidentReport;
 import dev.kafkarecovery.journal.ParsedJournals;
 import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.store.FileException;
-import dev.kafkarecovery.text.MemoryText;
+import dev.kafkarecovery.text.JournalText;
 import dev.kafkarecovery.text.OrderText;
 import dev.kafkarecovery.text.ReportText;
 import dev.kafkarecovery.text.Words;
@@ -79,9 +79,9 @@ final class Journals {
   /** What could not be read of the journals, and a chosen one that does not exist. */
   static List<String> notices(IncidentLog log, IncidentHistory history) {
     return Stream.concat(
-            log.journals().missing().map(MemoryText::missing).stream(),
-            Stream.concat(history.unreadable().stream(), log.witness().unread().stream())
-                .map(MemoryText::unread))
+            log.journals().missing().map(JournalText::missing).stream(),
+            Stream.concat(history.unreadable().stream(), log.lastSeen().unread().stream())
+                .map(JournalText::unread))
         .toList();
   }
 
@@ -110,7 +110,7 @@ final class Journals {
         history.declarations(now).holding(now).stream()
             .filter(one -> !given.contains(one.broker()) && now.broker(one.broker()).isPresent())
             .toList();
-    return lost.isEmpty() ? Optional.empty() : Optional.of(MemoryText.suggestLost(lost, given));
+    return lost.isEmpty() ? Optional.empty() : Optional.of(JournalText.suggestLost(lost, given));
   }
 
   /** Writes the incident report and names its file. A failure to do so is only a warning. */

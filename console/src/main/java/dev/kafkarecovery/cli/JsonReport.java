@@ -7,7 +7,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.operation.election.Proposal;
+import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionResult;
@@ -17,8 +17,8 @@ import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.text.ComputedList;
 import dev.kafkarecovery.text.DecisionText;
-import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.KafkaTools;
+import dev.kafkarecovery.text.MissingEvidenceText;
 import dev.kafkarecovery.text.OverrideText;
 import dev.kafkarecovery.text.ReplicaText;
 import dev.kafkarecovery.text.ResultText;
@@ -163,7 +163,7 @@ final class JsonReport {
     recovery = known;
     decisions = made;
     versionOne.ifPresent(old -> old.seen(seen, made, known));
-    warnings.addAll(GapText.sentences(seen));
+    warnings.addAll(MissingEvidenceText.sentences(seen));
   }
 
   /** From now on partitions show the leaders of this plan, not the recommended ones. */
@@ -225,7 +225,7 @@ final class JsonReport {
   }
 
   /** From now on the results of these are unknown, until {@link #result} has them. */
-  synchronized void sending(Proposal proposal) {
+  synchronized void sending(ElectionProposal proposal) {
     List<PlannedElection> elections = proposal.plan().elections();
     versionOne
         .filter(any -> proposal.newReplicas().isEmpty())
@@ -247,7 +247,7 @@ final class JsonReport {
 
   /** Version 1 has only elections among existing replicas as results. */
   synchronized void result(
-      ElectionResult result, Proposal proposal, Supplier<String> line, KafkaTools tools) {
+      ElectionResult result, ElectionProposal proposal, Supplier<String> line, KafkaTools tools) {
     boolean existing = proposal.newReplicas().isEmpty();
     results.put(
         result.id(),
@@ -299,7 +299,7 @@ final class JsonReport {
   }
 
   /** What is known of brokers without a cluster. */
-  synchronized void told(Map<Integer, BrokerRecovery> recovery, List<String> sentences) {
+  synchronized void withoutCluster(Map<Integer, BrokerRecovery> recovery, List<String> sentences) {
     this.recovery = recovery;
     warnings.addAll(sentences);
   }

@@ -54,7 +54,7 @@ public final class KafkaRecovery {
     JsonEnvelope envelope = new JsonEnvelope(verb, environment);
     environment
         .stop()
-        .afterLastWords((reason, status) -> envelope.print(status, Optional.of(reason)));
+        .afterFinalOutput((reason, status) -> envelope.print(status, Optional.of(reason)));
     VerbCommand command = CommandModels.command(verb, environment.with(envelope));
     int status =
         Commands.run(

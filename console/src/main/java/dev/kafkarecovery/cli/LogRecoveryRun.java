@@ -6,10 +6,10 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
-import dev.kafkarecovery.common.Ahead;
+import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.LogRecoveryTable;
+import dev.kafkarecovery.text.MissingEvidenceText;
 import dev.kafkarecovery.text.Words;
 import java.time.Duration;
 import java.util.List;
@@ -37,11 +37,11 @@ record LogRecoveryRun(
    */
   int repeat(
       ElectionBasis first,
-      Ahead.Task<ElectionBasis> again,
+      BackgroundTask.Task<ElectionBasis> again,
       Supplier<Map<Integer, BrokerRecovery>> nodes,
       Duration interval)
       throws InterruptedException {
-    environment.stop().lastWords((reason, status) -> {});
+    environment.stop().finalOutput((reason, status) -> {});
     ClusterSnapshot snapshot = first.snapshot();
     Optional<String> failure = Optional.empty();
     while (!environment.stop().requested()) {
@@ -89,7 +89,7 @@ record LogRecoveryRun(
     output.table(brokers.table());
     var unused = sources.verdicts(advice);
     List<String> problems =
-        Stream.concat(GapText.sentences(snapshot).stream(), failure.stream()).toList();
+        Stream.concat(MissingEvidenceText.sentences(snapshot).stream(), failure.stream()).toList();
     problems.forEach(output::error);
     if (options.jsonVersion().isOne()) {
       return BrokersV1.document(snapshot, offline, brokers, problems);

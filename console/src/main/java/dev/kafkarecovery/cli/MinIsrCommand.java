@@ -1,7 +1,7 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.check.replicas.MinIsrWorkflow;
-import dev.kafkarecovery.check.replicas.SettingsWorkflow;
+import dev.kafkarecovery.check.replicas.MinIsrRepair;
+import dev.kafkarecovery.check.replicas.SettingsRepair;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -51,10 +51,10 @@ final class MinIsrCommand extends VerbCommand {
         Optional.of(advanceOnly ? "advancing high watermarks" : "changing min.insync.replicas"),
         Optional.empty(),
         restore
-            ? new SettingsWorkflow.Request(chosen)
+            ? new SettingsRepair.Request(chosen)
             : advanceOnly
-                ? new MinIsrWorkflow.AdvanceRequest(chosen)
-                : new MinIsrWorkflow.LowerRequest(chosen),
+                ? new MinIsrRepair.AdvanceRequest(chosen)
+                : new MinIsrRepair.LowerRequest(chosen),
         (repair, found, output) -> {
           for (String topic : chosen) {
             if (topic.isEmpty() || found.health().topic(topic).isEmpty()) {

@@ -1,8 +1,8 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.check.brokers.RefreshWorkflow;
+import dev.kafkarecovery.check.brokers.CoordinatorRepair;
 import dev.kafkarecovery.check.groups.GroupCheck;
-import dev.kafkarecovery.check.groups.OffsetsWorkflow;
+import dev.kafkarecovery.check.groups.OffsetsRepair;
 import dev.kafkarecovery.check.groups.Uncertain;
 import dev.kafkarecovery.journal.repairs.Rewind;
 import java.util.LinkedHashMap;
@@ -84,7 +84,7 @@ final class OffsetsCommand extends VerbCommand {
           environment,
           Optional.of("refreshing coordinators"),
           Optional.empty(),
-          new RefreshWorkflow.Request(),
+          new CoordinatorRepair.Request(),
           (repair, found, output) -> {});
     }
     Map<Rewind.Cause, String> resets = new LinkedHashMap<>();
@@ -107,7 +107,7 @@ final class OffsetsCommand extends VerbCommand {
           environment,
           Optional.of("changing offsets"),
           Optional.empty(),
-          new OffsetsWorkflow.ResetRequest(cause, RepairTool.given(groups)),
+          new OffsetsRepair.ResetRequest(cause, RepairTool.given(groups)),
           (repair, found, output) ->
               RepairTool.warnUnmatched(
                   groups,
@@ -126,7 +126,7 @@ final class OffsetsCommand extends VerbCommand {
         environment,
         Optional.of("rewinding groups"),
         Optional.empty(),
-        new OffsetsWorkflow.RewindRequest(RepairTool.given(groups), choice),
+        new OffsetsRepair.RewindRequest(RepairTool.given(groups), choice),
         (repair, found, output) ->
             RepairTool.warnUnmatched(
                 groups,

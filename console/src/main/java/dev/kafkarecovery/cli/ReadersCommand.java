@@ -6,7 +6,7 @@ import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.kubernetes.KubernetesCluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
-import dev.kafkarecovery.operation.ReaderWorkflow;
+import dev.kafkarecovery.operation.ReaderOperation;
 import dev.kafkarecovery.text.ReaderText;
 import dev.kafkarecovery.text.Review;
 import java.nio.file.Path;
@@ -56,10 +56,10 @@ final class ReadersCommand extends VerbCommand {
     if (readOnly.isEmpty()) {
       change.checkMayChange(environment, "changing pods");
     }
-    ReaderWorkflow workflow =
-        new ReaderWorkflow(
+    ReaderOperation operation =
+        new ReaderOperation(
             cluster,
-            stop ? ReaderWorkflow.Action.STOP : ReaderWorkflow.Action.ADD,
+            stop ? ReaderOperation.Action.STOP : ReaderOperation.Action.ADD,
             contexts.journals(),
             readOnly);
     output.line(
@@ -67,20 +67,20 @@ final class ReadersCommand extends VerbCommand {
             .formatted(cluster.place(), cluster.context().isEmpty() ? "none" : cluster.context()));
     OperationRunner runner = change.runner(environment, output);
     Review review =
-        ReaderText.review(workflow, /* withCommands= */ readOnly.isPresent() || change.dryRun());
+        ReaderText.review(operation, /* withCommands= */ readOnly.isPresent() || change.dryRun());
     runner.show(review);
-    if (readOnly.isPresent() && !change.dryRun() && !workflow.pods().isEmpty()) {
+    if (readOnly.isPresent() && !change.dryRun() && !operation.pods().isEmpty()) {
       output.error(readOnly.get() + " Nothing was changed: run these commands yourself.");
       return ExitStatus.FAILED;
     }
 
-    if (!workflow.pods().isEmpty() && !change.dryRun()) {
-      runner.run(workflow, review.title(), none -> Optional.empty()).stream()
+    if (!operation.pods().isEmpty() && !change.dryRun()) {
+      runner.run(operation, review.title(), none -> Optional.empty()).stream()
           .flatMap(done -> done.results().stream())
-          .forEach(result -> output.line(ReaderText.result(workflow.action(), result)));
+          .forEach(result -> output.line(ReaderText.result(operation.action(), result)));
     }
     if (!stop && !change.dryRun()) {
-      cluster.lookAgain();
+      cluster.readAgain();
       CommandAdvice.printNextSeparately(environment, connection, config(), contexts, output);
     }
     return runner.status();

@@ -9,24 +9,24 @@ import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.common.Ahead;
+import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.journal.RemoteCopies;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.log.LogSources;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.election.BrokerWait;
-import dev.kafkarecovery.operation.election.ElectionWorkflow;
-import dev.kafkarecovery.operation.election.EmptyReplicasWorkflow;
-import dev.kafkarecovery.operation.election.Proposal;
+import dev.kafkarecovery.operation.election.ElectionOperation;
+import dev.kafkarecovery.operation.election.ElectionProposal;
+import dev.kafkarecovery.operation.election.EmptyReplicasOperation;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.store.SnapshotFile;
-import dev.kafkarecovery.text.GapText;
+import dev.kafkarecovery.text.JournalText;
 import dev.kafkarecovery.text.LogRecoveryTable;
 import dev.kafkarecovery.text.LostBrokerText;
-import dev.kafkarecovery.text.MemoryText;
+import dev.kafkarecovery.text.MissingEvidenceText;
 import dev.kafkarecovery.text.PartitionReport;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.RecoveryText;
@@ -122,7 +122,7 @@ final class RecoveryRun {
     try (Cluster cluster = connection.open(environment, disks);
         WaitingNotice waiting = new WaitingNotice(cluster, environment)) {
       // Reports unusable options before anything is connected to.
-      if (connection.tellsOfRecovery()) {
+      if (connection.hasProgressSource()) {
         connection.recoveryWatch(environment, disks, known -> {}).close();
       }
       ClusterSnapshot snapshot;
@@ -157,7 +157,7 @@ final class RecoveryRun {
     List<String> sentences = sources.withoutCluster();
     Map<Integer, BrokerRecovery> named = new TreeMap<>(sources.advice().recovery());
     named.remove(LogSources.UNNAMED);
-    report.told(named, sentences);
+    report.withoutCluster(named, sentences);
   }
 
   private ElectionBasis.Reading reading() {
@@ -247,10 +247,10 @@ final class RecoveryRun {
       return;
     }
     RecoveryPlan plan = asked.get();
-    ElectionWorkflow workflow =
-        ElectionWorkflow.propose(
+    ElectionOperation operation =
+        ElectionOperation.propose(
             context, plan, snapshot, decisions, OptionalLong.empty(), BrokerWait.NONE);
-    elections.warn(MemoryText.replaced(workflow.reviewed(basis.choices()).proposal()));
+    elections.warn(JournalText.replaced(operation.reviewed(basis.choices()).proposal()));
     writePlan(plan);
     if (!options.dryRun()) {
       basis.planned(plan);
@@ -272,7 +272,7 @@ final class RecoveryRun {
     output.line(PartitionReport.heading(snapshot, targets, decisions));
     output.lines(PartitionReport.brokers(snapshot, decisions, recovery, advice.shownNodes()));
     if (request.snapshotFile().isEmpty()
-        && !connection.tellsOfRecovery()
+        && !connection.hasProgressSource()
         && snapshot.brokers().stream()
             .anyMatch(
                 one ->
@@ -296,7 +296,8 @@ final class RecoveryRun {
       }
     }
     sources.verdicts(sources.advice()).forEach(report::warn);
-    GapText.sentences(snapshot, request.detail() == Detail.REASONS).forEach(output::error);
+    MissingEvidenceText.sentences(snapshot, request.detail() == Detail.REASONS)
+        .forEach(output::error);
 
     if (snapshot.mayHidePartitions()) {
       elections.failed();
@@ -350,7 +351,7 @@ final class RecoveryRun {
   }
 
   private RecoveryPlan plan(ClusterSnapshot snapshot, List<Decision> decisions) {
-    return ElectionWorkflow.plan(snapshot, decisions, request.lostBrokers(), Map.of(), Map.of());
+    return ElectionOperation.plan(snapshot, decisions, request.lostBrokers(), Map.of(), Map.of());
   }
 
   private void change(
@@ -359,12 +360,12 @@ final class RecoveryRun {
     RecoveryContext context = basis.context();
     ClusterSnapshot snapshot = basis.snapshot();
     if (mode.elects()) {
-      Ahead<ElectionWorkflow> proposed =
-          new Ahead<>(
+      BackgroundTask<ElectionOperation> proposed =
+          new BackgroundTask<>(
               "propose",
               () -> {
-                ElectionWorkflow made =
-                    ElectionWorkflow.propose(
+                ElectionOperation made =
+                    ElectionOperation.propose(
                             context,
                             plan(snapshot, decisions),
                             snapshot,
@@ -377,22 +378,22 @@ final class RecoveryRun {
               });
       printSnapshot.run();
       var unused = basis.record(/* reviewed= */ false);
-      ElectionWorkflow workflow = proposed.get();
+      ElectionOperation operation = proposed.get();
       elections.record(basis);
-      Proposal proposal = workflow.proposal();
+      ElectionProposal proposal = operation.proposal();
       if (!proposal.plan().elections().isEmpty() && (options.dryRun() || !options.yes())) {
         output.table(new ProposalText(proposal, basis.advice()).table());
       }
-      elections.run(basis, workflow, held);
+      elections.run(basis, operation, held);
     } else {
       printSnapshot.run();
       elections.record(basis);
     }
     if (mode.recreates() && !environment.stop().requested()) {
-      EmptyReplicasWorkflow empty =
-          EmptyReplicasWorkflow.propose(
+      EmptyReplicasOperation empty =
+          EmptyReplicasOperation.propose(
               context, snapshot, decisions, request.lostBrokers(), Map.of());
-      Proposal proposal = empty.withClients();
+      ElectionProposal proposal = empty.withClients();
       if (proposal.partitions().isEmpty()) {
         output.line(StatusText.NOTHING_TO_RECREATE);
       } else {

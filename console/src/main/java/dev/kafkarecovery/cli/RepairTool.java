@@ -6,8 +6,8 @@ import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.MoveProgress;
 import dev.kafkarecovery.check.Repair;
+import dev.kafkarecovery.check.RepairOutcome;
 import dev.kafkarecovery.check.RepairRequest;
-import dev.kafkarecovery.check.Repaired;
 import dev.kafkarecovery.check.Unread;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.cluster.Cluster;
@@ -18,7 +18,7 @@ import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.SalvageTarget;
 import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.text.FindingText;
-import dev.kafkarecovery.text.MemoryText;
+import dev.kafkarecovery.text.JournalText;
 import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.RepairText;
@@ -93,18 +93,18 @@ final class RepairTool {
    * Journals which brokers are down, and tells of the journals and of declarations that this run
    * lacks.
    */
-  void recall(RecoveryContext context, Findings found, Set<Integer> lost, Output output) {
-    ClusterSnapshot cluster = context.log().witness().brokers(found.health().cluster());
+  void journalBrokers(RecoveryContext context, Findings found, Set<Integer> lost, Output output) {
+    ClusterSnapshot cluster = context.log().lastSeen().brokers(found.health().cluster());
     List<String> notices =
         new ArrayList<>(
-            found.unread(Unread.Source.JOURNAL).stream().map(MemoryText::unread).toList());
+            found.unread(Unread.Source.JOURNAL).stream().map(JournalText::unread).toList());
     if (!lost.containsAll(found.health().downBrokers())) {
       Journals.declaredEarlier(context.log().history(), cluster, lost).ifPresent(notices::add);
     }
     try {
       context.remember(List.of(), List.of());
     } catch (FileException e) {
-      notices.add(MemoryText.notRecorded(e));
+      notices.add(JournalText.notRecorded(e));
     }
     warnings.addAll(notices);
     notices.forEach(output::error);
@@ -142,7 +142,7 @@ final class RepairTool {
       }
       Advice advice = sources.readAll(Collector.Scope.of(request));
       Findings found = advice.findings().orElseThrow();
-      recall(
+      journalBrokers(
           context,
           found,
           request instanceof MoveRequest move ? move.lost() : found.health().downBrokers(),
@@ -180,7 +180,7 @@ final class RepairTool {
     }
   }
 
-  private final class Presenter implements OperationRunner.Presenter<MoveProgress, Repaired> {
+  private final class Presenter implements OperationRunner.Presenter<MoveProgress, RepairOutcome> {
     private final RepairReview review;
     private final Output output;
 
@@ -220,7 +220,7 @@ final class RepairTool {
     }
 
     @Override
-    public void predicted(Repaired outcome) {
+    public void predicted(RepairOutcome outcome) {
       output.line(
           "%s%s would be made."
               .formatted(
@@ -229,7 +229,7 @@ final class RepairTool {
     }
 
     @Override
-    public void applied(Repaired outcome) {
+    public void applied(RepairOutcome outcome) {
       List<String> said = RepairText.problems(review.repair().changes());
       changes = outcome.results();
       RepairText.problems(changes).stream()
@@ -263,7 +263,7 @@ final class RepairTool {
         .log()
         .journals()
         .missing()
-        .map(MemoryText::missing)
+        .map(JournalText::missing)
         .ifPresent(
             notice -> {
               journalMissing = true;
@@ -307,7 +307,7 @@ final class RepairTool {
     Output output = new Output(environment, format);
     environment
         .stop()
-        .lastWords(
+        .finalOutput(
             (reason, status) -> {
               warnings.add(reason);
               output.document(() -> document(status, output.environment()));

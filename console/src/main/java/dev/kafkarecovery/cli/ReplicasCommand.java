@@ -1,8 +1,8 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.check.replicas.MoveRepair;
 import dev.kafkarecovery.check.replicas.MoveRequest;
-import dev.kafkarecovery.check.replicas.MoveWorkflow;
-import dev.kafkarecovery.check.replicas.RecreateWorkflow;
+import dev.kafkarecovery.check.replicas.RecreateRepair;
 import dev.kafkarecovery.store.TextFile;
 import dev.kafkarecovery.text.RateText;
 import dev.kafkarecovery.text.Words;
@@ -79,7 +79,7 @@ final class ReplicasCommand extends VerbCommand {
           environment,
           Optional.of("recreating followers"),
           Optional.empty(),
-          new RecreateWorkflow.Request(recreate),
+          new RecreateRepair.Request(recreate),
           (repair, found, output) -> {});
     }
     OptionalLong rate = throttle == null ? OptionalLong.empty() : RateText.parse(throttle);
@@ -101,7 +101,7 @@ final class ReplicasCommand extends VerbCommand {
         unsaved ? Optional.empty() : Optional.of(directory),
         new MoveRequest(lost.ids(), internalOnly, lower, rate),
         (repair, found, output) -> {
-          MoveWorkflow move = (MoveWorkflow) repair;
+          MoveRepair move = (MoveRepair) repair;
           if (lost.ids().isEmpty()
               && move.changes().isEmpty()
               && !found.health().downBrokers().isEmpty()) {

@@ -74,7 +74,7 @@ final class ReportCommand extends VerbCommand {
               /* throughShells= */ true);
       Advice advice = sources.readAll(Collector.Scope.CONFIRMED);
       Findings found = advice.findings().orElseThrow();
-      run.recall(context, found, found.health().downBrokers(), output);
+      run.journalBrokers(context, found, found.health().downBrokers(), output);
       Optional<IncidentReport> report = context.report().map(one -> one.checked(found.asCheck()));
       int status = print(context.log(), report, context.readOnly().isEmpty());
       if (!advice.steps().isEmpty()) {
@@ -99,7 +99,7 @@ final class ReportCommand extends VerbCommand {
               : "It is unknown whether %s had an incident, because a journal could not be read.";
       String error = finding.formatted(run.name()) + " Name a journal with --journal.";
       output.error(error);
-      environment.stop().sayLastWords(error, ExitStatus.FAILED);
+      environment.stop().printFinalOutput(error, ExitStatus.FAILED);
       return ExitStatus.FAILED;
     }
     environment.envelope().ifPresent(json -> json.reported(report.get()));

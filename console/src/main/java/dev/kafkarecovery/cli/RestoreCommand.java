@@ -5,14 +5,14 @@ import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.operation.salvage.RestoreOperation;
 import dev.kafkarecovery.operation.salvage.RestorePlanner;
 import dev.kafkarecovery.operation.salvage.RestoreProgress;
 import dev.kafkarecovery.operation.salvage.RestoreProposal;
-import dev.kafkarecovery.operation.salvage.RestoreWorkflow;
-import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
-import dev.kafkarecovery.salvage.restore.Obstacle;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker;
 import dev.kafkarecovery.salvage.restore.RestoreOptions;
 import dev.kafkarecovery.salvage.restore.TopicChoices;
 import dev.kafkarecovery.salvage.topics.TopicKind;
@@ -188,7 +188,7 @@ final class RestoreCommand extends VerbCommand {
                 runner,
                 output);
       }
-      boolean open = proposal.obstacles().isEmpty();
+      boolean open = proposal.blockers().isEmpty();
       if (legacy.plain) {
         output.error(
             open
@@ -200,7 +200,7 @@ final class RestoreCommand extends VerbCommand {
       }
       var unused =
           runner.run(
-              new RestoreWorkflow(context, proposal),
+              new RestoreOperation(context, proposal),
               new Presenter(proposal, context.log(), environment.stop(), output));
       if (partOfRecovery) {
         CommandAdvice.printNextSeparately(environment, connection, config(), contexts, output);
@@ -255,15 +255,16 @@ final class RestoreCommand extends VerbCommand {
   private RestoreOptions options(
       OptionalInt broker, Optional<Position> resumeAfter, TopicChoices choices) {
     boolean anyValue = olderValues || legacy.plain;
-    Map<Fate, Boolean> included = new EnumMap<>(Fate.class);
-    included.put(Fate.REMOVED_SINCE, again);
-    included.put(Fate.ABORTED, withAborted);
-    included.put(Fate.NEWER_VALUE, anyValue);
-    included.put(Fate.POSSIBLY_DELETED, anyValue || withPossiblyDeleted);
-    included.put(Fate.ABANDONED, environment.released() ? !skipAbandoned : withAbandoned);
+    Map<RecordStatus, Boolean> included = new EnumMap<>(RecordStatus.class);
+    included.put(RecordStatus.REMOVED_SINCE, again);
+    included.put(RecordStatus.ABORTED, withAborted);
+    included.put(RecordStatus.NEWER_VALUE, anyValue);
+    included.put(RecordStatus.POSSIBLY_DELETED, anyValue || withPossiblyDeleted);
+    included.put(RecordStatus.ABANDONED, environment.released() ? !skipAbandoned : withAbandoned);
     included.put(
-        Fate.POSSIBLY_RESENT, environment.released() ? !skipPossiblyResent : withPossiblyResent);
-    included.put(Fate.OPEN_TRANSACTION, environment.released() ? !skipOpen : withOpen);
+        RecordStatus.POSSIBLY_RESENT,
+        environment.released() ? !skipPossiblyResent : withPossiblyResent);
+    included.put(RecordStatus.OPEN_TRANSACTION, environment.released() ? !skipOpen : withOpen);
     included.values().removeIf(wanted -> !wanted);
     RestoreOptions.Timestamps original =
         keepTimestamps ? RestoreOptions.Timestamps.KEEP : RestoreOptions.Timestamps.CHECK;
@@ -287,21 +288,21 @@ final class RestoreCommand extends VerbCommand {
     output.error("Comparing %s with the topics ...".formatted(SalvageText.size(salvage)));
     // Until something is sent, a signal ends the process.
     RestoreProposal proposal = new RestorePlanner(context).propose(salvage, options, () -> false);
-    for (Obstacle obstacle : proposal.obstacles().values()) {
-      if (obstacle.cause() == Obstacle.Cause.NO_TOPIC) {
-        throw new UsageException(obstacle.detail() + "; create it, or choose others with --topic");
+    for (RestoreBlocker blocker : proposal.blockers().values()) {
+      if (blocker.cause() == RestoreBlocker.Cause.NO_TOPIC) {
+        throw new UsageException(blocker.detail() + "; create it, or choose others with --topic");
       }
-      if (obstacle.cause() == Obstacle.Cause.DAMAGED_FILE) {
+      if (blocker.cause() == RestoreBlocker.Cause.DAMAGED_FILE) {
         throw new UsageException(
             "nothing was sent: %s (--topic, --partition and --broker choose what is produced)"
-                .formatted(obstacle.detail()));
+                .formatted(blocker.detail()));
       }
     }
     runner.show(new RestoreReview(proposal).withOptions(this::advice, environment.released()));
     return proposal;
   }
 
-  private String advice(Obstacle.Cause cause) {
+  private String advice(RestoreBlocker.Cause cause) {
     return RestoreText.advice(cause, connection.withAllSources(journal));
   }
 
@@ -332,7 +333,7 @@ final class RestoreCommand extends VerbCommand {
 
     @Override
     public void starting() {
-      stop.lastWords(
+      stop.finalOutput(
           (reason, status) -> {
             if (stop.requested() || latest.acknowledged() > 0) {
               report(proposal, latest, /* whole= */ false, output);
@@ -370,7 +371,7 @@ final class RestoreCommand extends VerbCommand {
       RestoreProposal proposal, RestoreProgress progress, boolean whole, Output output) {
     output.line(RestoreText.result(progress.acknowledged(), proposal.records(), whole));
     if (!whole) {
-      RestoreText.obstacles(progress.obstacles(), this::advice).forEach(output::error);
+      RestoreText.blockers(progress.blockers(), this::advice).forEach(output::error);
       output.error(
           legacy.plain
               ? "To continue, repeat the command%s. Records that were in flight may be produced twice."

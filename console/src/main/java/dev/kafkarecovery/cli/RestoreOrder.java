@@ -10,7 +10,7 @@ import dev.kafkarecovery.journal.file.JournalReader;
 import dev.kafkarecovery.journal.file.UnfinishedRun;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
-import dev.kafkarecovery.operation.election.OrderRestoreWorkflow;
+import dev.kafkarecovery.operation.election.OrderRestoreOperation;
 import dev.kafkarecovery.plan.OrderChange;
 import dev.kafkarecovery.plan.OrderResult;
 import dev.kafkarecovery.text.OrderText;
@@ -24,7 +24,7 @@ import java.util.Optional;
 
 /** Puts back orders of replicas that a killed run left changed, by its journal. */
 final class RestoreOrder {
-  private static final Duration LOOK = Duration.ofSeconds(10);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
   private final Environment environment;
   private final RunOptions options;
@@ -66,23 +66,23 @@ final class RestoreOrder {
           List.of(),
           /* sent= */ false);
     }
-    ClusterSnapshot snapshot = cluster.snapshot(Targets.of(changes.keySet()), LOOK);
+    ClusterSnapshot snapshot = cluster.snapshot(Targets.of(changes.keySet()), READ_TIMEOUT);
     checkCluster(snapshot.clusterId(), runs);
     RecoveryContext context =
         runner
             .admit(options.context(environment, cluster, snapshot), connection)
             .appendingTo(journalFile);
     Journals.notices(context.log()).forEach(output::error);
-    OrderRestoreWorkflow workflow = new OrderRestoreWorkflow(context, journalFile, changes);
-    OrderRestoreWorkflow.Orders orders = workflow.dryRun();
+    OrderRestoreOperation operation = new OrderRestoreOperation(context, journalFile, changes);
+    OrderRestoreOperation.Orders orders = operation.dryRun();
     CommandAdvice advice =
         CommandAdvice.of(
             environment, connection, config, disks, options.journal(), context, output);
     Review review =
         OrderText.review(orders, journalFile).warning(advice.warningsBefore(Stage.ASSIGNMENTS));
     runner.show(review);
-    Optional<OrderRestoreWorkflow.Orders> outcome =
-        runner.run(workflow, review.title(), none -> Optional.empty());
+    Optional<OrderRestoreOperation.Orders> outcome =
+        runner.run(operation, review.title(), none -> Optional.empty());
     boolean sent = outcome.isPresent() && !options.dryRun();
     if (sent) {
       orders = outcome.orElseThrow();

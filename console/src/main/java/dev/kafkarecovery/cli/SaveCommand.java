@@ -7,17 +7,17 @@ import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
-import dev.kafkarecovery.operation.salvage.CollectProposal;
-import dev.kafkarecovery.operation.salvage.CollectWorkflow;
 import dev.kafkarecovery.operation.salvage.DiskComparison;
 import dev.kafkarecovery.operation.salvage.RemoteComparison;
 import dev.kafkarecovery.operation.salvage.RemoteSurvey;
-import dev.kafkarecovery.operation.salvage.SegmentWorkflow;
+import dev.kafkarecovery.operation.salvage.SaveOperation;
+import dev.kafkarecovery.operation.salvage.SaveProposal;
+import dev.kafkarecovery.operation.salvage.SegmentOperation;
 import dev.kafkarecovery.salvage.CopiedSegments;
 import dev.kafkarecovery.salvage.Salvage;
-import dev.kafkarecovery.text.CollectText;
 import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.SalvageText;
+import dev.kafkarecovery.text.SaveText;
 import dev.kafkarecovery.text.SegmentText;
 import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.Words;
@@ -121,7 +121,8 @@ final class SaveCommand extends VerbCommand {
 
     try (Cluster cluster = connection.open(environment, disks)) {
       if (mayBeSaved) {
-        var unused = connection.hosts().select(config(), cluster.clusterId(DiskComparison.LOOK));
+        var unused =
+            connection.hosts().select(config(), cluster.clusterId(DiskComparison.READ_TIMEOUT));
         requireDisks(disks);
       }
       if (connection.reachesDisks()) {
@@ -135,7 +136,8 @@ final class SaveCommand extends VerbCommand {
                     + Verb.READERS.command(connection.asTyped(journal))
                 : "no disk of a stopped broker was found behind --broker-shell");
       }
-      ClusterSnapshot snapshot = cluster.snapshot(Targets.of(Set.of()), DiskComparison.LOOK);
+      ClusterSnapshot snapshot =
+          cluster.snapshot(Targets.of(Set.of()), DiskComparison.READ_TIMEOUT);
       RecoveryContext context =
           Contexts.of(environment, journal, Optional.empty())
               .neverReadOnly()
@@ -145,16 +147,16 @@ final class SaveCommand extends VerbCommand {
       int status = ExitStatus.FINE;
       boolean tiered = segments != null || !context.log().history().salvage().tiered().isEmpty();
       if (!brokers.isEmpty()) {
-        CollectProposal proposal = new DiskComparison(context).propose(disks, brokers);
+        SaveProposal proposal = new DiskComparison(context).propose(disks, brokers);
         if (!proposal.running().isEmpty()) {
-          throw new UsageException(CollectText.live(proposal));
+          throw new UsageException(SaveText.live(proposal));
         }
         OperationRunner runner = new OperationRunner(environment, output, yes, dryRun);
-        Review review = CollectText.review(proposal, directory);
+        Review review = SaveText.review(proposal, directory);
         runner.show(review);
         runner
             .run(
-                new CollectWorkflow(context, proposal, directory),
+                new SaveOperation(context, proposal, directory),
                 review.title(),
                 progress -> gauge(progress.bytes()))
             .ifPresent(collected -> print(collected, context.log(), disks, directory, output));
@@ -172,12 +174,12 @@ final class SaveCommand extends VerbCommand {
           new RemoteComparison(context, Optional.of(directory))
               .compare(disks.partitions(), /* all= */ segments != null, copies);
       OperationRunner runner = new OperationRunner(environment, output, yes, dryRun);
-      SegmentWorkflow workflow = new SegmentWorkflow(context, survey, directory);
+      SegmentOperation operation = new SegmentOperation(context, survey, directory);
       if (segments != null) {
         runner.show(SegmentText.review(survey, directory));
       }
       runner
-          .run(workflow, SegmentText.TITLE, SaveCommand::gauge)
+          .run(operation, SegmentText.TITLE, SaveCommand::gauge)
           .ifPresent(collected -> print(collected, context.log(), directory, output));
       advice.printNext();
       return segments == null ? status : Math.max(status, runner.status());
@@ -189,13 +191,13 @@ final class SaveCommand extends VerbCommand {
   }
 
   private void print(
-      CollectWorkflow.Collected collected,
+      SaveOperation.Collected collected,
       IncidentLog log,
       BrokerDisks disks,
       Path directory,
       Output output) {
-    CollectProposal after = collected.after();
-    CollectText.problems(collected).forEach(output::error);
+    SaveProposal after = collected.after();
+    SaveText.problems(collected).forEach(output::error);
     if (dryRun) {
       output.line(
           "Dry run: %s would hold the truncated records of %s."
@@ -204,23 +206,23 @@ final class SaveCommand extends VerbCommand {
       return;
     }
     log.report().ifPresent(report -> Journals.writeReport(log, report, connection, output));
-    output.line(CollectText.contents(directory, SalvageText.size(Salvage.read(directory))));
+    output.line(SaveText.contents(directory, SalvageText.size(Salvage.read(directory))));
     if (after.alone() > 0) {
-      output.line(CollectText.withoutLiveReplica(after.alone()));
+      output.line(SaveText.withoutLiveReplica(after.alone()));
     }
     if (collected.complete()) {
       disks
           .contents()
-          .forEach((broker, disk) -> output.line(CollectText.verdict(after, broker, disk)));
-      output.line(CollectText.complete(after.brokers(), after.offloaded()));
+          .forEach((broker, disk) -> output.line(SaveText.verdict(after, broker, disk)));
+      output.line(SaveText.complete(after.brokers(), after.offloaded()));
     } else {
-      output.error(CollectText.incomplete(after.brokers()));
-      output.error(CollectText.afterIncomplete(collected));
+      output.error(SaveText.incomplete(after.brokers()));
+      output.error(SaveText.afterIncomplete(collected));
     }
   }
 
   private void print(
-      SegmentWorkflow.Collected collected, IncidentLog log, Path directory, Output output) {
+      SegmentOperation.Collected collected, IncidentLog log, Path directory, Output output) {
     RemoteSurvey after = collected.after();
     SegmentText.problems(collected).forEach(output::error);
     boolean asReviewed = segments != null && collected.failed().isEmpty();
@@ -248,7 +250,8 @@ final class SaveCommand extends VerbCommand {
   private static List<String> unreached(Cluster cluster, BrokerDisks disks)
       throws InterruptedException {
     List<String> problems = new ArrayList<>();
-    for (Broker broker : cluster.snapshot(Targets.of(Set.of()), DiskComparison.LOOK).brokers()) {
+    for (Broker broker :
+        cluster.snapshot(Targets.of(Set.of()), DiskComparison.READ_TIMEOUT).brokers()) {
       String problem =
           broker.live()
               ? ""

@@ -45,7 +45,7 @@ final class SavedRecordsOptions {
 
   Salvage read(Environment environment) {
     Salvage all = Salvage.readAll(directory);
-    all.foreignFolders().stream()
+    all.unexpectedFolders().stream()
         .map(SalvageText::notIncluded)
         .forEach(new Output(environment, Output.Format.table)::error);
 

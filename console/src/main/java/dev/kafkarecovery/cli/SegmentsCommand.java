@@ -54,7 +54,7 @@ final class SegmentsCommand extends VerbCommand {
       if (connection.hosts().select(config(), context.log().clusterId())
           || connection.reachesDisks()) {
         // It finds the disks behind the shells.
-        var unused = cluster.snapshot(Targets.ALL_OFFLINE, DiskComparison.LOOK);
+        var unused = cluster.snapshot(Targets.ALL_OFFLINE, DiskComparison.READ_TIMEOUT);
       }
       Journals.notices(context.log()).forEach(output::error);
       RemoteSurvey survey =

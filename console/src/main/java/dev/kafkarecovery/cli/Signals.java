@@ -29,7 +29,7 @@ public final class Signals {
     try {
       handle(name, number -> action.run());
     } catch (ReflectiveOperationException | IllegalArgumentException unavailable) {
-      // The system then does what it does with it; the screen can be painted anew with Ctrl-L.
+      // The system then does what it does with it; the screen can be painted again with Ctrl-L.
       return;
     }
   }

@@ -18,8 +18,8 @@ public final class StopSignal {
 
   private final PrintStream err;
   private final IntConsumer leave;
-  private ObjIntConsumer<String> lastWords = (reason, exitStatus) -> {};
-  private volatile ObjIntConsumer<String> afterLastWords = (reason, exitStatus) -> {};
+  private ObjIntConsumer<String> finalOutput = (reason, exitStatus) -> {};
+  private volatile ObjIntConsumer<String> afterFinalOutput = (reason, exitStatus) -> {};
   private boolean sending;
   private boolean changed;
   private String sent = "nothing was sent";
@@ -47,23 +47,23 @@ public final class StopSignal {
    * What is printed if a command ends before its report, by the reason and the exit status: in JSON
    * mode standard output must not stay empty.
    */
-  public synchronized void lastWords(ObjIntConsumer<String> words) {
-    lastWords = words;
+  public synchronized void finalOutput(ObjIntConsumer<String> words) {
+    finalOutput = words;
   }
 
   /** Prints that, for whoever ends the command. */
-  void sayLastWords(String reason, int exitStatus) {
+  void printFinalOutput(String reason, int exitStatus) {
     ObjIntConsumer<String> words;
     synchronized (this) {
-      words = lastWords;
+      words = finalOutput;
     }
     words.accept(reason, exitStatus);
-    afterLastWords.accept(reason, exitStatus);
+    afterFinalOutput.accept(reason, exitStatus);
   }
 
   /** What is printed then, whichever command runs. */
-  void afterLastWords(ObjIntConsumer<String> words) {
-    afterLastWords = words;
+  void afterFinalOutput(ObjIntConsumer<String> words) {
+    afterFinalOutput = words;
   }
 
   /** From now on requests are under way that change the cluster. */
@@ -136,7 +136,7 @@ public final class StopSignal {
   private void leaveNow(String reason) {
     err.println(reason);
     int code = status().orElseThrow();
-    sayLastWords(reason, code);
+    printFinalOutput(reason, code);
     err.flush();
     leave.accept(code);
   }

@@ -1,9 +1,9 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.check.transactions.AbandonWorkflow;
-import dev.kafkarecovery.check.transactions.EpochWorkflow;
+import dev.kafkarecovery.check.transactions.AbandonRepair;
+import dev.kafkarecovery.check.transactions.ProducerEpochRepair;
 import dev.kafkarecovery.check.transactions.TransactionCheck;
-import dev.kafkarecovery.check.transactions.TransactionsWorkflow;
+import dev.kafkarecovery.check.transactions.TransactionsRepair;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +48,7 @@ final class TransactionsCommand extends VerbCommand {
           environment,
           Optional.of("fencing producers"),
           Optional.empty(),
-          new EpochWorkflow.Request(),
+          new ProducerEpochRepair.Request(),
           (repair, found, output) -> {});
     }
     if (fence != null && abandon != null) {
@@ -60,8 +60,8 @@ final class TransactionsCommand extends VerbCommand {
         Optional.of("aborting transactions"),
         Optional.empty(),
         abandon == null
-            ? new TransactionsWorkflow.Request(RepairTool.given(fence))
-            : new AbandonWorkflow.Request(abandon),
+            ? new TransactionsRepair.Request(RepairTool.given(fence))
+            : new AbandonRepair.Request(abandon),
         (repair, found, output) -> {
           RepairTool.warnUnmatched(
               abandon,

@@ -178,7 +178,7 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
       lines.add(
           ApplicationText.guess(one.topic())
               + (one.missing() ? ". It lacks records, or may." : ". Its records are back."));
-      for (TopicKind.Step step : one.topic().kind().steps(one.missing())) {
+      for (TopicKind.OwnerTask step : one.topic().kind().steps(one.missing())) {
         String words = step(step, one);
         if (said.add(words)) {
           lines.add("- " + words);
@@ -193,7 +193,7 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
         MARK);
   }
 
-  private static String step(TopicKind.Step step, ApplicationCheck.TruncatedTopic topic) {
+  private static String step(TopicKind.OwnerTask step, ApplicationCheck.TruncatedTopic topic) {
     LostChanges changes = topic.changes();
     return switch (step) {
       case RESTART_WORKERS ->

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.operation.salvage.RestoreProposal;
-import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.topics.Recognition;
 import dev.kafkarecovery.salvage.topics.TopicKind;
 import java.util.ArrayList;
@@ -74,7 +74,7 @@ public final class ApplicationText {
                         : ": it is left out.";
               });
     }
-    if (proposal.skipped().containsKey(Fate.APPLICATION_STATE)) {
+    if (proposal.skipped().containsKey(RecordStatus.APPLICATION_STATE)) {
       lines.add(
           "Old positions and state can make an application skip records or count them twice. The next check says where they are safe; %s then restores them."
               .formatted(naming));
@@ -95,7 +95,7 @@ public final class ApplicationText {
         .anyMatch(
             one ->
                 one.task().target().topic().equals(topic)
-                    && one.skipped().containsKey(Fate.OUT_OF_ORDER));
+                    && one.skipped().containsKey(RecordStatus.OUT_OF_ORDER));
   }
 
   private static String risk(TopicKind kind) {

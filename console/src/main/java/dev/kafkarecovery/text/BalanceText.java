@@ -1,8 +1,8 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.journal.SalvageBalance;
-import dev.kafkarecovery.salvage.Fate;
-import dev.kafkarecovery.salvage.FateRange;
+import dev.kafkarecovery.salvage.RecordStatus;
+import dev.kafkarecovery.salvage.StatusRange;
 import dev.kafkarecovery.text.TextTable.Align;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,8 +14,8 @@ public final class BalanceText {
   private BalanceText() {}
 
   /** Follows a count: {@code 20 abandoned by an earlier election}. */
-  public static String fate(Fate fate) {
-    return switch (fate) {
+  public static String status(RecordStatus status) {
+    return switch (status) {
       case PENDING -> "can be restored";
       case RESTORED -> "restored";
       case REMOVED_SINCE -> "restored earlier and since deleted or compacted";
@@ -94,13 +94,13 @@ public final class BalanceText {
             .column("outcome", Align.LEFT);
     for (SalvageBalance balance : balances) {
       String partition = String.valueOf(balance.partition());
-      for (FateRange range : balance.fates()) {
+      for (StatusRange range : balance.statuses()) {
         table.row(
             partition,
             range.leaderEpoch() < 0 ? "-" : String.valueOf(range.leaderEpoch()),
             offsets(range),
             Words.number(range.records()),
-            fate(range.fate()));
+            status(range.status()));
       }
       for (SalvageBalance.Gone gone : balance.gone()) {
         table.row(
@@ -122,7 +122,7 @@ public final class BalanceText {
     return table;
   }
 
-  static String offsets(FateRange range) {
+  static String offsets(StatusRange range) {
     return (range.mixed() ? "within " : "") + range.fromOffset() + "-" + (range.toOffset() - 1);
   }
 

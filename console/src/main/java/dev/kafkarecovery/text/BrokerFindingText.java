@@ -5,7 +5,7 @@ import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.brokers.BrokerCheck.FailedLeader;
-import dev.kafkarecovery.check.brokers.RefreshWorkflow;
+import dev.kafkarecovery.check.brokers.CoordinatorRepair;
 import dev.kafkarecovery.check.brokers.UnavailableCoordinator;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -88,10 +88,10 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
 
   @Override
   public List<Review<?>> reviews() {
-    return List.of(new Review<>(RefreshWorkflow.class, BrokerFindingText::review));
+    return List.of(new Review<>(CoordinatorRepair.class, BrokerFindingText::review));
   }
 
-  private static RepairReview review(RefreshWorkflow refresh) {
+  private static RepairReview review(CoordinatorRepair refresh) {
     return new RepairReview(
         refresh,
         "Refresh " + Words.count(refresh.planned(), "coordinator"),

@@ -91,7 +91,7 @@ final class ControllerFindingText implements FamilyText<ControllerCheck.Step> {
     return new Description(
         "no failover, no repairs",
         "The other findings may rest on stale metadata.",
-        GapText.sentences(all.health().cluster()));
+        MissingEvidenceText.sentences(all.health().cluster()));
   }
 
   private static Description zooKeeper(Finding<Broker> finding, Findings all) {

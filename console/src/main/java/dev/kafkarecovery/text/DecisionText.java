@@ -1,7 +1,7 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.BrokerRecovery;
-import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -97,7 +97,7 @@ public final class DecisionText {
           "Otherwise %s can be elected once started, which may lose records."
               .formatted(Words.brokers(decision.better())));
     }
-    sentences.addAll(MemoryText.lastSeen(decision));
+    sentences.addAll(JournalText.lastSeen(decision));
     if (decision.diskOffline()) {
       sentences.add(
           "A log directory is offline: repair it, then restart the broker with it."
@@ -165,7 +165,7 @@ public final class DecisionText {
     String returns = brokers + (one ? " returns" : " return");
     String its = one ? "its" : "their";
     risksOfReturn(decision, sentences);
-    if (decision.start() == StartAdvice.Step.SAVE) {
+    if (decision.start() == StartAdvice.Need.SAVE) {
       sentences.add(
           "Salvage before you start %s (kafka-recovery save): a start truncates records that are not saved."
               .formatted(brokers));
@@ -204,7 +204,7 @@ public final class DecisionText {
           "The log on %s is damaged or unusual, and may lack records after a start%s."
               .formatted(
                   Words.brokers(decision.damaged()),
-                  decision.start() == StartAdvice.Step.START ? "" : ": salvage it first"));
+                  decision.start() == StartAdvice.Need.START ? "" : ": salvage it first"));
     }
     if (decision.lastLeaderRestarted()) {
       sentences.add(
@@ -337,7 +337,7 @@ public final class DecisionText {
                           decision.partition(),
                           decision.leader().orElseThrow(),
                           loss,
-                          Dependents.UNKNOWN)
+                          AffectedClients.UNKNOWN)
                       .writesAfter()
                       .map(last -> ": writes after " + Words.moment(last))
                       .orElse("")));

@@ -10,7 +10,7 @@ import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.StorageTraces.NewDisk;
 import dev.kafkarecovery.cluster.StorageTraces.Stray;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.plan.ForeignElection;
+import dev.kafkarecovery.plan.ExternalElection;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -124,7 +124,7 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
         lines);
   }
 
-  private static Description unclean(Finding<ForeignElection> finding, Findings all) {
+  private static Description unclean(Finding<ExternalElection> finding, Findings all) {
     return describe(
         finding,
         all,
@@ -132,7 +132,7 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
             + TIMES);
   }
 
-  private static Description dropped(Finding<ForeignElection> finding, Findings all) {
+  private static Description dropped(Finding<ExternalElection> finding, Findings all) {
     return describe(
         finding,
         all,
@@ -143,14 +143,15 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
   }
 
   private static Description describe(
-      Finding<ForeignElection> finding, Findings all, String explanation) {
-    List<ForeignElection> elections = new ArrayList<>(finding.evidence());
-    elections.sort(Comparator.comparingLong(ForeignElection::lostAtLeast).reversed());
+      Finding<ExternalElection> finding, Findings all, String explanation) {
+    List<ExternalElection> elections = new ArrayList<>(finding.evidence());
+    elections.sort(Comparator.comparingLong(ExternalElection::lostAtLeast).reversed());
     List<String> lines = new ArrayList<>();
     long lost = 0;
     boolean exact = true;
-    for (ForeignElection one : elections) {
-      lines.add(one.id() + ": " + ForeignText.election(one, all.health().cluster().takenAt()));
+    for (ExternalElection one : elections) {
+      lines.add(
+          one.id() + ": " + ExternalElectionText.election(one, all.health().cluster().takenAt()));
       lost += one.lostAtLeast();
       exact &= one.exact();
     }
@@ -159,7 +160,7 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
       effect = exact ? "no loss" : "loss unknown";
     }
     Set<Integer> returned = new TreeSet<>();
-    for (ForeignElection one : elections) {
+    for (ExternalElection one : elections) {
       if (one.tails().isEmpty()) {
         returned.addAll(one.unread());
       }
@@ -175,7 +176,9 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
 
   private static Description destroyed(Finding<TopicPartition> finding, Findings all) {
     return new Description(
-        "their commits are lost", ForeignText.COMMITS_DESTROYED, Words.byTopic(finding.evidence()));
+        "their commits are lost",
+        ExternalElectionText.COMMITS_DESTROYED,
+        Words.byTopic(finding.evidence()));
   }
 
   private static Description strays(Finding<Stray> finding, Findings all) {

@@ -1,8 +1,8 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.Kind;
 import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.Repair;
 import dev.kafkarecovery.journal.repairs.Unfinished;
@@ -26,7 +26,7 @@ interface FamilyText<A extends NextStep.Action> {
    * @param meaning its entry in the manual, in Markdown
    */
   record Entry<E>(
-      Kind<E> kind,
+      FindingKind<E> kind,
       String noun,
       String state,
       String meaning,

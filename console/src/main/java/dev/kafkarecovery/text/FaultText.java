@@ -80,15 +80,15 @@ final class FaultText {
 
     String step = "Move the leadership";
     if (reorder && !down.isEmpty()) {
-      String obstacle =
+      String blocker =
           "Kafka's tools cannot reorder the replicas while %s %s down."
               .formatted(Words.brokers(down), Words.are(down.size()));
       if (inFlight.inFlight()) {
-        return obstacle + " Leave the reassignment as it is, and check again when that has changed";
+        return blocker + " Leave the reassignment as it is, and check again when that has changed";
       }
       order.removeAll(down);
       step =
-          obstacle
+          blocker
               + " Start what is safe to start, and check again. Only if it is lost for good, give up its replica, which lowers the replication factor, and move the leadership";
     } else if (cancel) {
       step = "Cancel its reassignment, which would delete the intact copy, and move the leadership";

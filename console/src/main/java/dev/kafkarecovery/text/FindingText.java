@@ -25,7 +25,7 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
    */
   public static FindingText of(Finding<?> finding, Findings all, String connection) {
     FamilyText.Description words =
-        Families.entry(finding.kind().code()).orElseThrow().description(all);
+        FindingTexts.entry(finding.kind().code()).orElseThrow().description(all);
     String dismissal = words.dismissal().map(one -> " " + one.sentence(connection)).orElse("");
     List<String> details = new ArrayList<>(List.of(words.explanation() + dismissal));
     details.addAll(words.affected());
@@ -42,7 +42,7 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
 
   /** {@code 53 partitions below min ISR}. */
   static String problem(FindingSummary finding) {
-    Optional<FamilyText.Entry<?>> entry = Families.entry(finding.kind());
+    Optional<FamilyText.Entry<?>> entry = FindingTexts.entry(finding.kind());
     if (entry.isEmpty()) {
       return "%s (%s)".formatted(finding.kind(), Words.number(finding.count()));
     }
@@ -56,7 +56,7 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
     Set<Severity> found = EnumSet.noneOf(Severity.class);
     for (FindingSummary finding : findings) {
       found.add(
-          Families.entry(finding.kind())
+          FindingTexts.entry(finding.kind())
               .map(entry -> entry.kind().severity())
               .orElse(Severity.UNKNOWN));
     }
@@ -85,8 +85,10 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
           0,
           "No election is journalled here, so commits without a leader epoch were only compared with the log end.");
     }
-    ForeignText.searched(all.searched(), all.health().cluster().takenAt()).ifPresent(limits::add);
-    ForeignText.unproven(ElectionCheck.unproven(all), all.searched()).ifPresent(limits::add);
+    ExternalElectionText.searched(all.searched(), all.health().cluster().takenAt())
+        .ifPresent(limits::add);
+    ExternalElectionText.unproven(ElectionCheck.unproven(all), all.searched())
+        .ifPresent(limits::add);
     unsearched(all).ifPresent(limits::add);
     return limits.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", limits));
   }

@@ -6,7 +6,7 @@ import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.Unread;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.LostCommits;
-import dev.kafkarecovery.check.groups.OffsetsWorkflow;
+import dev.kafkarecovery.check.groups.OffsetsRepair;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.repairs.RepairResult;
@@ -111,7 +111,7 @@ final class GroupFindingText implements FamilyText<GroupCheck.Step> {
 
   @Override
   public List<Review<?>> reviews() {
-    return List.of(new Review<>(OffsetsWorkflow.class, OffsetsReview::of));
+    return List.of(new Review<>(OffsetsRepair.class, OffsetsReview::of));
   }
 
   private static Description willSkip(Finding<Rewind> finding, Findings all) {

@@ -22,7 +22,7 @@ public final class LostBrokerText {
       if (advice != null) {
         lines.add(
             "Broker %d was declared lost.".formatted(broker)
-                + (advice.step() == StartAdvice.Step.START
+                + (advice.step() == StartAdvice.Need.START
                     ? " If it can come back after all, it is safe to start."
                     : ""));
       }

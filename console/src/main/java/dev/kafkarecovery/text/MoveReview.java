@@ -2,7 +2,7 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.groups.GroupCheck;
-import dev.kafkarecovery.check.replicas.MoveWorkflow;
+import dev.kafkarecovery.check.replicas.MoveRepair;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.check.transactions.TransactionCheck;
 import dev.kafkarecovery.cluster.SettingKey;
@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 
 /** The review of a move of replicas. */
 final class MoveReview {
-  private final MoveWorkflow move;
+  private final MoveRepair move;
   private final List<ReplicaMove> moves;
   private final Findings findings;
   private final List<String> warnings = new ArrayList<>();
@@ -27,18 +27,18 @@ final class MoveReview {
   /** Whether producers may resume before the groups are rewound. */
   private final boolean overtakesRewinds;
 
-  private MoveReview(MoveWorkflow move, boolean overtakesRewinds) {
+  private MoveReview(MoveRepair move, boolean overtakesRewinds) {
     this.overtakesRewinds = overtakesRewinds;
     this.move = move;
     moves = move.plan().moves();
     findings = move.findings();
   }
 
-  static RepairReview of(MoveWorkflow move) {
+  static RepairReview of(MoveRepair move) {
     return new MoveReview(move, !move.request().internalOnly()).review();
   }
 
-  static RepairReview inTwoParts(MoveWorkflow move, MoveWorkflow internal) {
+  static RepairReview inTwoParts(MoveRepair move, MoveRepair internal) {
     MoveReview review = new MoveReview(move, /* overtakesRewinds= */ false);
     review.remarks.add(
         "Internal topics move first (%s). The others follow without another question, once a complete check finds no group to rewind."

@@ -2,7 +2,7 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.advice.RecordsAtRisk;
 import dev.kafkarecovery.journal.NetResult;
-import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.RecordStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -66,7 +66,7 @@ public record NetText(NetResult net) {
       terms.add(part.amount() + " " + part.name());
     }
     boolean allSaved = net.atRisk() + net.lost() + net.untracked() == 0 && !net.unknown();
-    if (allSaved && !net.salvaged().containsKey(Fate.OUT_OF_ORDER)) {
+    if (allSaved && !net.salvaged().containsKey(RecordStatus.OUT_OF_ORDER)) {
       terms.add(
           (net.internalLoss() ? "none of these" : "none")
               + (net.allSeen() ? " lost" : " known to be lost"));
@@ -177,7 +177,8 @@ public record NetText(NetResult net) {
     }
     if (net.leftOut() > 0) {
       Map<String, Long> reasons = new LinkedHashMap<>();
-      net.reasonsLeftOut().forEach((fate, count) -> reasons.put(BalanceText.fate(fate), count));
+      net.reasonsLeftOut()
+          .forEach((status, count) -> reasons.put(BalanceText.status(status), count));
       String detail =
           ", and still saved: " + (reasons.size() == 1 ? "records " : "") + shares(reasons);
       parts.add(new Part(Words.number(net.leftOut()), "left out", detail, Part.Kind.SAFE));

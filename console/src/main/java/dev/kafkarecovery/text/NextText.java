@@ -12,7 +12,7 @@ import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.plan.DataLoss;
-import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.plan.OfflineCase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -155,7 +155,7 @@ public record NextText(Advice advice, Step step) {
       case SETTLE_VERDICT -> "check what the verdict on " + brokers + " leaves unknown";
       case CHECK_PROCESS ->
           "find out why %s %s serve".formatted(brokers, one("runs and does not", "run and do not"));
-      case WAIT -> SituationText.waitFor(step.nodes(), advice.recovery()) + " for " + brokers;
+      case WAIT -> OfflineCaseText.waitFor(step.nodes(), advice.recovery()) + " for " + brokers;
       case AWAIT_ANSWER -> "wait a minute for " + brokers + " to answer";
       case INSPECT -> "inspect " + partitions + " before electing";
       case COPY_SEGMENTS -> SegmentText.STEP;
@@ -212,7 +212,7 @@ public record NextText(Advice advice, Step step) {
       case AWAIT_ANSWER ->
           "if not, check that %s, runs, and that --bootstrap-server reaches a broker that runs"
               .formatted(CONTROLLERS);
-      case INSPECT -> SituationText.cause(step.situation().orElseThrow());
+      case INSPECT -> OfflineCaseText.cause(step.offlineCase().orElseThrow());
       case COPY_SEGMENTS -> "Kafka may delete them after an election";
       case ELECT -> cost(step.loss());
       case KEEP_DOWN -> "a start would lose records, or harm the quorum";
@@ -273,9 +273,9 @@ public record NextText(Advice advice, Step step) {
   }
 
   private String election(String leaders) {
-    Situation situation = step.situation().orElseThrow();
-    String brokers = Words.brokers(situation.actOn());
-    return switch (situation.step()) {
+    OfflineCase offlineCase = step.offlineCase().orElseThrow();
+    String brokers = Words.brokers(offlineCase.actOn());
+    return switch (offlineCase.step()) {
       case KEEP_DOWN_AND_ELECT -> "keep %s down, and elect %s".formatted(brokers, leaders);
       case KEEP_DOWN ->
           "keep %s down, and elect only %s".formatted(brokers, Words.partitions(step.partitions()));

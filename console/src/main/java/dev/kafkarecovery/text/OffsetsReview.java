@@ -1,6 +1,6 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.check.groups.OffsetsWorkflow;
+import dev.kafkarecovery.check.groups.OffsetsRepair;
 import dev.kafkarecovery.journal.repairs.Rewind;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ final class OffsetsReview {
 
   private OffsetsReview() {}
 
-  static RepairReview of(OffsetsWorkflow offsets) {
+  static RepairReview of(OffsetsRepair offsets) {
     List<Rewind> rewinds = offsets.rewinds();
     List<String> warnings = new ArrayList<>();
     GroupFindingText.unreadGroups(offsets.findings()).ifPresent(warnings::add);

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.operation.election.OrderRestoreWorkflow;
+import dev.kafkarecovery.operation.election.OrderRestoreOperation;
 import dev.kafkarecovery.plan.OrderResult;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ public final class OrderText {
   }
 
   /** What would become of each order, by a dry run. */
-  public static Review review(OrderRestoreWorkflow.Orders preview, Path journal) {
+  public static Review review(OrderRestoreOperation.Orders preview, Path journal) {
     List<String> rows = new ArrayList<>();
     for (OrderResult result : preview.results()) {
       if (result.code() == OrderResult.Code.RESTORED) {
@@ -42,7 +42,7 @@ public final class OrderText {
         rows);
   }
 
-  public static List<String> problems(OrderRestoreWorkflow.Orders orders) {
+  public static List<String> problems(OrderRestoreOperation.Orders orders) {
     return orders.results().stream()
         .filter(result -> !result.success())
         .map(ResultText::order)

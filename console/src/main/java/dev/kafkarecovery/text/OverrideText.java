@@ -20,7 +20,7 @@ public final class OverrideText {
         .formatted(
             named.source() == LeaderChoice.Source.OVERRIDE
                 ? "You chose"
-                : DecisionText.capital(MemoryText.source(named.source())) + " names",
+                : DecisionText.capital(JournalText.source(named.source())) + " names",
             named.leader(),
             DecisionText.loss(loss));
   }
@@ -28,7 +28,7 @@ public final class OverrideText {
   /** For a designated leader that cannot lead. */
   public static String stuck(LeaderChoice.Named named, ElectionResult why) {
     return "The leader in %s cannot lead: %s. It stays out of elections: wait, or press o to choose another."
-        .formatted(MemoryText.source(named.source()), ResultText.clause(why));
+        .formatted(JournalText.source(named.source()), ResultText.clause(why));
   }
 
   /** For the row of a partition whose designated leader cannot lead. */

@@ -7,8 +7,8 @@ import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.journal.SalvageBalance;
 import dev.kafkarecovery.journal.WriteAccess;
 import dev.kafkarecovery.plan.Impact;
-import dev.kafkarecovery.salvage.Fate;
-import dev.kafkarecovery.salvage.FateRange;
+import dev.kafkarecovery.salvage.RecordStatus;
+import dev.kafkarecovery.salvage.StatusRange;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,7 +28,7 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
         topic.outages().stream()
             .filter(
                 one ->
-                    one.foreign().stream()
+                    one.external().stream()
                         .allMatch(
                             found ->
                                 found
@@ -82,8 +82,8 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
                             ? "perhaps any " + BalanceText.offsets(gone)
                             : BalanceText.offsets(gone)));
       }
-      for (FateRange range : balance.fates()) {
-        if (range.fate() == Fate.PENDING && net.restorable() > 0) {
+      for (StatusRange range : balance.statuses()) {
+        if (range.status() == RecordStatus.PENDING && net.restorable() > 0) {
           ranges.add(BalanceText.offsets(range));
         }
       }
@@ -145,7 +145,7 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
       advice.add(
           "To do: compare the records from before the outage with their source, and send again only those that are missing. Producers do not retry writes that were acknowledged.");
     }
-    if (net.reasonsLeftOut().keySet().stream().anyMatch(Fate.OPTIONAL::contains)) {
+    if (net.reasonsLeftOut().keySet().stream().anyMatch(RecordStatus.OPTIONAL::contains)) {
       advice.add(
           "To do: tell the Kafka operators if you want doubtful records that were left out. They are saved.");
     }

@@ -6,12 +6,12 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Targets;
-import dev.kafkarecovery.plan.BrokerOutlook;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Decision.Kind;
-import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.plan.StartBenefit;
 import dev.kafkarecovery.text.TextTable.Align;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -70,11 +70,11 @@ public final class PartitionReport {
             .column("NEW LEADER", Align.LEFT)
             .column("DATA LOSS", Align.LEFT)
             .column("NEXT STEP", Align.LEFT);
-    Map<Situation, List<Decision>> byCause =
-        decisions.stream().collect(Collectors.groupingBy(Situation::of));
+    Map<OfflineCase, List<Decision>> byCause =
+        decisions.stream().collect(Collectors.groupingBy(OfflineCase::of));
     byCause.values().stream()
         .sorted(
-            Comparator.comparing((List<Decision> group) -> Situation.of(group.get(0)).step())
+            Comparator.comparing((List<Decision> group) -> OfflineCase.of(group.get(0)).step())
                 .thenComparing(group -> -group.size())
                 .thenComparing(group -> group.get(0).id()))
         .forEach(
@@ -90,7 +90,7 @@ public final class PartitionReport {
                           .toList());
               table.row(
                   Words.number(group.size()),
-                  SituationText.cause(Situation.of(first)),
+                  OfflineCaseText.cause(OfflineCase.of(first)),
                   leaders.isEmpty() ? "-" : leaders,
                   leaders.isEmpty()
                       ? "-"
@@ -98,7 +98,7 @@ public final class PartitionReport {
                           DataLoss.sum(group.stream().map(Decision::loss).toList())),
                   first.kind() == Kind.UNDECIDED
                       ? "--details shows why"
-                      : SituationText.nextStep(Situation.of(first), recovery));
+                      : OfflineCaseText.nextStep(OfflineCase.of(first), recovery));
             });
     return table;
   }
@@ -161,7 +161,7 @@ public final class PartitionReport {
       Map<Integer, BrokerRecovery> recovery,
       Map<Integer, StartAdvice> advice) {
     List<String> lines = new ArrayList<>();
-    Map<Integer, BrokerOutlook> outlooks = BrokerOutlook.of(decisions);
+    Map<Integer, StartBenefit> benefits = StartBenefit.of(decisions);
     for (Broker broker : snapshot.brokers()) {
       if (broker.live()) {
         if (!broker.serving()) {
@@ -173,9 +173,9 @@ public final class PartitionReport {
       }
       Optional<BrokerRecovery> known = Optional.ofNullable(recovery.get(broker.id()));
       boolean starting = known.filter(BrokerRecovery::comingBack).isPresent();
-      String outlook =
-          RecoveryText.outlook(
-              Optional.ofNullable(outlooks.get(broker.id())),
+      String benefit =
+          RecoveryText.benefit(
+              Optional.ofNullable(benefits.get(broker.id())),
               Optional.ofNullable(advice.get(broker.id())),
               starting);
       lines.add(
@@ -195,7 +195,7 @@ public final class PartitionReport {
                                   .filter(BrokerRecovery::willNotStart)
                                   .map(one -> ": " + one.start().why()))
                       .orElse(""),
-                  outlook.isEmpty() ? "" : "; " + outlook));
+                  benefit.isEmpty() ? "" : "; " + benefit));
       known
           .filter(
               one ->

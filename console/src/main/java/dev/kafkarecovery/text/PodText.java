@@ -178,7 +178,7 @@ public final class PodText {
 
   /** Reminds of the pods that are held, and of operators that are still paused; may be empty. */
   public static List<String> left(Pods pods) {
-    List<String> lines = new ArrayList<>(AdviceLine.plain(resume(pods.pausedInVain())));
+    List<String> lines = new ArrayList<>(AdviceLine.plain(resume(pods.operatorStillPaused())));
     List<NodePod> held =
         pods.nodes().stream()
             .flatMap(node -> pods.of(node).stream())
@@ -192,7 +192,7 @@ public final class PodText {
     return lines;
   }
 
-  /** For the pods of {@link Pods#pausedInVain}. */
+  /** For the pods of {@link Pods#operatorStillPaused}. */
   public static List<AdviceLine> resume(List<NodePod> paused) {
     List<AdviceLine> lines = new ArrayList<>();
     for (NodePod pod : paused) {

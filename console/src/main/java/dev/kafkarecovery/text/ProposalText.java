@@ -1,12 +1,12 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.advice.Advice;
-import dev.kafkarecovery.cluster.Dependents;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.AffectedClients;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.Outage;
-import dev.kafkarecovery.operation.election.Proposal;
+import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.ElectionCost;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 public final class ProposalText {
   private static final int MOST_NAMES = 200;
 
-  private final Proposal proposal;
+  private final ElectionProposal proposal;
   private final List<PlannedElection> elections;
   private final PlanSummary summary;
   private final Advice advice;
@@ -35,7 +35,7 @@ public final class ProposalText {
   /**
    * @param advice tells which open steps belong before these elections
    */
-  public ProposalText(Proposal proposal, Advice advice) {
+  public ProposalText(ElectionProposal proposal, Advice advice) {
     this.advice = advice;
     this.proposal = proposal;
     elections = proposal.plan().elections();
@@ -111,7 +111,7 @@ public final class ProposalText {
   /** What needs attention besides the loss. */
   public List<String> warnings() {
     List<Notice> notices = new ArrayList<>(earlierSteps());
-    MemoryText.replacedNotice(proposal).ifPresent(notices::add);
+    JournalText.replacedNotice(proposal).ifPresent(notices::add);
     notices.addAll(risks());
     return Notice.sentences(notices);
   }
@@ -131,7 +131,7 @@ public final class ProposalText {
                         "A broker that is declared lost is live or unknown", suspect, List.of()))
                 .filter(any -> !suspect.isEmpty())
                 .toList(),
-            MemoryText.replacedNotice(proposal).stream().toList(),
+            JournalText.replacedNotice(proposal).stream().toList(),
             earlierSteps(),
             ResultText.causes(proposal.unsent(), "left out"),
             guessedDisks(),
@@ -142,12 +142,12 @@ public final class ProposalText {
 
   private List<Notice> guessedDisks() {
     List<Notice> notices = new ArrayList<>();
-    for (Gap gap : proposal.snapshot().gaps(Gap.Kind.GUESSED_LOG_DIRS)) {
+    for (MissingEvidence gap : proposal.snapshot().gaps(MissingEvidence.Kind.GUESSED_LOG_DIRS)) {
       notices.add(
           new Notice(
               "The disk of broker %s was guessed: if it moved, more is lost"
                   .formatted(gap.subject()),
-              GapText.sentence(gap),
+              MissingEvidenceText.sentence(gap),
               List.of()));
     }
     return notices;
@@ -169,7 +169,7 @@ public final class ProposalText {
   }
 
   /** What the check will find once there are leaders. */
-  private void afterwards(Dependents clients, List<Notice> notices) {
+  private void afterwards(AffectedClients clients, List<Notice> notices) {
     List<TopicPartition> interpreted = proposal.ofApplications();
     if (!interpreted.isEmpty()) {
       List<String> topics = interpreted.stream().map(TopicPartition::topic).distinct().toList();
@@ -186,7 +186,8 @@ public final class ProposalText {
           new Notice(
               "Groups lose all their commits",
               "%s will be empty. %s"
-                  .formatted(Words.few(Words.byTopic(emptied)), ForeignText.COMMITS_DESTROYED),
+                  .formatted(
+                      Words.few(Words.byTopic(emptied)), ExternalElectionText.COMMITS_DESTROYED),
               emptied));
     }
     List<TopicPartition> blocked = proposal.belowMinIsr();
@@ -223,7 +224,7 @@ public final class ProposalText {
     return elections.stream().filter(wanted).map(PlannedElection::id).toList();
   }
 
-  private void clients(Dependents clients, List<Notice> notices) {
+  private void clients(AffectedClients clients, List<Notice> notices) {
     Map<String, Long> groups = new TreeMap<>();
     List<TopicPartition> read = new ArrayList<>();
     List<TopicPartition> open = new ArrayList<>();

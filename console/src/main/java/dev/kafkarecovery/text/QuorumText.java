@@ -40,7 +40,7 @@ public final class QuorumText {
                 Verb.QUORUM.command(),
                 quorum.lost() ? "" : ". Check the controllers' logs and their network too"));
     if (brokers.stream().anyMatch(Broker::serving)) {
-      lines.addAll(GapText.unreachableLeaders(brokers, partitionsNamed));
+      lines.addAll(MissingEvidenceText.unreachableLeaders(brokers, partitionsNamed));
     }
     if (quorum.dynamic() && quorum.identified()) {
       lines.add(

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.NodePod;
-import dev.kafkarecovery.operation.ReaderWorkflow;
+import dev.kafkarecovery.operation.ReaderOperation;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,13 +12,13 @@ public final class ReaderText {
 
   private ReaderText() {}
 
-  public static Review review(ReaderWorkflow workflow, boolean withCommands) {
-    boolean adding = workflow.action() == ReaderWorkflow.Action.ADD;
+  public static Review review(ReaderOperation operation, boolean withCommands) {
+    boolean adding = operation.action() == ReaderOperation.Action.ADD;
     String title =
         (adding ? "Add a reader to " : "End the reader of ")
-            + Words.count(workflow.pods().size(), "pod");
+            + Words.count(operation.pods().size(), "pod");
     List<String> remarks = new ArrayList<>();
-    if (workflow.pods().isEmpty()) {
+    if (operation.pods().isEmpty()) {
       title = "Readers";
       remarks.add(adding ? NO_READER_NEEDED : "No reader runs.");
     } else if (adding) {
@@ -28,32 +28,32 @@ public final class ReaderText {
           "It ends after ten minutes without use, and when the console that added it quits. The pod's status lists it until the pod is replaced.");
       remarks.add("");
     }
-    for (NodePod pod : workflow.pods()) {
+    for (NodePod pod : operation.pods()) {
       remarks.add("Node %d: %s".formatted(pod.node(), PodText.summary(pod)));
     }
     List<String> rows = new ArrayList<>();
-    if (withCommands && !workflow.pods().isEmpty()) {
+    if (withCommands && !operation.pods().isEmpty()) {
       remarks.addAll(List.of("", "As commands:"));
-      commands(workflow).forEach(command -> rows.add(AdviceLine.Kind.COMMAND.indent() + command));
+      commands(operation).forEach(command -> rows.add(AdviceLine.Kind.COMMAND.indent() + command));
     }
     return new Review(title, List.of(), remarks, List.of(), Review.Layout.COMMANDS, rows);
   }
 
-  /** What the workflow runs, for a shell. */
-  public static List<String> commands(ReaderWorkflow workflow) {
+  /** What the operation runs, for a shell. */
+  public static List<String> commands(ReaderOperation operation) {
     List<String> lines = new ArrayList<>();
-    for (NodePod pod : workflow.pods()) {
-      String line = new PodCommands(pod).kubectl(workflow.arguments(pod));
+    for (NodePod pod : operation.pods()) {
+      String line = new PodCommands(pod).kubectl(operation.arguments(pod));
       lines.add(
-          workflow.action() == ReaderWorkflow.Action.ADD
+          operation.action() == ReaderOperation.Action.ADD
               ? "printf %%s %s | %s".formatted(Words.shell(pod.helper().readOnly()), line)
               : line);
     }
     return lines;
   }
 
-  public static String result(ReaderWorkflow.Action action, ReaderWorkflow.Result result) {
-    boolean adding = action == ReaderWorkflow.Action.ADD;
+  public static String result(ReaderOperation.Action action, ReaderOperation.Result result) {
+    boolean adding = action == ReaderOperation.Action.ADD;
     return result.problem().isEmpty()
         ? (adding ? "The pod %s has a reader." : "The reader of %s has ended.")
             .formatted(result.pod().name())

@@ -4,8 +4,8 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.StartVerdict;
-import dev.kafkarecovery.plan.BrokerOutlook;
 import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.plan.StartBenefit;
 import java.util.Optional;
 
 /** How far a broker is on its way back. */
@@ -96,16 +96,16 @@ public final class RecoveryText {
    *
    * @param starting whether it was started already
    */
-  public static String outlook(
-      Optional<BrokerOutlook> gain, Optional<StartAdvice> advice, boolean starting) {
+  public static String benefit(
+      Optional<StartBenefit> gain, Optional<StartAdvice> advice, boolean starting) {
     String warning = advice.map(one -> VerdictText.warning(one, starting)).orElse("");
     if (!warning.isEmpty()) {
       return warning;
     }
     boolean safe = advice.filter(one -> one.outcome().kind() == StartVerdict.Kind.SAFE).isPresent();
-    int bringsBack = gain.map(BrokerOutlook::bringsBack).orElse(0);
-    int better = gain.map(BrokerOutlook::better).orElse(0);
-    boolean startNow = advice.filter(one -> one.step() == StartAdvice.Step.START).isPresent();
+    int bringsBack = gain.map(StartBenefit::bringsBack).orElse(0);
+    int better = gain.map(StartBenefit::better).orElse(0);
+    boolean startNow = advice.filter(one -> one.step() == StartAdvice.Need.START).isPresent();
     if (bringsBack > 0) {
       return (startNow ? "safe to start: " : "")
           + "brings back "

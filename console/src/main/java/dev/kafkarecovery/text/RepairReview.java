@@ -1,7 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.Repair;
-import dev.kafkarecovery.check.replicas.MoveWorkflow;
+import dev.kafkarecovery.check.replicas.MoveRepair;
 import java.util.List;
 
 /**
@@ -13,11 +13,11 @@ import java.util.List;
 public record RepairReview(
     Repair repair, String action, List<String> warnings, List<String> remarks) {
   public static RepairReview of(Repair repair) {
-    return Families.review(repair);
+    return FindingTexts.review(repair);
   }
 
   /** For a move whose other topics wait for the rewinds. */
-  public static RepairReview inTwoParts(MoveWorkflow move, MoveWorkflow internal) {
+  public static RepairReview inTwoParts(MoveRepair move, MoveRepair internal) {
     return MoveReview.inTwoParts(move, internal);
   }
 
@@ -26,7 +26,7 @@ public record RepairReview(
     List<String> problems = RepairText.problems(repair.changes());
     if (repair.planned() == 0) {
       // The warnings of a move say why it has nothing to send.
-      List<String> reasons = repair instanceof MoveWorkflow ? warnings : List.of();
+      List<String> reasons = repair instanceof MoveRepair ? warnings : List.of();
       return new Review(
           "Nothing to send", reasons, List.of(), problems, Review.Layout.SENTENCES, List.of());
     }

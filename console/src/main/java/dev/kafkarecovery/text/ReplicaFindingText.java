@@ -3,13 +3,13 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.NextStep;
-import dev.kafkarecovery.check.replicas.MinIsrWorkflow;
-import dev.kafkarecovery.check.replicas.MoveWorkflow;
-import dev.kafkarecovery.check.replicas.RecreateWorkflow;
+import dev.kafkarecovery.check.replicas.MinIsrRepair;
+import dev.kafkarecovery.check.replicas.MoveRepair;
+import dev.kafkarecovery.check.replicas.RecreateRepair;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck.Affected;
 import dev.kafkarecovery.check.replicas.ReplicaCheck.Step;
-import dev.kafkarecovery.check.replicas.SettingsWorkflow;
+import dev.kafkarecovery.check.replicas.SettingsRepair;
 import dev.kafkarecovery.check.replicas.StalledFollower;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.TieredReplicas;
@@ -132,10 +132,10 @@ final class ReplicaFindingText implements FamilyText<Step> {
   @Override
   public List<Review<?>> reviews() {
     return List.of(
-        new Review<>(MoveWorkflow.class, MoveReview::of),
-        new Review<>(MinIsrWorkflow.class, ReplicaFindingText::review),
-        new Review<>(SettingsWorkflow.class, ReplicaFindingText::review),
-        new Review<>(RecreateWorkflow.class, ReplicaFindingText::review));
+        new Review<>(MoveRepair.class, MoveReview::of),
+        new Review<>(MinIsrRepair.class, ReplicaFindingText::review),
+        new Review<>(SettingsRepair.class, ReplicaFindingText::review),
+        new Review<>(RecreateRepair.class, ReplicaFindingText::review));
   }
 
   private static Description offline(Finding<Affected> finding, Findings all) {
@@ -328,7 +328,7 @@ final class ReplicaFindingText implements FamilyText<Step> {
     };
   }
 
-  private static RepairReview review(MinIsrWorkflow lower) {
+  private static RepairReview review(MinIsrRepair lower) {
     List<String> remarks = new ArrayList<>();
     if (lower.advanced() > 0) {
       remarks.add(
@@ -362,7 +362,7 @@ final class ReplicaFindingText implements FamilyText<Step> {
         remarks);
   }
 
-  private static RepairReview review(SettingsWorkflow restore) {
+  private static RepairReview review(SettingsRepair restore) {
     List<String> warnings = new ArrayList<>();
     if (restore.blocksAgain()) {
       warnings.add(
@@ -375,7 +375,7 @@ final class ReplicaFindingText implements FamilyText<Step> {
         List.of("A value that somebody else has changed since is left as it is."));
   }
 
-  private static RepairReview review(RecreateWorkflow recreate) {
+  private static RepairReview review(RecreateRepair recreate) {
     List<String> warnings =
         new ArrayList<>(
             List.of(

@@ -14,7 +14,7 @@ import dev.kafkarecovery.journal.repairs.Rewind;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.RecoveryReport;
-import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.RecordStatus;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -66,7 +66,9 @@ public record ReportText(IncidentReport report, String cluster) {
 
   /** Nobody was watching when others elected. */
   private String foundLater() {
-    return report.latest().stream().anyMatch(one -> one.foreign().isPresent()) ? " or earlier" : "";
+    return report.latest().stream().anyMatch(one -> one.external().isPresent())
+        ? " or earlier"
+        : "";
   }
 
   /** What was changed, a sentence for each kind. */
@@ -245,7 +247,9 @@ public record ReportText(IncidentReport report, String cluster) {
                 BalanceText.open(topic.balances(), named)
                     .forEach(work -> left.add(topic.topic() + ": " + work)));
     long doubtful =
-        Fate.OPTIONAL.stream().mapToLong(fate -> net.salvaged().getOrDefault(fate, 0L)).sum();
+        RecordStatus.OPTIONAL.stream()
+            .mapToLong(status -> net.salvaged().getOrDefault(status, 0L))
+            .sum();
     if (doubtful > 0) {
       left.add(
           "Decide with their owners on %s left out."
@@ -339,7 +343,7 @@ public record ReportText(IncidentReport report, String cluster) {
           "Declared lost: %s.%s"
               .formatted(
                   Words.brokers(lost),
-                  holding.isEmpty() ? "" : " For later runs: " + MemoryText.lostOption(holding)));
+                  holding.isEmpty() ? "" : " For later runs: " + JournalText.lostOption(holding)));
     }
     report.brokers().stream()
         .collect(
@@ -361,7 +365,7 @@ public record ReportText(IncidentReport report, String cluster) {
                 notes.add(
                     (note.kind() == RecoveryReport.Note.Kind.DISMISSED ? "" : "During a run: ")
                         + ResultText.note(note)));
-    ForeignText.searched(report.searched(), report.begunAt()).ifPresent(notes::add);
+    ExternalElectionText.searched(report.searched(), report.begunAt()).ifPresent(notes::add);
     report.orders().forEach(order -> notes.add("When a run ended: " + ResultText.order(order)));
     report.topics().stream()
         .flatMap(topic -> topic.saved().stream())

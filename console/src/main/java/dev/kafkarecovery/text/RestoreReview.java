@@ -1,9 +1,9 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.operation.salvage.RestoreProposal;
-import dev.kafkarecovery.salvage.Fate;
-import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.restore.PartitionReview;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import dev.kafkarecovery.text.TextTable.Align;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -26,40 +26,40 @@ import java.util.stream.Stream;
  */
 public record RestoreReview(RestoreProposal proposal) {
   /** The classes that the operator can add, each with its control key. */
-  public static final Map<Fate, Character> KEYS =
+  public static final Map<RecordStatus, Character> KEYS =
       Collections.unmodifiableMap(
           new EnumMap<>(
               Map.of(
-                  Fate.ABANDONED,
+                  RecordStatus.ABANDONED,
                   'a',
-                  Fate.POSSIBLY_RESENT,
+                  RecordStatus.POSSIBLY_RESENT,
                   'r',
-                  Fate.OPEN_TRANSACTION,
+                  RecordStatus.OPEN_TRANSACTION,
                   'o',
-                  Fate.POSSIBLY_DELETED,
+                  RecordStatus.POSSIBLY_DELETED,
                   'd')));
 
   private static final int PREVIEW_ROWS = 200;
 
-  private static final Map<Fate, String> INCLUDING =
+  private static final Map<RecordStatus, String> INCLUDING =
       Map.of(
-          Fate.REMOVED_SINCE,
+          RecordStatus.REMOVED_SINCE,
           "--again",
-          Fate.POSSIBLY_DELETED,
+          RecordStatus.POSSIBLY_DELETED,
           "--with-possibly-deleted",
-          Fate.ABANDONED,
+          RecordStatus.ABANDONED,
           "--with-abandoned",
-          Fate.POSSIBLY_RESENT,
+          RecordStatus.POSSIBLY_RESENT,
           "--with-possibly-resent",
-          Fate.OPEN_TRANSACTION,
+          RecordStatus.OPEN_TRANSACTION,
           "--with-open-transactions");
-  private static final Map<Fate, String> EXCLUDING =
+  private static final Map<RecordStatus, String> EXCLUDING =
       Map.of(
-          Fate.ABANDONED,
+          RecordStatus.ABANDONED,
           "--skip-abandoned",
-          Fate.POSSIBLY_RESENT,
+          RecordStatus.POSSIBLY_RESENT,
           "--skip-possibly-resent",
-          Fate.OPEN_TRANSACTION,
+          RecordStatus.OPEN_TRANSACTION,
           "--skip-open-transactions");
 
   /**
@@ -68,8 +68,8 @@ public record RestoreReview(RestoreProposal proposal) {
    * @param skipOptions whether the command restores doubtful records unless it is told to skip them
    */
   public Review withOptions(Function<Cause, String> advice, boolean skipOptions) {
-    Map<Fate, String> excluding = skipOptions ? EXCLUDING : Map.of();
-    Map<Fate, String> including = new EnumMap<>(INCLUDING);
+    Map<RecordStatus, String> excluding = skipOptions ? EXCLUDING : Map.of();
+    Map<RecordStatus, String> including = new EnumMap<>(INCLUDING);
     including.keySet().removeAll(excluding.keySet());
     List<String> remarks =
         remarks(including, excluding, "--topic", "--treat-as TOPIC=ordinary, or another kind");
@@ -81,8 +81,8 @@ public record RestoreReview(RestoreProposal proposal) {
   }
 
   public Review withKeys(Instant now, boolean movesGroups) {
-    Map<Fate, String> keys = new EnumMap<>(Fate.class);
-    KEYS.forEach((fate, letter) -> keys.put(fate, "^" + letter));
+    Map<RecordStatus, String> keys = new EnumMap<>(RecordStatus.class);
+    KEYS.forEach((status, letter) -> keys.put(status, "^" + letter));
     List<String> remarks = remarks(keys, keys, "^w", "^g");
     if (!proposal.repeatingGroups().isEmpty()) {
       remarks.add(
@@ -110,10 +110,10 @@ public record RestoreReview(RestoreProposal proposal) {
         .formatted(Words.few(topics, 20));
   }
 
-  public static String label(Fate fate) {
-    return fate == Fate.OPEN_TRANSACTION
+  public static String label(RecordStatus status) {
+    return status == RecordStatus.OPEN_TRANSACTION
         ? "in open transactions"
-        : fate.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        : status.name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
   private String effect() {
@@ -132,15 +132,18 @@ public record RestoreReview(RestoreProposal proposal) {
 
   /** Each class with its count, whether it is restored, and the option or key that changes that. */
   private List<String> remarks(
-      Map<Fate, String> including, Map<Fate, String> excluding, String naming, String correcting) {
+      Map<RecordStatus, String> including,
+      Map<RecordStatus, String> excluding,
+      String naming,
+      String correcting) {
     List<String> lines = new ArrayList<>(List.of(effect(), ""));
     for (var sent : proposal.sending().entrySet()) {
       String records = Words.number(sent.getValue()) + " " + RestoreText.sentAs(sent.getKey());
       lines.add("Put back: " + records + "." + choice(sent.getKey(), excluding, "leaves them out"));
     }
-    Map<Fate, Long> skipped = proposal.skipped();
+    Map<RecordStatus, Long> skipped = proposal.skipped();
     // A record counts once, however many replicas held it.
-    skipped.remove(Fate.DUPLICATE);
+    skipped.remove(RecordStatus.DUPLICATE);
     for (var left : skipped.entrySet()) {
       String records = Words.number(left.getValue()) + " " + RestoreText.skippedAs(left.getKey());
       lines.add("Leave out: " + records + "." + choice(left.getKey(), including, "includes them"));
@@ -152,9 +155,10 @@ public record RestoreReview(RestoreProposal proposal) {
     return lines;
   }
 
-  private static String choice(Fate fate, Map<Fate, String> controls, String effect) {
-    return controls.containsKey(fate)
-        ? " %s %s %s.".formatted(RestoreText.reason(fate), controls.get(fate), effect)
+  private static String choice(
+      RecordStatus status, Map<RecordStatus, String> controls, String effect) {
+    return controls.containsKey(status)
+        ? " %s %s %s.".formatted(RestoreText.reason(status), controls.get(status), effect)
         : "";
   }
 
@@ -175,7 +179,7 @@ public record RestoreReview(RestoreProposal proposal) {
     List<PartitionReview.Sample> samples =
         proposal.partitions().stream()
             .flatMap(one -> one.samples().stream())
-            .filter(one -> one.sent() || Fate.OPTIONAL.contains(one.fate()))
+            .filter(one -> one.sent() || RecordStatus.OPTIONAL.contains(one.status()))
             .sorted(Comparator.comparingInt(one -> one.position().partition().partition()))
             .limit(PREVIEW_ROWS)
             .toList();

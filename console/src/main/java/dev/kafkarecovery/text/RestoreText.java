@@ -3,10 +3,10 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.salvage.RestoreProgress;
 import dev.kafkarecovery.operation.salvage.RestoreProposal;
-import dev.kafkarecovery.salvage.Fate;
-import dev.kafkarecovery.salvage.restore.Obstacle;
-import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.restore.PartitionReview;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -16,13 +16,13 @@ import java.util.function.Function;
 
 /** What a restore is about to do, and what it did. */
 public final class RestoreText {
-  private static final int OBSTACLES_SHOWN = 10;
+  private static final int BLOCKERS_SHOWN = 10;
 
   private RestoreText() {}
 
   /** The risk of restoring a doubtful class. */
-  static String reason(Fate fate) {
-    return switch (fate) {
+  static String reason(RecordStatus status) {
+    return switch (status) {
       case REMOVED_SINCE -> "Consumers may have read them already.";
       case ABANDONED -> "Applications have gone on without them.";
       case POSSIBLY_RESENT ->
@@ -34,15 +34,15 @@ public final class RestoreText {
     };
   }
 
-  static String sentAs(Fate fate) {
-    return fate == Fate.PENDING ? "that their topics lack" : BalanceText.fate(fate);
+  static String sentAs(RecordStatus status) {
+    return status == RecordStatus.PENDING ? "that their topics lack" : BalanceText.status(status);
   }
 
-  static String skippedAs(Fate fate) {
-    return switch (fate) {
+  static String skippedAs(RecordStatus status) {
+    return switch (status) {
       case PENDING -> "up to --resume-after";
       case RESTORED -> "that are there already";
-      default -> BalanceText.fate(fate);
+      default -> BalanceText.status(status);
     };
   }
 
@@ -95,7 +95,7 @@ public final class RestoreText {
 
   /** The partitions that cannot take all their records, with the next steps. */
   static List<String> blocked(RestoreProposal proposal, Function<Cause, String> advice) {
-    if (proposal.obstacles().isEmpty()) {
+    if (proposal.blockers().isEmpty()) {
       return List.of();
     }
     boolean counted = proposal.partitions().stream().allMatch(one -> one.blocked().isPresent());
@@ -110,16 +110,16 @@ public final class RestoreText {
                             .sum(),
                         "record")
                     : "records",
-                Words.count(proposal.obstacles().size(), "partition")));
-    lines.addAll(obstacles(proposal.obstacles(), advice));
+                Words.count(proposal.blockers().size(), "partition")));
+    lines.addAll(blockers(proposal.blockers(), advice));
     return lines;
   }
 
-  /** Each obstacle once with its partitions, and each cause's next step. */
-  public static List<String> obstacles(
-      Map<TopicPartition, Obstacle> obstacles, Function<Cause, String> advice) {
+  /** Each blocker once with its partitions, and each cause's next step. */
+  public static List<String> blockers(
+      Map<TopicPartition, RestoreBlocker> blockers, Function<Cause, String> advice) {
     Map<Cause, Map<String, List<String>>> grouped = new EnumMap<>(Cause.class);
-    obstacles.forEach(
+    blockers.forEach(
         (id, one) ->
             grouped
                 .computeIfAbsent(one.cause(), any -> new LinkedHashMap<>())
@@ -129,13 +129,13 @@ public final class RestoreText {
     grouped.forEach(
         (cause, details) -> {
           details.entrySet().stream()
-              .limit(OBSTACLES_SHOWN)
+              .limit(BLOCKERS_SHOWN)
               .forEach(
                   one -> lines.add("%s: %s.".formatted(Words.few(one.getValue()), one.getKey())));
-          if (details.size() > OBSTACLES_SHOWN) {
+          if (details.size() > BLOCKERS_SHOWN) {
             lines.add(
                 "... and %s more like these."
-                    .formatted(Words.number(details.size() - OBSTACLES_SHOWN)));
+                    .formatted(Words.number(details.size() - BLOCKERS_SHOWN)));
           }
           String next = advice.apply(cause);
           if (!next.isEmpty()) {

@@ -1,14 +1,14 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.Answer;
-import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.OtherLeader;
 import dev.kafkarecovery.journal.Outage;
-import dev.kafkarecovery.operation.election.Proposal;
+import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.ControllerRule;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.ElectionResult;
@@ -38,9 +38,9 @@ public final class ResultText {
   }
 
   /**
-   * @param fate of the records that the new leader lacks
+   * @param status of the records that the new leader lacks
    */
-  private static String clause(ElectionResult result, String fate) {
+  private static String clause(ElectionResult result, String status) {
     int designated = result.election().leader();
     String leader =
         result.leader().isPresent() ? "broker " + result.leader().getAsInt() : "another broker";
@@ -48,12 +48,12 @@ public final class ResultText {
     return switch (result.code()) {
       case ELECTED ->
           result.leader().orElse(designated) == designated
-              ? "broker " + designated + " leads" + cost(result, fate)
+              ? "broker " + designated + " leads" + cost(result, status)
               : "%s took over with all records of broker %d%s"
-                  .formatted(leader, designated, cost(result, fate));
+                  .formatted(leader, designated, cost(result, status));
       case HAS_LEADER ->
           "%s is already the leader%s"
-              .formatted(leader, result.asPlanned() ? cost(result, fate) : "");
+              .formatted(leader, result.asPlanned() ? cost(result, status) : "");
       case CAME_BACK, CAME_BACK_WITH_LOSS ->
           OtherLeader.of(result)
               .map(ResultText::byItself)
@@ -122,12 +122,12 @@ public final class ResultText {
   }
 
   /** The same for a result of this proposal, which may be about empty replicas. */
-  public static String clause(ElectionResult result, Proposal proposal) {
+  public static String clause(ElectionResult result, ElectionProposal proposal) {
     List<Integer> replicas = proposal.newReplicas().get(result.id());
-    String fate = proposal.salvageDirectory().isPresent() ? "truncated" : "lost";
+    String status = proposal.salvageDirectory().isPresent() ? "truncated" : "lost";
     return replicas != null && result.code() == ResultCode.ELECTED
-        ? "recreated empty on " + Words.brokers(replicas) + cost(result, fate)
-        : clause(result, fate);
+        ? "recreated empty on " + Words.brokers(replicas) + cost(result, status)
+        : clause(result, status);
   }
 
   /** How an outage ended, by the journal alone. */
@@ -222,7 +222,7 @@ public final class ResultText {
   }
 
   /** {@code 43 elected, 0 had a leader, 0 failed}. An unverified election is not called failed. */
-  public static String totals(RecoveryReport report, Proposal proposal) {
+  public static String totals(RecoveryReport report, ElectionProposal proposal) {
     long elected = report.count(Outcome.ELECTED);
     long led = report.count(Outcome.NOT_NEEDED);
     long unknown = report.count(Outcome.UNKNOWN);
@@ -242,11 +242,11 @@ public final class ResultText {
   }
 
   /** What the election cost, as it was agreed to; empty if nothing. */
-  private static String cost(ElectionResult result, String fate) {
+  private static String cost(ElectionResult result, String status) {
     Optional<DataLoss> loss = result.election().basis().map(Basis::loss);
     String lost =
         loss.filter(one -> !one.none())
-            .map(one -> "; " + fate + ": " + DecisionText.loss(one))
+            .map(one -> "; " + status + ": " + DecisionText.loss(one))
             .orElse("");
     return loss.filter(one -> one.abandoned() > 0)
         .map(
@@ -261,7 +261,7 @@ public final class ResultText {
   private static String byItself(OtherLeader other) {
     int leader = other.broker();
     PartitionState seen = other.seen();
-    Impact impact = other.impact(Dependents.UNKNOWN);
+    Impact impact = other.impact(AffectedClients.UNKNOWN);
     DataLoss loss = impact.loss();
     if (!seen.lastInSync().contains(leader)) {
       return "broker %d was not in sync and was elected from elsewhere; lost: %s"

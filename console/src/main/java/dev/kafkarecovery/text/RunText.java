@@ -3,8 +3,8 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.NotStartedException;
-import dev.kafkarecovery.operation.election.ExecutionListener.Step;
-import dev.kafkarecovery.operation.election.Proposal;
+import dev.kafkarecovery.operation.election.ElectionProposal;
+import dev.kafkarecovery.operation.election.ExecutionListener.Phase;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.RecoveryReport;
 import dev.kafkarecovery.plan.ResultCode;
@@ -99,7 +99,7 @@ public final class RunText {
                     : ResultText.cause(failure));
   }
 
-  public static String step(Step step) {
+  public static String step(Phase step) {
     return switch (step) {
       case CHECKING -> "Rechecking the partitions ...";
       case SAVING_RECORDS -> "Saving records ...";
@@ -127,7 +127,7 @@ public final class RunText {
     return String.join(", ", parts);
   }
 
-  public static String totals(RecoveryReport report, Proposal proposal) {
+  public static String totals(RecoveryReport report, ElectionProposal proposal) {
     return "Last run: %s.".formatted(ResultText.totals(report, proposal));
   }
 

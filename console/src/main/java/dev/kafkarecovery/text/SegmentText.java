@@ -2,7 +2,7 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.operation.salvage.RemoteLoss;
 import dev.kafkarecovery.operation.salvage.RemoteSurvey;
-import dev.kafkarecovery.operation.salvage.SegmentWorkflow;
+import dev.kafkarecovery.operation.salvage.SegmentOperation;
 import dev.kafkarecovery.salvage.RemoteSegment;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.text.TextTable.Align;
@@ -149,9 +149,9 @@ public final class SegmentText {
   }
 
   /** What went wrong while saving. */
-  public static List<String> problems(SegmentWorkflow.Collected collected) {
+  public static List<String> problems(SegmentOperation.Collected collected) {
     List<String> lines = new ArrayList<>();
-    collected.failed().forEach((id, why) -> lines.add(CollectText.notSaved(id, why)));
+    collected.failed().forEach((id, why) -> lines.add(SaveText.notSaved(id, why)));
     collected.journalFailure().map(ReportText::notRecorded).ifPresent(lines::add);
     return lines;
   }

@@ -66,15 +66,15 @@ public record StepCommands(Advice advice, Step step, String connection) {
                   .flatMap(ClusterSnapshot::controllers)
                   .filter(Controllers::zooKeeper)
                   .isPresent()
-              ? run("Once ZooKeeper and the controller work", look())
+              ? run("Once ZooKeeper and the controller work", checkAgain())
               : run("For the steps", Verb.QUORUM.command());
       case SAVE_DIFFERENCES ->
           List.of(
               line("Run", collect(advice.stopped().differences().directory()) + " --differences"),
-              line("Afterwards", look()));
+              line("Afterwards", checkAgain()));
       case SAVE -> save();
       case READ_DISK -> readDisks();
-      case SUPPLY_DIRS -> List.of(withDisks(look()));
+      case SUPPLY_DIRS -> List.of(withDisks(checkAgain()));
       case STOP_STARTING,
           STOP_EMPTY_LEADER,
           START,
@@ -84,13 +84,13 @@ public record StepCommands(Advice advice, Step step, String connection) {
           AWAIT_LEADER,
           AWAIT_ELECTIONS,
           SAVE_LATER ->
-          run("Afterwards", look());
+          run("Afterwards", checkAgain());
       case FIX ->
           hasDisks()
-              ? run("A check begins with the fault and its fix. Repeat it afterwards", look())
-              : List.of(withDisks(look()));
+              ? run("A check begins with the fault and its fix. Repeat it afterwards", checkAgain())
+              : List.of(withDisks(checkAgain()));
       case START_AT_RISK, START_UNCOMPARED, SETTLE_VERDICT, CHECK_PROCESS, KEEP_DOWN ->
-          run("A check shows the verdict on its start. Repeat it afterwards", look());
+          run("A check shows the verdict on its start. Repeat it afterwards", checkAgain());
       case INSPECT, FIX_LOG, REPAIR_DIRS ->
           run("For the reasons", partitions(List.of()) + " --details");
       case COPY_SEGMENTS ->
@@ -106,7 +106,7 @@ public record StepCommands(Advice advice, Step step, String connection) {
       case CHECK ->
           advice.cluster().isPresent()
               ? run("Run", Verb.CHECK.command())
-              : List.of(line("Once a broker answers", look()), withDisks(look()));
+              : List.of(line("Once a broker answers", checkAgain()), withDisks(checkAgain()));
       case FINDING -> {
         StepText text =
             new StepText(step.finding().orElseThrow().step(), advice.findings().orElseThrow());
@@ -134,12 +134,12 @@ public record StepCommands(Advice advice, Step step, String connection) {
   private List<Instruction> readDisks() {
     if (advice.cluster().isEmpty()) {
       return List.of(
-          withDisks(look()),
+          withDisks(checkAgain()),
           Instruction.remark("If a disk cannot be read, begin with the broker that stopped last."));
     }
     return step.returnWhole() > 0
-        ? List.of(withDisks(look()), Instruction.remark(VerdictText.WITHOUT_DISKS))
-        : List.of(withDisks(look()));
+        ? List.of(withDisks(checkAgain()), Instruction.remark(VerdictText.WITHOUT_DISKS))
+        : List.of(withDisks(checkAgain()));
   }
 
   private Instruction withDisks(String command) {
@@ -207,7 +207,7 @@ public record StepCommands(Advice advice, Step step, String connection) {
   }
 
   /** A check knows only those lost brokers that an election or the console has journalled. */
-  private String look() {
+  private String checkAgain() {
     boolean allLed = advice.cluster().isPresent() && advice.partitions().decisions().isEmpty();
     return advice.lost().isEmpty() || allLed ? Verb.CHECK.command() : partitions(List.of());
   }
@@ -224,7 +224,7 @@ public record StepCommands(Advice advice, Step step, String connection) {
   private String lostOption(List<Integer> alsoLost) {
     Set<Integer> lost = new TreeSet<>(advice.lost());
     lost.addAll(alsoLost);
-    return lost.isEmpty() ? "" : " " + MemoryText.lostOption(lost);
+    return lost.isEmpty() ? "" : " " + JournalText.lostOption(lost);
   }
 
   private List<Instruction> run(String when, String command) {

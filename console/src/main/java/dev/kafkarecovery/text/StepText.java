@@ -13,7 +13,7 @@ public final class StepText {
 
   public StepText(NextStep step, Findings all) {
     this.step = step;
-    words = Families.words(step, all);
+    words = FindingTexts.words(step, all);
   }
 
   /** The lead of a step that needs nothing from the operator first. */

@@ -16,7 +16,7 @@ import dev.kafkarecovery.journal.WriteAccess;
 import dev.kafkarecovery.journal.repairs.RepairChange;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.ElectionResult;
-import dev.kafkarecovery.plan.ForeignElection;
+import dev.kafkarecovery.plan.ExternalElection;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.ResultCode;
@@ -68,13 +68,13 @@ record TopicText(IncidentReport report) {
         named,
         outage ->
             outage
-                .foreign()
+                .external()
                 .map(
                     one ->
                         (one.elected().isPresent()
                                 ? "unclean election by somebody else: "
                                 : "its leader lacks committed records: ")
-                            + ForeignText.election(one, report.begunAt())
+                            + ExternalElectionText.election(one, report.begunAt())
                             + "."),
         facts);
     byPartitions(
@@ -82,7 +82,7 @@ record TopicText(IncidentReport report) {
         named,
         outage ->
             Optional.of(outage)
-                .filter(one -> failed(one) && one.foreign().isEmpty())
+                .filter(one -> failed(one) && one.external().isEmpty())
                 .map(one -> outcome(topic.topic(), one) + "."),
         facts);
     byPartitions(
@@ -95,7 +95,7 @@ record TopicText(IncidentReport report) {
                     one ->
                         "recreated empty."
                             + (topic.topic().equals(ClusterHealth.OFFSETS)
-                                ? " " + ForeignText.COMMITS_DESTROYED
+                                ? " " + ExternalElectionText.COMMITS_DESTROYED
                                 : "")),
         facts);
     otherEffects(topic, net, facts);
@@ -134,7 +134,7 @@ record TopicText(IncidentReport report) {
     table.accept(!topic.saved().isEmpty() || !copies(topic).isEmpty(), () -> salvage(topic));
     table.accept(
         topic.balances().stream()
-            .anyMatch(one -> !one.fates().isEmpty() || !one.remote().isEmpty()),
+            .anyMatch(one -> !one.statuses().isEmpty() || !one.remote().isEmpty()),
         () -> BalanceText.ranges(topic.balances()));
     return lines;
   }
@@ -296,7 +296,7 @@ record TopicText(IncidentReport report) {
             .noneMatch(
                 found ->
                     HIDING_COMMITS.contains(found.kind())
-                        || Families.entry(found.kind())
+                        || FindingTexts.entry(found.kind())
                             .filter(entry -> entry.kind().stage() != Stage.TRANSACTIONS)
                             .isEmpty());
   }
@@ -367,7 +367,7 @@ record TopicText(IncidentReport report) {
                   : "");
       case RECREATED_EMPTY -> "recreated empty on " + leader;
       case RETURNED ->
-          outage.foreign().flatMap(ForeignElection::elected).isPresent()
+          outage.external().flatMap(ExternalElection::elected).isPresent()
               ? leader + " elected uncleanly by somebody else"
               : leader
                   + " became leader without an election by this tool"

@@ -3,10 +3,10 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.NextStep;
-import dev.kafkarecovery.check.transactions.AbandonWorkflow;
-import dev.kafkarecovery.check.transactions.EpochWorkflow;
+import dev.kafkarecovery.check.transactions.AbandonRepair;
+import dev.kafkarecovery.check.transactions.ProducerEpochRepair;
 import dev.kafkarecovery.check.transactions.TransactionCheck;
-import dev.kafkarecovery.check.transactions.TransactionsWorkflow;
+import dev.kafkarecovery.check.transactions.TransactionsRepair;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.PartitionHealth;
@@ -87,9 +87,9 @@ final class TransactionFindingText implements FamilyText<TransactionCheck.Step> 
   @Override
   public List<Review<?>> reviews() {
     return List.of(
-        new Review<>(TransactionsWorkflow.class, TransactionFindingText::review),
-        new Review<>(EpochWorkflow.class, TransactionFindingText::review),
-        new Review<>(AbandonWorkflow.class, TransactionFindingText::review));
+        new Review<>(TransactionsRepair.class, TransactionFindingText::review),
+        new Review<>(ProducerEpochRepair.class, TransactionFindingText::review),
+        new Review<>(AbandonRepair.class, TransactionFindingText::review));
   }
 
   private static Description hanging(Finding<BlockingTransaction> finding, Findings all) {
@@ -162,7 +162,7 @@ final class TransactionFindingText implements FamilyText<TransactionCheck.Step> 
     return new Description("producers cannot start", explanation, lines);
   }
 
-  private static RepairReview review(TransactionsWorkflow transactions) {
+  private static RepairReview review(TransactionsRepair transactions) {
     List<String> warnings = new ArrayList<>();
     if (transactions.mayBeLive()) {
       warnings.add(
@@ -179,7 +179,7 @@ final class TransactionFindingText implements FamilyText<TransactionCheck.Step> 
             "Consumers can then read on. Left open, these records would become part of their producer's next commit."));
   }
 
-  private static RepairReview review(EpochWorkflow raise) {
+  private static RepairReview review(ProducerEpochRepair raise) {
     return new RepairReview(
         raise,
         "Raise the epochs of " + Words.count(raise.planned(), "transactional ID"),
@@ -189,7 +189,7 @@ final class TransactionFindingText implements FamilyText<TransactionCheck.Step> 
             "Each ID is fenced once for every epoch that its coordinator is behind. Committed records stay."));
   }
 
-  private static RepairReview review(AbandonWorkflow abandon) {
+  private static RepairReview review(AbandonRepair abandon) {
     return new RepairReview(
         abandon,
         "Abandon " + Words.count(abandon.planned(), "transactional ID"),

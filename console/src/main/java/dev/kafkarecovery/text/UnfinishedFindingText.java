@@ -6,7 +6,7 @@ import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.Unread;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
-import dev.kafkarecovery.check.unfinished.DismissWorkflow;
+import dev.kafkarecovery.check.unfinished.DismissRepair;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
@@ -80,7 +80,7 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
 
   @Override
   public List<Review<?>> reviews() {
-    return List.of(new Review<>(DismissWorkflow.class, UnfinishedFindingText::review));
+    return List.of(new Review<>(DismissRepair.class, UnfinishedFindingText::review));
   }
 
   static String produce(Path directory) {
@@ -147,11 +147,11 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
   private static Description unread(Finding<Unread> finding, Findings all) {
     List<String> lines = new ArrayList<>();
     if (!all.unread(Unread.Source.GAP).isEmpty()) {
-      lines.addAll(GapText.sentences(all.health().cluster()));
+      lines.addAll(MissingEvidenceText.sentences(all.health().cluster()));
     }
     lines.addAll(all.unread(Unread.Source.CHECK));
     List<String> journals = all.unread(Unread.Source.JOURNAL);
-    journals.forEach(what -> lines.add(MemoryText.unread(what)));
+    journals.forEach(what -> lines.add(JournalText.unread(what)));
     return new Description(
         "unknown",
         "Problems may be hidden until these can be read.",
@@ -166,7 +166,7 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
     return Optional.of(new Dismissal(lead, work));
   }
 
-  private static RepairReview review(DismissWorkflow dismiss) {
+  private static RepairReview review(DismissRepair dismiss) {
     return new RepairReview(
         dismiss,
         "Dismiss " + Words.count(dismiss.planned(), "finding"),

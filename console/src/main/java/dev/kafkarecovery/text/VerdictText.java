@@ -394,7 +394,7 @@ public final class VerdictText {
    */
   public static String warning(StartAdvice advice, boolean starting) {
     StartVerdict verdict = advice.outcome();
-    if (advice.step() == StartAdvice.Step.SAVE) {
+    if (advice.step() == StartAdvice.Need.SAVE) {
       return (starting ? "STOP IT" : "DO NOT START") + ": would truncate unsaved records";
     }
     for (StartRisk risk : verdict.risks()) {
@@ -423,7 +423,7 @@ public final class VerdictText {
   }
 
   /** What to do about the broker of a row that is not declared lost. */
-  static String clause(StartAdvice.Step step) {
+  static String clause(StartAdvice.Need step) {
     return switch (step) {
       case START -> "start it, or declare it lost";
       case START_AT_RISK -> "start it; f shows the risk";

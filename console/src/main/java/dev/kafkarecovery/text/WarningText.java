@@ -53,7 +53,7 @@ public final class WarningText {
                               uptime ->
                                   " It was %s, and is back since %s."
                                       .formatted(
-                                          MemoryText.drops(uptime), Words.moment(uptime.since())))
+                                          JournalText.drops(uptime), Words.moment(uptime.since())))
                           .orElse("");
               if (headline.isPresent()) {
                 notices.add(new Notice(headline.get(), sentence, ids));

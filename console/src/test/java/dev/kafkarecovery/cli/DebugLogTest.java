@@ -46,9 +46,9 @@ final class DebugLogTest {
         .containsSubsequence(
             "kafka-clients",
             "--lost-brokers=3",
-            "ElectionWorkflow",
+            "ElectionOperation",
             "run-started",
-            "ElectionWorkflow",
+            "ElectionOperation",
             "exit status 0");
     assertThat(
             PosixFilePermissions.toString(

@@ -52,7 +52,7 @@ final class DrawnIncident {
 
   private final int seed;
   private final Path folder;
-  private final WorkflowRig rig;
+  private final OperationRig rig;
   private final Random random;
   private final Map<Integer, DiskFolder> disks = new TreeMap<>();
   private final Set<Integer> given = new TreeSet<>(STOPPED);
@@ -64,7 +64,7 @@ final class DrawnIncident {
     this.seed = seed;
     this.folder = folder;
     random = new Random(new SplittableRandom(seed).nextLong());
-    rig = new WorkflowRig(folder);
+    rig = new OperationRig(folder);
     rig.tools.clusters =
         (client, addOns, read, clock) -> {
           read.check(FakeCluster.ID);
@@ -230,12 +230,13 @@ final class DrawnIncident {
   /** Gives all that it printed. */
   String run(String command) throws IOException {
     String[] words = command.split(" ", 2);
-    Rig.Run run = rig.tools.program(words[0], WorkflowRig.with(words[1].split(" ", -1), sources()));
+    Rig.Run run =
+        rig.tools.program(words[0], OperationRig.with(words[1].split(" ", -1), sources()));
     return run.out() + run.err();
   }
 
   HeadlessConsole console() throws IOException {
-    return rig.console(WorkflowRig.with(sources(), "--read-only"));
+    return rig.console(OperationRig.with(sources(), "--read-only"));
   }
 
   private String[] sources() throws IOException {

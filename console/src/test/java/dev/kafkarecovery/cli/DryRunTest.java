@@ -26,7 +26,7 @@ final class DryRunTest {
     Set<String> seen = new HashSet<>();
     for (int seed = 0; seed < 150; seed++) {
       Random random = new Random(seed);
-      WorkflowRig rig = new WorkflowRig(folder.resolve("" + seed));
+      OperationRig rig = new OperationRig(folder.resolve("" + seed));
       rig.cluster.put(random(random, 0), random(random, 1));
       if (random.nextBoolean()) {
         rig.tools.recovery(
@@ -54,11 +54,11 @@ final class DryRunTest {
         {"--journal", "@no/journal"}
       };
       String[] options =
-          WorkflowRig.with(choices[random.nextInt(choices.length)], "--output", "json");
+          OperationRig.with(choices[random.nextInt(choices.length)], "--output", "json");
       Function<String[], Rig.Run> command = random.nextInt(4) == 0 ? rig::recover : rig::elect;
 
       List<String> before = rig.tools.files().stream().map(rig.tools::sized).toList();
-      Rig.Run dry = command.apply(WorkflowRig.with(options, "--dry-run"));
+      Rig.Run dry = command.apply(OperationRig.with(options, "--dry-run"));
       assertThat(rig.tools.nothingSent()).isTrue();
       assertThat(rig.tools.files().stream().map(rig.tools::sized))
           .containsExactlyElementsOf(before);
@@ -121,7 +121,7 @@ final class DryRunTest {
 
   @Test
   void json_shows_the_leader_of_the_plan_and_its_loss() throws IOException {
-    WorkflowRig rig = new WorkflowRig(folder);
+    OperationRig rig = new OperationRig(folder);
     rig.cluster.put(partition("t", 0).onDisk(1, "0:100").alive(2, "0:90").alive(3, "0:100").isr(1));
     rig.tools.file("plan.json", "{partitions:[{topic:\"t\",partition:0,designatedLeader:2}]}");
 
@@ -133,7 +133,7 @@ final class DryRunTest {
 
   @Test
   void plan_that_was_made_with_a_disk_is_refused_without_it() throws IOException {
-    WorkflowRig rig = new WorkflowRig(folder);
+    OperationRig rig = new OperationRig(folder);
     rig.cluster.put(partition("t", 0).onDisk(4, "0:765").alive(2, "0:100").isr(4));
     rig.tools.recovery(
         "--all-offline-partitions",

@@ -22,11 +22,11 @@ final class EarlierStepsTest {
   private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
 
   @TempDir private Path folder;
-  private WorkflowRig rig;
+  private OperationRig rig;
 
   @BeforeEach
   void electWithout50Records() throws IOException {
-    rig = new WorkflowRig(folder);
+    rig = new OperationRig(folder);
     rig.tools.clusters =
         (client, addOns, disks, clock) -> {
           disks.check(FakeCluster.ID);

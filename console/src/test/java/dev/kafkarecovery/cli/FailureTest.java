@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class FailureTest {
   @TempDir private Path folder;
   private RestoreRig incident;
-  private WorkflowRig rig;
+  private OperationRig rig;
 
   @BeforeEach
   void start() throws IOException {
@@ -38,7 +38,7 @@ final class FailureTest {
   private Rig.Run collect(String... more) {
     return rig.tools.run(
         SalvageCommand::new,
-        WorkflowRig.with(new String[] {"collect", "@saved", "--log-dirs", "@disk"}, more));
+        OperationRig.with(new String[] {"collect", "@saved", "--log-dirs", "@disk"}, more));
   }
 
   private static Runnable faultOnce() {

@@ -4,7 +4,7 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster.Call;
 import dev.kafkarecovery.fake.Partitions;
@@ -22,11 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** The report over several runs of the tools and the console. */
 final class IncidentReportTest {
   @TempDir Path folder;
-  private WorkflowRig rig;
+  private OperationRig rig;
 
   @BeforeEach
   void make_a_cluster() throws IOException {
-    rig = new WorkflowRig(folder);
+    rig = new OperationRig(folder);
   }
 
   private static Partitions losing30(int number) {
@@ -72,7 +72,7 @@ final class IncidentReportTest {
                 .out())
         .contains("| 30 records | 100-129 |", "| unknown (broker 1) | from 110 | after ");
     assertThat(Instant.parse(topic.at("/saved/0/span/lastWrite").asText()).toEpochMilli())
-        .isEqualTo(WorkflowRig.FIRST_WRITE_MS + 129_000);
+        .isEqualTo(OperationRig.FIRST_WRITE_MS + 129_000);
     assertThat(rig.console().press("l"))
         .as("a console that is opened later")
         .contains("30 records were counted as truncated", "broker 1 were not read");
@@ -119,7 +119,8 @@ final class IncidentReportTest {
         losing30(0).with(one -> one.withLog(one.log().map(log -> log.sparseIf(true)))),
         partition("u", 0).dead(4).alive(1, "0:150").alive(2, "0:100 2:120").isr(4));
     rig.cluster.commit(
-        new Dependents(Map.of(new TopicPartition("u", 0), Map.of("audit", 150L)), Map.of(), true));
+        new AffectedClients(
+            Map.of(new TopicPartition("u", 0), Map.of("audit", 150L)), Map.of(), true));
 
     assertThat(rig.recover().out()).contains("up to 30 records");
     assertThat(rig.state(".md")).contains("up to 30", "audit").doesNotContain("at least");

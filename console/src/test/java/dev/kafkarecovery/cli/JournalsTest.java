@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class JournalsTest {
   @TempDir Path folder;
   private RestoreRig incident;
-  private WorkflowRig rig;
+  private OperationRig rig;
   private Path state;
 
   @BeforeEach
@@ -54,7 +54,7 @@ final class JournalsTest {
   }
 
   private List<String> findings(String... more) {
-    return repair(WorkflowRig.with(new String[] {"check", "--output", "json"}, more))
+    return repair(OperationRig.with(new String[] {"check", "--output", "json"}, more))
         .tree()
         .get("findings")
         .findValuesAsText("kind");

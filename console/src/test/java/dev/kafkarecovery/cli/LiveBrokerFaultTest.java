@@ -22,12 +22,12 @@ final class LiveBrokerFaultTest {
   private static final String FAILED_LOAD =
       "[2026-11-29 12:00:02,000] ERROR [GroupCoordinator id=1] Failed to load metadata from __consumer_offsets-0 with epoch 2";
 
-  private WorkflowRig rig;
+  private OperationRig rig;
   private FakeRepairs kafka;
 
   @BeforeEach
   void lead(@TempDir Path folder) throws IOException {
-    rig = new WorkflowRig(folder);
+    rig = new OperationRig(folder);
     kafka = rig.cluster.repairs();
     rig.cluster.put(
         partition("orders", 0).alive(1, "0:100").alive(2, "0:100").leader(1).isr(1, 2),

@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class NetResultTest {
   @TempDir private Path folder;
   private RestoreRig incident;
-  private WorkflowRig rig;
+  private OperationRig rig;
 
   @BeforeEach
   void start() throws IOException {
@@ -308,7 +308,7 @@ final class NetResultTest {
                 .nodes()
                 .get(3)
                 .step())
-        .isEqualTo(StartAdvice.Step.START);
+        .isEqualTo(StartAdvice.Need.START);
   }
 
   /** The console sees the partition offline, and then with a leader. */
@@ -533,7 +533,7 @@ final class NetResultTest {
 
   @ParameterizedTest
   @CsvSource({"12, NOT_TRUNCATED", "11, PENDING"})
-  void saved_records_are_not_truncated_if_their_broker_is_elected_with_them(int end, String fate)
+  void saved_records_are_not_truncated_if_their_broker_is_elected_with_them(int end, String status)
       throws IOException {
     incident.leaveRecordsOnDisk();
     rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:12").isr(3));
@@ -543,7 +543,7 @@ final class NetResultTest {
     rig.recover();
 
     assertThat(rig.report().findValuesAsText("state")).containsExactly("ELECTED");
-    assertThat(rig.report().findValuesAsText("fate")).containsExactly(fate);
+    assertThat(rig.report().findValuesAsText("fate")).containsExactly(status);
   }
 
   @ParameterizedTest

@@ -66,7 +66,7 @@ final class NextCommandPropertyTest {
             "UNKNOWN");
   }
 
-  private void follow(int seed, WorkflowRig rig, Set<String> seen) throws IOException {
+  private void follow(int seed, OperationRig rig, Set<String> seen) throws IOException {
     Set<String> useless = new HashSet<>();
     JsonNode before = findings(rig);
     for (int step = 0; ; step++) {
@@ -107,7 +107,7 @@ final class NextCommandPropertyTest {
   }
 
   /** Whether something can stop a repair that no check shows beforehand. */
-  private static boolean obstructed(WorkflowRig rig) {
+  private static boolean obstructed(OperationRig rig) {
     FakeRepairs kafka = rig.cluster.repairs();
     return !kafka.applies || !kafka.copies || !kafka.freeBytes.isEmpty() || !kafka.silent.isEmpty();
   }
@@ -123,7 +123,7 @@ final class NextCommandPropertyTest {
     }
   }
 
-  private static JsonNode findings(WorkflowRig rig) throws IOException {
+  private static JsonNode findings(OperationRig rig) throws IOException {
     return new ObjectMapper()
         .readTree(rig.tools.run(RepairCommand::new, "check", "--output=json").out())
         .get("findings");
@@ -146,8 +146,8 @@ final class NextCommandPropertyTest {
         .split("\0", -1);
   }
 
-  private static WorkflowRig incident(Random random, Path folder) throws IOException {
-    WorkflowRig rig = new WorkflowRig(folder);
+  private static OperationRig incident(Random random, Path folder) throws IOException {
+    OperationRig rig = new OperationRig(folder);
     rig.tools.ascii = random.nextBoolean();
     FakeRepairs kafka = rig.cluster.repairs();
     kafka.defaultMinIsr =
@@ -215,7 +215,7 @@ final class NextCommandPropertyTest {
   }
 
   /** What happened between the elections and the first check. */
-  private static void complicate(Random random, WorkflowRig rig, TopicPartition id) {
+  private static void complicate(Random random, OperationRig rig, TopicPartition id) {
     FakeRepairs kafka = rig.cluster.repairs();
     boolean led = !rig.cluster.state(id).offline();
     if (random.nextInt(4) == 0) {
@@ -260,7 +260,7 @@ final class NextCommandPropertyTest {
     }
   }
 
-  private static void killAMove(Random random, WorkflowRig rig) {
+  private static void killAMove(Random random, OperationRig rig) {
     FakeRepairs kafka = rig.cluster.repairs();
     AtomicInteger steps = new AtomicInteger(3 + random.nextInt(25));
     kafka.step =

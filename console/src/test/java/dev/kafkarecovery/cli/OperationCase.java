@@ -6,16 +6,16 @@ import static dev.kafkarecovery.cli.RestoreRig.plain;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import dev.kafkarecovery.check.brokers.RefreshWorkflow;
-import dev.kafkarecovery.check.groups.OffsetsWorkflow;
-import dev.kafkarecovery.check.replicas.MinIsrWorkflow;
-import dev.kafkarecovery.check.replicas.MoveWorkflow;
-import dev.kafkarecovery.check.replicas.RecreateWorkflow;
-import dev.kafkarecovery.check.replicas.SettingsWorkflow;
-import dev.kafkarecovery.check.transactions.AbandonWorkflow;
-import dev.kafkarecovery.check.transactions.EpochWorkflow;
-import dev.kafkarecovery.check.transactions.TransactionsWorkflow;
-import dev.kafkarecovery.check.unfinished.DismissWorkflow;
+import dev.kafkarecovery.check.brokers.CoordinatorRepair;
+import dev.kafkarecovery.check.groups.OffsetsRepair;
+import dev.kafkarecovery.check.replicas.MinIsrRepair;
+import dev.kafkarecovery.check.replicas.MoveRepair;
+import dev.kafkarecovery.check.replicas.RecreateRepair;
+import dev.kafkarecovery.check.replicas.SettingsRepair;
+import dev.kafkarecovery.check.transactions.AbandonRepair;
+import dev.kafkarecovery.check.transactions.ProducerEpochRepair;
+import dev.kafkarecovery.check.transactions.TransactionsRepair;
+import dev.kafkarecovery.check.unfinished.DismissRepair;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -28,12 +28,12 @@ import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;
-import dev.kafkarecovery.operation.election.ElectionWorkflow;
-import dev.kafkarecovery.operation.election.EmptyReplicasWorkflow;
-import dev.kafkarecovery.operation.election.OrderRestoreWorkflow;
-import dev.kafkarecovery.operation.salvage.CollectWorkflow;
-import dev.kafkarecovery.operation.salvage.RestoreWorkflow;
-import dev.kafkarecovery.operation.salvage.SegmentWorkflow;
+import dev.kafkarecovery.operation.election.ElectionOperation;
+import dev.kafkarecovery.operation.election.EmptyReplicasOperation;
+import dev.kafkarecovery.operation.election.OrderRestoreOperation;
+import dev.kafkarecovery.operation.salvage.RestoreOperation;
+import dev.kafkarecovery.operation.salvage.SaveOperation;
+import dev.kafkarecovery.operation.salvage.SegmentOperation;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -51,13 +51,13 @@ import java.util.function.Consumer;
 /** A situation for each operation, with its command, its row in the console and its consent. */
 enum OperationCase {
   ELECT(
-      ElectionWorkflow.class,
+      ElectionOperation.class,
       "kafka-recovery elect --salvage-dir none --all-offline-partitions",
       "",
       "elect 1",
       incident -> incident.rig.cluster.put(pay().alive(1, "0:10").dead(3).isr(3))),
   RECREATE(
-      EmptyReplicasWorkflow.class,
+      EmptyReplicasOperation.class,
       "kafka-recovery elect --salvage-dir none --all-offline-partitions --create-empty-replicas --lost-brokers 3",
       "",
       "empty 1",
@@ -65,13 +65,13 @@ enum OperationCase {
           incident.rig.cluster.put(
               pay().dead(3).isr(3), partition("other", 0).alive(1, "0:1").leader(1).isr(1))),
   RESTORE_ORDER(
-      OrderRestoreWorkflow.class,
+      OrderRestoreOperation.class,
       "kafka-recovery repair order " + OperationCase.JOURNAL,
       "the replica order",
       "y",
       OperationCase::killAnElection),
   MOVE(
-      MoveWorkflow.class,
+      MoveRepair.class,
       "kafka-recovery repair replicas --lost-brokers 3 --lower-replication-factor",
       "Move replicas",
       "lower 1",
@@ -80,7 +80,7 @@ enum OperationCase {
         incident.rig.cluster.repairs().copies = true;
       }),
   LOWER_MIN_ISR(
-      MinIsrWorkflow.class,
+      MinIsrRepair.class,
       "kafka-recovery repair min-isr",
       "move replicas",
       "min-isr 1",
@@ -89,7 +89,7 @@ enum OperationCase {
         incident.rig.cluster.repairs().defaultMinIsr = OptionalInt.of(2);
       }),
   ADVANCE(
-      MinIsrWorkflow.class,
+      MinIsrRepair.class,
       "kafka-recovery repair min-isr --advance-only",
       "high watermark",
       "y",
@@ -98,13 +98,13 @@ enum OperationCase {
         incident.rig.cluster.repairs().stalled.add(PAY);
       }),
   RESTORE_SETTINGS(
-      SettingsWorkflow.class,
+      SettingsRepair.class,
       "kafka-recovery repair min-isr --restore",
       "temporary setting",
       "y",
       OperationCase::lowerMinIsrAndRecover),
   REWIND(
-      OffsetsWorkflow.class,
+      OffsetsRepair.class,
       "kafka-recovery repair offsets",
       "past the truncation offset",
       "y",
@@ -113,7 +113,7 @@ enum OperationCase {
         incident.rig.cluster.repairs().committed("billing", PAY, 50);
       }),
   ABORT(
-      TransactionsWorkflow.class,
+      TransactionsRepair.class,
       "kafka-recovery repair transactions",
       "hanging transaction",
       "abort 1",
@@ -122,7 +122,7 @@ enum OperationCase {
         incident.rig.cluster.repairs().transaction("payouts", PAY, "CompleteCommit");
       }),
   FENCE(
-      TransactionsWorkflow.class,
+      TransactionsRepair.class,
       "kafka-recovery repair transactions --fence=payouts",
       "still open",
       "fence 1",
@@ -132,7 +132,7 @@ enum OperationCase {
         incident.rig.recover("--journal", OperationCase.JOURNAL);
       }),
   ABANDON(
-      AbandonWorkflow.class,
+      AbandonRepair.class,
       "kafka-recovery repair transactions --abandon=payouts",
       "stuck transactional ID",
       "abandon 1",
@@ -163,7 +163,7 @@ enum OperationCase {
                                 /* stuck= */ true)))));
       }),
   RAISE_EPOCHS(
-      EpochWorkflow.class,
+      ProducerEpochRepair.class,
       "kafka-recovery repair transactions --raise-epochs",
       "set back",
       "fence 1",
@@ -182,7 +182,7 @@ enum OperationCase {
                     9));
       }),
   REFRESH(
-      RefreshWorkflow.class,
+      CoordinatorRepair.class,
       "kafka-recovery repair offsets --refresh-coordinators",
       "coordinator unavailable",
       "y",
@@ -198,7 +198,7 @@ enum OperationCase {
             .put(new TopicPartition(ClusterHealth.OFFSETS, 0), CoordinatorFault.BEHIND);
       }),
   SKIP_CORRUPT(
-      OffsetsWorkflow.class,
+      OffsetsRepair.class,
       "kafka-recovery repair offsets --skip-corrupt",
       "corrupt batch",
       "skip 1",
@@ -213,31 +213,31 @@ enum OperationCase {
             .put(1, new BatchCheck(PAY, 5, /* corrupt= */ true, OptionalLong.of(7)));
       }),
   RECREATE_FOLLOWER(
-      RecreateWorkflow.class,
+      RecreateRepair.class,
       "kafka-recovery repair replicas --recreate 2",
       "lagging replicas",
       "recreate 1",
       OperationCase::failAFollower),
   DISMISS(
-      DismissWorkflow.class,
+      DismissRepair.class,
       "kafka-recovery repair dismiss settings",
       "temporary setting",
       "dismiss 1",
       OperationCase::lowerMinIsrAndRecover),
   COLLECT(
-      CollectWorkflow.class,
+      SaveOperation.class,
       "kafka-recovery save @saved/20261129T120431Z-0 --log-dirs @disk",
       "from broker 3",
       "y",
       RestoreRig::leaveRecordsOnDisk),
   SEGMENTS(
-      SegmentWorkflow.class,
+      SegmentOperation.class,
       "kafka-recovery save @saved/20261129T120431Z-0 --segments @copies",
       "remote segments",
       "y",
       TieredRig::leaveRecordsInCopies),
   RESTORE(
-      RestoreWorkflow.class,
+      RestoreOperation.class,
       "kafka-recovery restore @saved",
       "saved record",
       "restore 2",
@@ -253,19 +253,19 @@ enum OperationCase {
   final String consent;
   private final String command;
   private final String row;
-  private final Consumer<RestoreRig> situation;
+  private final Consumer<RestoreRig> offlineCase;
 
   OperationCase(
       Class<?> operation,
       String command,
       String row,
       String consent,
-      Consumer<RestoreRig> situation) {
+      Consumer<RestoreRig> offlineCase) {
     this.operation = operation;
     this.command = command;
     this.row = row;
     this.consent = consent;
-    this.situation = situation;
+    this.offlineCase = offlineCase;
   }
 
   private static void leadAlone(RestoreRig incident) {
@@ -293,7 +293,7 @@ enum OperationCase {
   }
 
   private static void lowerMinIsrAndRecover(RestoreRig incident) {
-    LOWER_MIN_ISR.situation.accept(incident);
+    LOWER_MIN_ISR.offlineCase.accept(incident);
     LOWER_MIN_ISR.inTool(incident);
     incident.rig.cluster.put(pay().alive(1, "0:10").alive(3, "0:10").leader(1).isr(1, 3));
   }
@@ -301,7 +301,7 @@ enum OperationCase {
   RestoreRig prepare(Path folder) throws IOException {
     RestoreRig incident = new RestoreRig(folder);
     Files.createDirectories(folder.resolve(JOURNAL.substring(1)).getParent());
-    situation.accept(incident);
+    offlineCase.accept(incident);
     return incident;
   }
 
@@ -312,7 +312,7 @@ enum OperationCase {
     tools.input = consent + "\n";
     String[] words = (command + " --journal " + JOURNAL).split(" ", -1);
     return tools.program(
-        words[0], WorkflowRig.with(Arrays.copyOfRange(words, 1, words.length), more));
+        words[0], OperationRig.with(Arrays.copyOfRange(words, 1, words.length), more));
   }
 
   /** Opens its review in a console, and confirms it. */
@@ -320,7 +320,7 @@ enum OperationCase {
     List<String> options =
         new ArrayList<>(
             List.of(
-                WorkflowRig.with(
+                OperationRig.with(
                     more,
                     "--journal",
                     JOURNAL,

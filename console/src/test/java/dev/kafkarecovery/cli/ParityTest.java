@@ -9,8 +9,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import dev.kafkarecovery.advice.RepairCheck;
-import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.advice.ClusterCheck;
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.Operation;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
@@ -34,15 +34,15 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class ParityTest {
   private static final String[] SETTINGS = {"--salvage-dir", "@saved", "--lost-brokers", "4"};
 
-  private WorkflowRig tools;
-  private WorkflowRig console;
+  private OperationRig tools;
+  private OperationRig console;
 
   @BeforeEach
   void break_two_clusters(@TempDir Path folder) throws IOException {
-    tools = new WorkflowRig(folder.resolve("a"));
-    console = new WorkflowRig(folder.resolve("b"));
+    tools = new OperationRig(folder.resolve("a"));
+    console = new OperationRig(folder.resolve("b"));
     TopicPartition read = new TopicPartition("orders", 0);
-    for (WorkflowRig rig : List.of(tools, console)) {
+    for (OperationRig rig : List.of(tools, console)) {
       rig.cluster.put(
           partition("orders", 0).dead(3).alive(1, "0:90").alive(2, "0:100").isr(3),
           partition("orders", 1).onDisk(4, "0:130").alive(1, "0:100").isr(4),
@@ -52,7 +52,7 @@ final class ParityTest {
           partition("stranded", 0).onDisk(4, "0:665").isr(4));
       rig.cluster.refuse(new TopicPartition("refused", 0), "INVALID_REQUEST");
       rig.cluster.commit(
-          new Dependents(
+          new AffectedClients(
               Map.of(read, Map.of("billing", 1_304L)), Map.of(read, Map.of(2, 1)), true));
     }
   }
@@ -90,7 +90,7 @@ final class ParityTest {
    * Requests and events in their order. The console notes outages and declarations sooner, so those
    * form a set. What only serves a later run is left out.
    */
-  private static List<Collection<JsonNode>> events(WorkflowRig rig) throws IOException {
+  private static List<Collection<JsonNode>> events(OperationRig rig) throws IOException {
     List<JsonNode> ordered = new ArrayList<>();
     Set<JsonNode> outages = new HashSet<>();
     for (String text : rig.state(".jsonl").lines().toList()) {
@@ -118,7 +118,7 @@ final class ParityTest {
     Rig.Run run =
         answering("elect 4")
             .recovery(
-                WorkflowRig.with(SETTINGS, "--all-offline-partitions", "--automated-recovery"));
+                OperationRig.with(SETTINGS, "--all-offline-partitions", "--automated-recovery"));
     HeadlessConsole screen = console.console(SETTINGS);
     screen.press("a", "c");
     String review = screen.reviewInFull();
@@ -159,7 +159,7 @@ final class ParityTest {
     Rig.Run run =
         answering("empty 1")
             .recovery(
-                WorkflowRig.with(SETTINGS, "--all-offline-partitions", "--create-empty-replicas"));
+                OperationRig.with(SETTINGS, "--all-offline-partitions", "--create-empty-replicas"));
     HeadlessConsole screen = console.console(SETTINGS);
     screen.press("end", " c");
     String review = screen.reviewInFull();
@@ -207,7 +207,7 @@ final class ParityTest {
     assertThat(
             new ClassFileImporter()
                     .importPackages(
-                        Operation.class.getPackageName(), RepairCheck.class.getPackageName())
+                        Operation.class.getPackageName(), ClusterCheck.class.getPackageName())
                     .stream()
                     .filter(
                         type ->
@@ -219,7 +219,7 @@ final class ParityTest {
   }
 
   /** What is journalled about changes. The console checks more often, so evidence is left out. */
-  private static List<JsonNode> changes(WorkflowRig rig) throws IOException {
+  private static List<JsonNode> changes(OperationRig rig) throws IOException {
     if (rig.tools.files().stream()
         .noneMatch(name -> name.endsWith(".jsonl") && name.startsWith("state"))) {
       return List.of();

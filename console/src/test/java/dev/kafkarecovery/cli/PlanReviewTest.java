@@ -17,11 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 /** The replica table, and plans as a second person gets them. */
 final class PlanReviewTest {
   @TempDir Path folder;
-  private WorkflowRig rig;
+  private OperationRig rig;
 
   @BeforeEach
   void lose_the_isr() throws IOException {
-    rig = new WorkflowRig(folder);
+    rig = new OperationRig(folder);
     for (int i = 0; i < 30; i++) {
       rig.cluster.put(
           partition(i < 20 ? "orders" : "pay", i)

@@ -47,7 +47,7 @@ final class PrintedWordsTest {
   @ParameterizedTest
   @ValueSource(strings = {"bash", "sh"})
   void printed_command_settles_any_group(String shell) throws IOException {
-    WorkflowRig rig = new WorkflowRig(folder);
+    OperationRig rig = new OperationRig(folder);
     rig.cluster.put(partition("orders", 0).dead(3).alive(1, "0:100").isr(3));
     NAMES.forEach(name -> rig.cluster.repairs().unchecked.put(name, "share"));
     rig.recover();
@@ -65,7 +65,7 @@ final class PrintedWordsTest {
         .doesNotContain("GROUPS_UNCHECKED");
   }
 
-  private static String command(WorkflowRig rig) {
+  private static String command(OperationRig rig) {
     return rig.tools
         .run(RepairCommand::new, "check")
         .out()

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.CoordinatorFault;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;
@@ -32,15 +32,15 @@ final class RepairCommandTest {
   };
 
   @TempDir Path folder;
-  private WorkflowRig rig;
+  private OperationRig rig;
 
   @BeforeEach
   void lose_two_brokers() throws IOException {
     rig = broken("tools");
   }
 
-  private WorkflowRig broken(String name) throws IOException {
-    WorkflowRig made = new WorkflowRig(folder.resolve(name));
+  private OperationRig broken(String name) throws IOException {
+    OperationRig made = new OperationRig(folder.resolve(name));
     made.cluster.put(
         partition("orders", 0).dead(3).dead(4).alive(1, "0:100").isr(3),
         partition("__consumer_offsets", 0).dead(3).dead(4).alive(2, "0:9").isr(3));
@@ -84,7 +84,7 @@ final class RepairCommandTest {
             "replication factor of 2 partitions",
             "COMMITTED");
 
-    WorkflowRig console = broken("console");
+    OperationRig console = broken("console");
     HeadlessConsole screen = console.console("--lost-brokers", "3,4");
     assertThat(screen.press("c", "elect 2", "enter", "escape"))
         .contains("2 NOT WRITABLE", "Rewind, after the move")
@@ -101,9 +101,9 @@ final class RepairCommandTest {
     rig.recover();
     String journal = rig.state(".jsonl");
     for (String[] command : List.of(MOVE, new String[] {"min-isr"})) {
-      assertThat(repair(WorkflowRig.with(command, "--dry-run")).out())
+      assertThat(repair(OperationRig.with(command, "--dry-run")).out())
           .contains("2 changes would be made");
-      assertThat(repair(WorkflowRig.with(command, "--read-only", "--yes")).status()).isEqualTo(2);
+      assertThat(repair(OperationRig.with(command, "--read-only", "--yes")).status()).isEqualTo(2);
       assertThat(repair(command).err()).contains("no terminal");
     }
     rig.tools.terminal = true;
@@ -118,7 +118,8 @@ final class RepairCommandTest {
   @Test
   void exports_the_plan_in_kafkas_format() throws IOException {
     rig.recover();
-    assertThat(repair(WorkflowRig.with(MOVE, "--internal-only", "--export", "@plan.json")).status())
+    assertThat(
+            repair(OperationRig.with(MOVE, "--internal-only", "--export", "@plan.json")).status())
         .isZero();
     assertThat(new ObjectMapper().readTree(rig.tools.read("plan.json")))
         .hasToString(
@@ -188,7 +189,7 @@ final class RepairCommandTest {
             throw new FakeRepairs.Killed();
           }
         };
-    var unused = catchThrowable(() -> repair(WorkflowRig.with(MOVE, "--throttle=4KiB", "--yes")));
+    var unused = catchThrowable(() -> repair(OperationRig.with(MOVE, "--throttle=4KiB", "--yes")));
     kafka.step = () -> {};
     assertThat(repair("check").out()).contains("continue the move", "A move has begun");
     assertThat(repair("replicas", "--dry-run").out())
@@ -223,7 +224,10 @@ final class RepairCommandTest {
   @Test
   void without_a_controller_that_is_the_first_finding_and_the_only_next_step() {
     rig.recover();
-    rig.cluster.repairs().gaps.add(new Gap(Gap.Kind.CONTROLLER, "", "no response"));
+    rig.cluster
+        .repairs()
+        .gaps
+        .add(new MissingEvidence(MissingEvidence.Kind.CONTROLLER, "", "no response"));
     assertThat(repair("check").out())
         .containsSubsequence("no controller responds", "below min ISR", "bin/kafka-recovery quorum")
         .doesNotContain("bin/kafka-recovery repair replicas");
@@ -239,7 +243,7 @@ final class RepairCommandTest {
   @Test
   void the_report_names_the_rewound_groups_under_their_topic() {
     rig.recover();
-    repair(WorkflowRig.with(MOVE, "--yes"));
+    repair(OperationRig.with(MOVE, "--yes"));
     repair("offsets", "--yes");
     assertThat(repair("report").out())
         .containsSubsequence("## orders", "rewound: billing.")

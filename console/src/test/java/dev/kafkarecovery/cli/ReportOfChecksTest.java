@@ -92,7 +92,7 @@ final class ReportOfChecksTest {
 
   @Test
   void collected_records_are_counted_once(@TempDir Path other) throws IOException {
-    WorkflowRig rig = new WorkflowRig(other);
+    OperationRig rig = new OperationRig(other);
     ScenarioState state = new ScenarioState(rig, other);
     state.apply("partition orders-0 2=0:100,2:200 3=disk/0:150 leader=2 isr=2");
     state.apply("disk orders-0 broker=3 end=150");

@@ -11,7 +11,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.journal.repairs.FindingSummary;
-import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.text.BalanceText;
 import dev.kafkarecovery.text.FindingText;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
@@ -58,7 +58,8 @@ final class RestoreApplicationsTest {
     assertThat(findings())
         .contains("APPLICATION_TOPICS_TRUNCATED")
         .doesNotContain("APPLICATIONS_MUST_WAIT", "NOT_RESTORED");
-    assertThat(incident.report()).contains("1 left out", BalanceText.fate(Fate.APPLICATION_STATE));
+    assertThat(incident.report())
+        .contains("1 left out", BalanceText.status(RecordStatus.APPLICATION_STATE));
     assertThat(incident.rig.report().findValuesAsText("fate")).containsExactly("INTERNAL");
 
     incident.produce("--topic=pay");

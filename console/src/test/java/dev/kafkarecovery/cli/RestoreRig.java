@@ -26,12 +26,12 @@ final class RestoreRig {
   /** An hour before the clock of the commands. */
   static final long WRITTEN_MS = Instant.parse("2026-11-29T11:04:31Z").toEpochMilli();
 
-  final WorkflowRig rig;
+  final OperationRig rig;
   final FakeTopics leader;
   private final FakeLogs logs = new FakeLogs();
 
   RestoreRig(Path folder) throws IOException {
-    rig = new WorkflowRig(folder);
+    rig = new OperationRig(folder);
     leader = rig.cluster.topicClient();
     leader.create(PAY, pay().alive(1, "0:10").build().topicId(), 10);
     serveLogs();
@@ -109,7 +109,7 @@ final class RestoreRig {
   Rig.Run produce(String... options) {
     return rig.tools.run(
         SalvageCommand::new,
-        WorkflowRig.with(
+        OperationRig.with(
             new String[] {"produce", "@saved", "--into-source-topic", "--yes"}, options));
   }
 

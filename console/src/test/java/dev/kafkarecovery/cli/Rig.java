@@ -120,7 +120,7 @@ final class Rig {
 
   /** Runs bin/kafka-recovery with these words, and then these arguments. */
   Run verb(String words, String... arguments) {
-    return program("kafka-recovery", WorkflowRig.with(words.split(" ", -1), arguments));
+    return program("kafka-recovery", OperationRig.with(words.split(" ", -1), arguments));
   }
 
   /** Runs a program of bin/. */

@@ -1,10 +1,10 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.CoordinatorFault;
-import dev.kafkarecovery.cluster.Dependents;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
@@ -41,13 +41,13 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /** Sets up a fake cluster from the state lines of a scenario. */
 final class ScenarioState {
-  private final WorkflowRig rig;
+  private final OperationRig rig;
   private final FakeCluster cluster;
   private final FakeRepairs kafka;
   private final Path folder;
   private final Map<TopicPartition, Map<String, Long>> commitsBeforeElection = new HashMap<>();
 
-  ScenarioState(WorkflowRig rig, Path folder) {
+  ScenarioState(OperationRig rig, Path folder) {
     this.rig = rig;
     this.folder = folder;
     cluster = rig.cluster;
@@ -88,7 +88,8 @@ final class ScenarioState {
       case "advertise" -> kafka.hosts.put(Integer.valueOf(name), words.get(2));
       case "leader-error" -> kafka.errors.put(id(name), words.get(2));
       case "cannot-create" -> kafka.missing.add(new MissingTopic(name, "factor", 3, 1));
-      case "no-controller" -> kafka.gaps.add(new Gap(Gap.Kind.CONTROLLER, "", "timed out"));
+      case "no-controller" ->
+          kafka.gaps.add(new MissingEvidence(MissingEvidence.Kind.CONTROLLER, "", "timed out"));
       case "voters" -> voters(words.subList(1, words.size()));
       case "zookeeper" -> cluster.controllers(Controllers.ZOOKEEPER);
       case "silent" -> cluster.silence(Integer.parseInt(name));
@@ -155,7 +156,7 @@ final class ScenarioState {
     kafka.committed(group, id, offset, epoch < 0 ? OptionalInt.empty() : OptionalInt.of(epoch));
     if (options.containsKey("seen-before-election")) {
       commitsBeforeElection.computeIfAbsent(id, any -> new HashMap<>()).put(group, offset);
-      cluster.commit(new Dependents(commitsBeforeElection, Map.of(), /* complete= */ true));
+      cluster.commit(new AffectedClients(commitsBeforeElection, Map.of(), /* complete= */ true));
     }
   }
 

@@ -40,7 +40,7 @@ final class ScenariosTest {
     StringBuilder played = new StringBuilder();
     int count = 0;
     Path own = folder.resolve("0");
-    WorkflowRig rig = new WorkflowRig(own);
+    OperationRig rig = new OperationRig(own);
     ScenarioState state = new ScenarioState(rig, own);
     for (String line : Files.readAllLines(FOLDER.resolve(name + ".txt"))) {
       if (line.startsWith("> ")) {
@@ -49,7 +49,7 @@ final class ScenariosTest {
       played.append(line).append('\n');
       if (line.startsWith("# ")) {
         own = folder.resolve(String.valueOf(++count));
-        rig = new WorkflowRig(own);
+        rig = new OperationRig(own);
         state = new ScenarioState(rig, own);
       } else if (line.startsWith("$ ")) {
         for (String output : run(rig, line.substring(2).split(" ", -1))) {
@@ -62,7 +62,7 @@ final class ScenariosTest {
     Golden.check("console/src/test/resources/scenarios/%s.txt", name, played.toString());
   }
 
-  private static List<String> run(WorkflowRig rig, String[] command) {
+  private static List<String> run(OperationRig rig, String[] command) {
     return switch (command[0]) {
       case "elect" ->
           List.of("exit " + rig.recover(Arrays.copyOfRange(command, 1, command.length)).status());
@@ -72,7 +72,7 @@ final class ScenariosTest {
                   + rig.tools
                       .run(
                           SalvageCommand::new,
-                          WorkflowRig.with(command, "--into-source-topic", "--yes"))
+                          OperationRig.with(command, "--into-source-topic", "--yes"))
                       .status());
       case "collect" -> List.of("exit " + rig.tools.run(SalvageCommand::new, command).status());
       case "check" -> check(rig, command);
@@ -80,12 +80,12 @@ final class ScenariosTest {
     };
   }
 
-  private static JsonNode document(WorkflowRig rig, String[] command, String... more) {
-    String[] arguments = WorkflowRig.with(WorkflowRig.with(command, more), "--output=json");
+  private static JsonNode document(OperationRig rig, String[] command, String... more) {
+    String[] arguments = OperationRig.with(OperationRig.with(command, more), "--output=json");
     return rig.tools.run(RepairCommand::new, arguments).tree();
   }
 
-  private static List<String> check(WorkflowRig rig, String[] command) {
+  private static List<String> check(OperationRig rig, String[] command) {
     List<String> lines = new ArrayList<>();
     JsonNode document = document(rig, command);
     for (JsonNode finding : document.get("findings")) {
@@ -103,7 +103,7 @@ final class ScenariosTest {
     return lines;
   }
 
-  private static List<String> repair(WorkflowRig rig, String[] command) {
+  private static List<String> repair(OperationRig rig, String[] command) {
     List<String> lines = new ArrayList<>();
     JsonNode document = document(rig, command, "--yes");
     for (JsonNode change : document.get("changes")) {

@@ -30,9 +30,9 @@ final class UnattendedCommandTest {
     "REWIND, GROUPS_WILL_SKIP, offsets",
     "ABORT, HANGING_TRANSACTIONS, transactions"
   })
-  void script_gets_the_repair(OperationCase situation, String kind, String repair)
+  void script_gets_the_repair(OperationCase offlineCase, String kind, String repair)
       throws IOException {
-    assertCommand(situation.prepare(folder).rig, kind, repair);
+    assertCommand(offlineCase.prepare(folder).rig, kind, repair);
   }
 
   @ParameterizedTest
@@ -44,15 +44,16 @@ final class UnattendedCommandTest {
     "RECREATE_FOLLOWER, REPLICAS_OUT_OF_SYNC, replicas --recreate 2, check"
   })
   void only_the_operator_gets_a_repair_with_a_condition(
-      OperationCase situation, String kind, String printed, String unattended) throws IOException {
-    WorkflowRig rig = situation.prepare(folder).rig;
+      OperationCase offlineCase, String kind, String printed, String unattended)
+      throws IOException {
+    OperationRig rig = offlineCase.prepare(folder).rig;
     assertPrinted(rig, printed);
     assertCommand(rig, kind, unattended);
   }
 
   @Test
   void script_does_not_decide_an_uncertain_commit() throws IOException {
-    WorkflowRig rig = new WorkflowRig(folder);
+    OperationRig rig = new OperationRig(folder);
     rig.cluster.put(partition("orders", 0).dead(3).alive(1, "0:100").isr(3));
     rig.cluster.repairs().committed("late", ORDERS, 120);
     rig.cluster.repairs().active.add("late");
@@ -65,7 +66,7 @@ final class UnattendedCommandTest {
 
   @Test
   void script_does_not_accept_an_unchecked_group() throws IOException {
-    WorkflowRig rig = new WorkflowRig(folder);
+    OperationRig rig = new OperationRig(folder);
     rig.cluster.put(partition("orders", 0).dead(3).alive(1, "0:100").isr(3));
     rig.cluster.repairs().unchecked.put("queue", "share");
     rig.recover();
@@ -75,7 +76,7 @@ final class UnattendedCommandTest {
 
   @Test
   void script_lowers_a_minimum_that_cannot_be_met_but_does_not_dismiss_it() throws IOException {
-    WorkflowRig rig = new WorkflowRig(folder);
+    OperationRig rig = new OperationRig(folder);
     rig.cluster.put(partition("orders", 0).alive(1, "0:100").leader(1).isr(1));
     FakeRepairs kafka = rig.cluster.repairs();
     kafka.capped = false;
@@ -86,12 +87,12 @@ final class UnattendedCommandTest {
     assertCommand(rig, "TEMPORARY_SETTINGS", "check");
   }
 
-  private static void assertPrinted(WorkflowRig rig, String arguments) {
+  private static void assertPrinted(OperationRig rig, String arguments) {
     assertThat(rig.tools.run(RepairCommand::new, "check").out())
         .contains(": bin/kafka-recovery repair " + arguments + " --bootstrap-server b:9092");
   }
 
-  private static void assertCommand(WorkflowRig rig, String kind, String arguments) {
+  private static void assertCommand(OperationRig rig, String kind, String arguments) {
     JsonNode findings =
         rig.tools.run(RepairCommand::new, "check", "--output=json").tree().get("findings");
     assertThat(findings)

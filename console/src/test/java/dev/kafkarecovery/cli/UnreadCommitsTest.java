@@ -21,7 +21,7 @@ final class UnreadCommitsTest {
   private static final TopicPartition OFFSETS = new TopicPartition("__consumer_offsets", 0);
 
   private RestoreRig incident;
-  private WorkflowRig rig;
+  private OperationRig rig;
   private FakeRepairs kafka;
 
   @BeforeEach
@@ -77,7 +77,7 @@ final class UnreadCommitsTest {
   }
 
   private String warnings(String command) {
-    String[] arguments = WorkflowRig.with(command.split(" ", -1), "--dry-run", "--output=json");
+    String[] arguments = OperationRig.with(command.split(" ", -1), "--dry-run", "--output=json");
     return rig.tools.run(RepairCommand::new, arguments).tree().get("warnings").toString();
   }
 

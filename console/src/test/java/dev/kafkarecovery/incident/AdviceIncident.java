@@ -43,7 +43,7 @@ final class AdviceIncident {
   }
 
   /**
-   * @param foreign the files of {@link ForeignCluster}
+   * @param external the files of {@link ForeignCluster}
    * @return what an operator knows, by the names of the variables in the remedies of 0.4.0
    */
   Map<String, String> bringAbout(Path foreign) throws Exception {
@@ -144,7 +144,7 @@ final class AdviceIncident {
 
   private List<Integer> restarted() {
     List<Integer> brokers = new ArrayList<>();
-    if (draw.stops().fate() == Fate.RESTARTED) {
+    if (draw.stops().status() == Fate.RESTARTED) {
       brokers.add(AdvicePeer.ID);
     }
     if (draw.has(Condition.THIRD_REPLICA_BEHIND)) {

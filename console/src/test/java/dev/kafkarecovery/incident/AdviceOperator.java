@@ -78,7 +78,7 @@ final class AdviceOperator {
   /** Follows the advice until it ends. */
   void work() throws Exception {
     waiting.add(cluster.id);
-    if (draw.stops().fate() == Fate.DOWN_UNREAD) {
+    if (draw.stops().status() == Fate.DOWN_UNREAD) {
       attend();
     }
     if (draw.stops().peerStaysDown()) {

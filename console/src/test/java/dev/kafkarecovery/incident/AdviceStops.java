@@ -9,7 +9,7 @@ import java.util.SplittableRandom;
  * @param peer means nothing if the peer keeps running
  * @param nodeLast the node outlived its peer, and so was the last leader
  */
-record AdviceStops(Stop node, Stop peer, Fate fate, boolean nodeLast) {
+record AdviceStops(Stop node, Stop peer, Fate status, boolean nodeLast) {
   enum Stop {
     CLEAN,
     KILLED,
@@ -43,11 +43,11 @@ record AdviceStops(Stop node, Stop peer, Fate fate, boolean nodeLast) {
   }
 
   boolean peerStops() {
-    return fate != Fate.KEEPS_RUNNING;
+    return status != Fate.KEEPS_RUNNING;
   }
 
   boolean peerStaysDown() {
-    return fate == Fate.DOWN || fate == Fate.DOWN_UNREAD;
+    return status == Fate.DOWN || status == Fate.DOWN_UNREAD;
   }
 
   boolean cutsPower() {
@@ -59,6 +59,6 @@ record AdviceStops(Stop node, Stop peer, Fate fate, boolean nodeLast) {
     if (!peerStops()) {
       return "node " + node;
     }
-    return "node %s %s peer %s (%s)".formatted(node, nodeLast ? "after" : "before", peer, fate);
+    return "node %s %s peer %s (%s)".formatted(node, nodeLast ? "after" : "before", peer, status);
   }
 }

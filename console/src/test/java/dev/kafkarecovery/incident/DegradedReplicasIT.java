@@ -159,9 +159,9 @@ final class DegradedReplicasIT {
             .filter(Files::exists)
             .findFirst()
             .orElseThrow();
-    Path witness = Files.createFile(log.resolve("witness"));
+    Path lastSeen = Files.createFile(log.resolve("witness"));
     tools.run(0, "replicas", "--lost-brokers=3,4", "--lower-replication-factor");
-    assertThat(witness).exists();
+    assertThat(lastSeen).exists();
     assertThat(tools.check(0)).isEmpty();
     assertThat(clients.read(Map.of(ORDERS, 0L)).get(ORDERS)).hasSize(200);
   }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.LogDirectory;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Targets;
@@ -84,7 +84,7 @@ final class AdviceTest {
   @Test
   void lost_log_of_a_partition_that_was_not_asked_for_overrides_it_too() {
     ClusterSnapshot seen = snapshot(intact());
-    List<Gap> gaps = KeepDown.gaps(List.of(missing(Reason.NO_REPLICA).build()));
+    List<MissingEvidence> gaps = KeepDown.gaps(List.of(missing(Reason.NO_REPLICA).build()));
 
     assertThat(
             everything(

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import dev.kafkarecovery.advice.RepairCheck;
-import dev.kafkarecovery.check.Kind;
+import dev.kafkarecovery.advice.ClusterCheck;
+import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.incident.FindingCase;
 import dev.kafkarecovery.journal.repairs.FindingSummary;
 import dev.kafkarecovery.tui.screen.Golden;
@@ -49,15 +49,16 @@ final class FindingCatalogTest {
       """;
 
   private static List<String> codes() {
-    return Families.kinds().stream().map(Kind::code).toList();
+    return FindingTexts.kinds().stream().map(FindingKind::code).toList();
   }
 
   @Test
   void every_declared_kind_has_words() throws IllegalAccessException {
     List<String> declared = new ArrayList<>();
-    for (JavaClass type : new ClassFileImporter().importPackagesOf(RepairCheck.class, Kind.class)) {
+    for (JavaClass type :
+        new ClassFileImporter().importPackagesOf(ClusterCheck.class, FindingKind.class)) {
       for (Field field : type.reflect().getFields()) {
-        if (field.getType() == Kind.class && Modifier.isStatic(field.getModifiers())) {
+        if (field.getType() == FindingKind.class && Modifier.isStatic(field.getModifiers())) {
           declared.add(field.get(null).toString());
         }
       }
@@ -87,14 +88,14 @@ final class FindingCatalogTest {
   @Test
   void the_manual_lists_every_kind() throws IOException {
     StringBuilder page = new StringBuilder(INTRODUCTION);
-    for (Kind<?> kind : Families.kinds()) {
+    for (FindingKind<?> kind : FindingTexts.kinds()) {
       page.append(
           "| `%s` | %s | %s | %s |\n"
               .formatted(
                   kind.code(),
                   kind.severity().name().toLowerCase(Locale.ROOT),
                   FindingText.problem(new FindingSummary(kind.code(), 2, List.of())),
-                  Families.entry(kind.code()).orElseThrow().meaning()));
+                  FindingTexts.entry(kind.code()).orElseThrow().meaning()));
     }
     Golden.check("docs/reference/%s.md", "findings", page.toString());
   }

@@ -4,7 +4,7 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -13,12 +13,12 @@ import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Decision.Kind;
 import dev.kafkarecovery.plan.ElectionResult;
+import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.OrderResult;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.RecoveryReport.Note;
 import dev.kafkarecovery.plan.ResultCode;
-import dev.kafkarecovery.plan.Situation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
@@ -96,10 +96,10 @@ class SentencesTest {
   @ParameterizedTest
   @MethodSource("decisions")
   void decisions(Decision decision) {
-    clause(SituationText.cause(Situation.of(decision)));
+    clause(OfflineCaseText.cause(OfflineCase.of(decision)));
     clause(DecisionText.loss(decision.loss()));
     if (decision.kind() != Kind.HAS_LEADER) {
-      clause(SituationText.nextStep(Situation.of(decision), Map.of()));
+      clause(OfflineCaseText.nextStep(OfflineCase.of(decision), Map.of()));
     }
     assertThat(DecisionText.sentences(decision, RECOVERY))
         .isNotEmpty()
@@ -115,7 +115,7 @@ class SentencesTest {
   void what_keeps_logs_from_being_read_is_named(Observed.Reason reason, String cause) {
     PartitionState unread =
         one().replica(1, Replica.State.ONLINE, Observed.unknown(reason, "")).isr(1).build();
-    assertThat(SituationText.cause(Situation.of(RecoveryPlanner.SNAPSHOT_ONLY.decide(unread))))
+    assertThat(OfflineCaseText.cause(OfflineCase.of(RecoveryPlanner.SNAPSHOT_ONLY.decide(unread))))
         .isEqualTo(cause);
   }
 
@@ -136,11 +136,13 @@ class SentencesTest {
   /** Two groups must not have the same heading. */
   @Test
   void each_situation_has_words_of_its_own() {
-    Map<String, Situation> headings = new HashMap<>();
+    Map<String, OfflineCase> headings = new HashMap<>();
     for (Decision decision : decisions()) {
-      Situation situation = Situation.of(decision);
-      String heading = SituationText.cause(situation) + SituationText.nextStep(situation, Map.of());
-      assertThat(headings.merge(heading, situation, (first, next) -> first)).isEqualTo(situation);
+      OfflineCase offlineCase = OfflineCase.of(decision);
+      String heading =
+          OfflineCaseText.cause(offlineCase) + OfflineCaseText.nextStep(offlineCase, Map.of());
+      assertThat(headings.merge(heading, offlineCase, (first, next) -> first))
+          .isEqualTo(offlineCase);
     }
   }
 
@@ -163,9 +165,10 @@ class SentencesTest {
 
   @ParameterizedTest
   @EnumSource
-  void gaps(Gap.Kind kind) {
-    sentence(GapText.sentence(new Gap(kind, "3", "")));
-    sentence(GapText.sentence(new Gap(kind, "3", "no response within 5 s")));
+  void gaps(MissingEvidence.Kind kind) {
+    sentence(MissingEvidenceText.sentence(new MissingEvidence(kind, "3", "")));
+    sentence(
+        MissingEvidenceText.sentence(new MissingEvidence(kind, "3", "no response within 5 s")));
   }
 
   @Test

@@ -16,7 +16,7 @@ import dev.kafkarecovery.journal.SalvageLedger;
 import dev.kafkarecovery.journal.file.UnfinishedRun;
 import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.operation.UnsavedCheck;
-import dev.kafkarecovery.operation.election.Proposal;
+import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.ElectionCost;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
@@ -172,7 +172,7 @@ public final class Advice {
                       fix ->
                           fix.action() == Action.FIX
                               && !Collections.disjoint(
-                                  fix.nodes(), step.situation().orElseThrow().actOn()));
+                                  fix.nodes(), step.offlineCase().orElseThrow().actOn()));
       if (!needless && !awaitsFix && (verdictsHold || !step.action().starts())) {
         upcoming.add(step);
       }
@@ -201,7 +201,7 @@ public final class Advice {
     return EarlierSteps.of(this, repair);
   }
 
-  public List<Step> before(Proposal elections) {
+  public List<Step> before(ElectionProposal elections) {
     return EarlierSteps.of(this, elections);
   }
 
@@ -217,7 +217,7 @@ public final class Advice {
   /** Whether a command for all offline partitions would elect none that has a better step. */
   public boolean mayElectAll() {
     for (OfflineGroup group : partitions.groups()) {
-      if (group.first().leader().isPresent() && !PartitionSteps.isElected(group.situation())) {
+      if (group.first().leader().isPresent() && !PartitionSteps.isElected(group.offlineCase())) {
         return false;
       }
     }

@@ -61,7 +61,7 @@ public final class Collector {
     ESTIMATES
   }
 
-  /** How thorough a check is; see {@link RepairCheck}. */
+  /** How thorough a check is; see {@link ClusterCheck}. */
   public enum Scope {
     ONCE,
     CONFIRMED,
@@ -76,7 +76,7 @@ public final class Collector {
   private final BrokerDisks disks;
   private volatile ErrorLog errorLog = ErrorLog.NONE;
   private volatile @Nullable RecoveryContext context;
-  private volatile @Nullable RepairCheck check;
+  private volatile @Nullable ClusterCheck check;
   private volatile Observed<ClusterSnapshot> cluster = notRead();
   private volatile Observed<StoppedCluster> stopped = notRead();
   private volatile Map<Integer, BrokerRecovery> nodes = Map.of();
@@ -93,7 +93,7 @@ public final class Collector {
   }
 
   public Evidence evidence() {
-    List<NodePod> paused = disks.pods().map(Pods::pausedInVain).orElse(List.of());
+    List<NodePod> paused = disks.pods().map(Pods::operatorStillPaused).orElse(List.of());
     return new Evidence(cluster, stopped, nodes, journals, findings, remoteSegmentsOpen, paused);
   }
 
@@ -118,8 +118,8 @@ public final class Collector {
     return Objects.requireNonNull(context);
   }
 
-  private RepairCheck newCheck() {
-    return new RepairCheck(context(), () -> nodes, this::compareWithJournals, errorLog);
+  private ClusterCheck newCheck() {
+    return new ClusterCheck(context(), () -> nodes, this::compareWithJournals, errorLog);
   }
 
   /** Takes a snapshot that has the logs which were last seen. */
@@ -152,7 +152,7 @@ public final class Collector {
   /** Reads the logs of all offline partitions. */
   public void readPartitions() throws InterruptedException {
     ClusterSnapshot seen = context().cluster().snapshot(Targets.ALL_OFFLINE, LOG_LIMIT);
-    take(context().log().witness().recall(seen, Targets.ALL_OFFLINE));
+    take(context().log().lastSeen().withLastSeen(seen, Targets.ALL_OFFLINE));
   }
 
   /** The nodes that do not serve, as far as the cluster or the disks have been read. */
@@ -233,7 +233,7 @@ public final class Collector {
 
   /** Runs the checks, which read the journals too. After a failure their findings are unknown. */
   public Findings check(Scope scope) throws InterruptedException {
-    RepairCheck current = Objects.requireNonNull(check);
+    ClusterCheck current = Objects.requireNonNull(check);
     try {
       Findings found = run(current, scope);
       boolean anyTiered = !found.incident().salvage().tiered().isEmpty();
@@ -249,7 +249,7 @@ public final class Collector {
     }
   }
 
-  private static Findings run(RepairCheck check, Scope scope) throws InterruptedException {
+  private static Findings run(ClusterCheck check, Scope scope) throws InterruptedException {
     return switch (scope) {
       case ONCE -> check.run();
       case CONFIRMED -> check.confirmed();
@@ -272,7 +272,7 @@ public final class Collector {
     if (found.has(ReplicaCheck.OFFLINE)) {
       readPartitions();
     } else {
-      take(context().log().witness().brokers(found.health().cluster()));
+      take(context().log().lastSeen().brokers(found.health().cluster()));
     }
     return found;
   }

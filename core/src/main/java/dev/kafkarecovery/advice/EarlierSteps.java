@@ -5,10 +5,10 @@ import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.replicas.MoveRequest;
-import dev.kafkarecovery.check.unfinished.DismissWorkflow;
+import dev.kafkarecovery.check.unfinished.DismissRepair;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.operation.election.Proposal;
+import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.PlannedElection;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -37,7 +37,7 @@ final class EarlierSteps {
   static List<Step> of(Advice advice, RepairRequest repair) {
     boolean movesAll = repair instanceof MoveRequest move && !move.internalOnly();
     Stage stage =
-        repair instanceof DismissWorkflow.Request ? Stage.SAFE_STARTS : Stage.INTERNAL_TOPICS;
+        repair instanceof DismissRepair.Request ? Stage.SAFE_STARTS : Stage.INTERNAL_TOPICS;
     for (Finding<?> finding : advice.findings().map(Findings::all).orElse(List.of())) {
       boolean onlyPartOfIt = movesAll && finding.kind().stage() == Stage.INTERNAL_TOPICS;
       if (asksFor(finding, repair) && !onlyPartOfIt) {
@@ -56,7 +56,7 @@ final class EarlierSteps {
   }
 
   /** A step for offline partitions counts only for those of them that these elections may harm. */
-  static List<Step> of(Advice advice, Proposal proposal) {
+  static List<Step> of(Advice advice, ElectionProposal proposal) {
     Set<TopicPartition> lossy = new HashSet<>();
     Set<Integer> toHold = new TreeSet<>();
     for (PlannedElection election : proposal.plan().elections()) {

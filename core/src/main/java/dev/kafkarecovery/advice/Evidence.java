@@ -4,7 +4,7 @@ import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.journal.IncidentHistory;
@@ -54,6 +54,9 @@ public record Evidence(
   }
 
   boolean controllerResponds() {
-    return cluster.asOptional().filter(seen -> !seen.has(Gap.Kind.CONTROLLER)).isPresent();
+    return cluster
+        .asOptional()
+        .filter(seen -> !seen.has(MissingEvidence.Kind.CONTROLLER))
+        .isPresent();
   }
 }

@@ -10,7 +10,7 @@ import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.StartAdvice;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,9 +30,11 @@ record NodeSteps(
     List<OfflineGroup> groups) {
 
   /** The steps of partitions that have to be taken before the brokers which they name may start. */
-  private static final Set<Situation.Step> BEFORE_A_START =
+  private static final Set<OfflineCase.Recommendation> BEFORE_A_START =
       EnumSet.of(
-          Situation.Step.FIX_LOG, Situation.Step.SUPPLY_DIRS, Situation.Step.KEEP_DOWN_AND_ELECT);
+          OfflineCase.Recommendation.FIX_LOG,
+          OfflineCase.Recommendation.SUPPLY_DIRS,
+          OfflineCase.Recommendation.KEEP_DOWN_AND_ELECT);
 
   /** What comes first for a node that is not starting. */
   static Action action(StartAdvice node) {
@@ -195,14 +197,14 @@ record NodeSteps(
     boolean bringsBackWhole = false;
     boolean awaited = false;
     for (OfflineGroup group : groups) {
-      Situation situation = group.situation();
+      OfflineCase offlineCase = group.offlineCase();
       boolean hasToWait =
-          BEFORE_A_START.contains(situation.step()) && situation.actOn().contains(id);
+          BEFORE_A_START.contains(offlineCase.step()) && offlineCase.actOn().contains(id);
       if (hasToWait && (action != Action.FIX || node.remedy().isPresent())) {
         return Optional.of(Stage.AFTER_ELECTIONS);
       }
       awaited |= group.awaits(id);
-      bringsBackWhole |= group.awaits(id) && situation.returnsWhole();
+      bringsBackWhole |= group.awaits(id) && offlineCase.returnsWhole();
     }
     boolean leadsToStart =
         action.starts() || action == Action.FIX || action == Action.AWAIT_VERDICT;

@@ -3,7 +3,7 @@ package dev.kafkarecovery.advice;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.plan.OfflineCase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -14,7 +14,7 @@ import java.util.Set;
  * @param loss of electing their recommended or designated leaders now
  */
 public record OfflineGroup(
-    Situation situation, State state, List<Decision> decisions, DataLoss loss) {
+    OfflineCase offlineCase, State state, List<Decision> decisions, DataLoss loss) {
 
   /** Whether their elections could be sent. */
   public enum State {
@@ -28,12 +28,12 @@ public record OfflineGroup(
   }
 
   boolean lossless() {
-    return situation.step() == Situation.Step.ELECT_WITHOUT_LOSS;
+    return offlineCase.step() == OfflineCase.Recommendation.ELECT_WITHOUT_LOSS;
   }
 
   /** Whether they wait for this broker, which was in sync or has the only logs that are left. */
   public boolean awaits(int broker) {
-    return state != State.ELECTING && !situation.elects() && first().brokers().contains(broker);
+    return state != State.ELECTING && !offlineCase.elects() && first().brokers().contains(broker);
   }
 
   /** The same, or it may have a part of what an election would lose. */
@@ -50,7 +50,7 @@ public record OfflineGroup(
           group.decisions().stream().filter(decision -> ids.contains(decision.id())).toList();
       if (!decisions.isEmpty()) {
         DataLoss loss = DataLoss.sum(decisions.stream().map(Decision::loss).toList());
-        parts.add(new OfflineGroup(group.situation(), group.state(), decisions, loss));
+        parts.add(new OfflineGroup(group.offlineCase(), group.state(), decisions, loss));
       }
     }
     return parts;

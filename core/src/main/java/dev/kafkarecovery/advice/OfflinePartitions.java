@@ -1,7 +1,7 @@
 package dev.kafkarecovery.advice;
 
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.RemoteCopies;
@@ -10,9 +10,9 @@ import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionCost;
 import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.plan.RecoveryPlanner;
-import dev.kafkarecovery.plan.Situation;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -82,7 +82,7 @@ public final class OfflinePartitions {
       // A list is hashed much faster than a record.
       List<Object> key =
           List.of(
-              Situation.of(decision),
+              OfflineCase.of(decision),
               state(decision, chosen),
               decision.brokers(),
               chosen.lost().isEmpty() ? List.of() : decision.partition().lastInSync(),
@@ -105,10 +105,10 @@ public final class OfflinePartitions {
       Decision first = members.get(0);
       groups.add(
           new OfflineGroup(
-              Situation.of(first), state(first, chosen), members, DataLoss.sum(losses)));
+              OfflineCase.of(first), state(first, chosen), members, DataLoss.sum(losses)));
     }
     groups.sort(
-        Comparator.comparing((OfflineGroup group) -> group.situation().step())
+        Comparator.comparing((OfflineGroup group) -> group.offlineCase().step())
             .thenComparing(group -> -group.decisions().size()));
     return groups;
   }
@@ -162,7 +162,7 @@ public final class OfflinePartitions {
       if (decision != null && decision.leader().isPresent() && !id.internal()) {
         DataLoss loss = loss(decision, choices);
         OptionalLong from =
-            Impact.of(decision.partition(), leader(decision), loss, Dependents.UNKNOWN)
+            Impact.of(decision.partition(), leader(decision), loss, AffectedClients.UNKNOWN)
                 .fromOffset();
         if (from.isPresent()) {
           long to = from.getAsLong() + loss.lost().orElse(0) - loss.older();

@@ -110,7 +110,7 @@ record OutageSteps(Evidence evidence, Map<Integer, StartAdvice> nodes, Set<Integ
     if (node == null) {
       return Action.AWAIT_VERDICT;
     }
-    if (node.step() == StartAdvice.Step.SAVE) {
+    if (node.step() == StartAdvice.Need.SAVE) {
       return Action.SAVE_LATER;
     }
     if (node.warns()) {

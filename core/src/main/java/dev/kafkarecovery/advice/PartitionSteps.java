@@ -6,7 +6,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.RemoteCopies;
 import dev.kafkarecovery.journal.SalvageLedger;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.StartAdvice;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,14 +22,14 @@ final class PartitionSteps {
 
   static List<Step> of(
       Evidence evidence, Map<Integer, StartAdvice> nodes, List<OfflineGroup> groups) {
-    Map<List<Object>, List<OfflineGroup>> bySituation = new LinkedHashMap<>();
+    Map<List<Object>, List<OfflineGroup>> byCase = new LinkedHashMap<>();
     for (OfflineGroup group : groups) {
-      bySituation
-          .computeIfAbsent(List.of(group.situation(), group.state()), unused -> new ArrayList<>())
+      byCase
+          .computeIfAbsent(List.of(group.offlineCase(), group.state()), unused -> new ArrayList<>())
           .add(group);
     }
     List<Step> steps = new ArrayList<>();
-    for (List<OfflineGroup> alike : bySituation.values()) {
+    for (List<OfflineGroup> alike : byCase.values()) {
       if (alike.get(0).state() == OfflineGroup.State.ELECTING) {
         steps.add(Step.of(Stage.AFTER_ELECTIONS, Action.AWAIT_ELECTIONS, List.of(), alike));
       } else {
@@ -46,10 +46,10 @@ final class PartitionSteps {
   }
 
   private static Optional<Step> beforeElection(List<OfflineGroup> alike, Set<Integer> stopped) {
-    Situation situation = alike.get(0).situation();
-    List<Integer> brokers = situation.actOn();
+    OfflineCase offlineCase = alike.get(0).offlineCase();
+    List<Integer> brokers = offlineCase.actOn();
     List<Integer> live = brokers.stream().filter(broker -> !stopped.contains(broker)).toList();
-    return switch (situation.step()) {
+    return switch (offlineCase.step()) {
       case STOP_FIRST ->
           Optional.of(Step.of(Stage.STOPS, Action.STOP_EMPTY_LEADER, brokers, alike));
       case FIX_LOG -> Optional.of(Step.of(Stage.AWAITED_BROKERS, Action.FIX_LOG, brokers, alike));
@@ -70,14 +70,15 @@ final class PartitionSteps {
   }
 
   /** A live broker with a failed disk cannot be declared lost, so there the election is offered. */
-  static boolean isElected(Situation situation) {
-    return situation.elects()
-        || (situation.step() == Situation.Step.REPAIR && situation.allowsElection());
+  static boolean isElected(OfflineCase offlineCase) {
+    return offlineCase.elects()
+        || (offlineCase.step() == OfflineCase.Recommendation.REPAIR
+            && offlineCase.allowsElection());
   }
 
   private static Optional<Step> election(List<OfflineGroup> alike) {
     OfflineGroup first = alike.get(0);
-    if (!isElected(first.situation())) {
+    if (!isElected(first.offlineCase())) {
       return Optional.empty();
     }
     if (first.state() == OfflineGroup.State.LEADER_UNAVAILABLE) {
@@ -97,8 +98,8 @@ final class PartitionSteps {
    */
   private static Optional<Step> electionForVerdict(
       List<OfflineGroup> alike, Map<Integer, StartAdvice> nodes) {
-    Situation situation = alike.get(0).situation();
-    if (!situation.keepsDown() || situation.kind() != Decision.Kind.ELECT_NEWEST) {
+    OfflineCase offlineCase = alike.get(0).offlineCase();
+    if (!offlineCase.keepsDown() || offlineCase.kind() != Decision.Kind.ELECT_NEWEST) {
       return Optional.empty();
     }
     Set<TopicPartition> endangered = new HashSet<>();

@@ -7,7 +7,7 @@ import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.plan.OfflineCase;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -42,8 +42,8 @@ public record Step(
   }
 
   /** That of its first group. */
-  public Optional<Situation> situation() {
-    return groups.stream().findFirst().map(OfflineGroup::situation);
+  public Optional<OfflineCase> offlineCase() {
+    return groups.stream().findFirst().map(OfflineGroup::offlineCase);
   }
 
   public int partitionCount() {
@@ -58,7 +58,8 @@ public record Step(
   public int returnWhole() {
     int count = 0;
     for (OfflineGroup group : groups) {
-      boolean returns = group.situation().returnsWhole() && nodes.stream().anyMatch(group::awaits);
+      boolean returns =
+          group.offlineCase().returnsWhole() && nodes.stream().anyMatch(group::awaits);
       if (returns || group.lossless()) {
         count += group.decisions().size();
       }

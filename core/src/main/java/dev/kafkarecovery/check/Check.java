@@ -7,5 +7,5 @@ public interface Check {
    *
    * @param found already has the findings of the checks that ran earlier
    */
-  void run(Evidence evidence, FindingList found) throws InterruptedException;
+  void run(CheckInput evidence, FindingList found) throws InterruptedException;
 }

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param evidence never empty
  */
-public record Finding<E>(Kind<E> kind, List<E> evidence, NextStep step) {
+public record Finding<E>(FindingKind<E> kind, List<E> evidence, NextStep step) {
   public Severity severity() {
     return kind.severity();
   }
@@ -28,7 +28,7 @@ public record Finding<E>(Kind<E> kind, List<E> evidence, NextStep step) {
     return !optional() && (!step.waits() || precedesRewinds());
   }
 
-  public boolean is(Kind<?> other) {
+  public boolean is(FindingKind<?> other) {
     return kind.equals(other);
   }
 

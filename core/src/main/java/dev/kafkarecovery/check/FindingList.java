@@ -1,7 +1,7 @@
 package dev.kafkarecovery.check;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.store.FileException;
@@ -20,19 +20,19 @@ public final class FindingList {
   private final List<RepairEvent> events = new ArrayList<>();
 
   /** Adds a finding if there is evidence for it. Only then is its step chosen. */
-  public <E> void add(Kind<E> kind, List<E> evidence, Function<List<E>, NextStep> step) {
+  public <E> void add(FindingKind<E> kind, List<E> evidence, Function<List<E>, NextStep> step) {
     if (!evidence.isEmpty()) {
       findings.add(new Finding<>(kind, evidence, step.apply(evidence)));
     }
   }
 
   /** The same for a finding whose step is always this one, and is no repair. */
-  public <E> void add(Kind<E> kind, List<E> evidence, NextStep.Action action) {
+  public <E> void add(FindingKind<E> kind, List<E> evidence, NextStep.Action action) {
     add(kind, evidence, any -> NextStep.manual(action));
   }
 
   /** That of an earlier finding; none if it was not found. */
-  public <E> List<E> evidence(Kind<E> kind) {
+  public <E> List<E> evidence(FindingKind<E> kind) {
     return kind.in(findings).map(Finding::evidence).orElse(List.of());
   }
 
@@ -81,11 +81,11 @@ public final class FindingList {
   }
 
   /** Everything so far, in the order of the stages, with one finding for all that is unread. */
-  public Findings toFindings(Evidence evidence, NextStep.Action ifUnread) {
+  public Findings toFindings(CheckInput evidence, NextStep.Action ifUnread) {
     ClusterSnapshot cluster = evidence.health().cluster();
     List<Unread> unread = new ArrayList<>();
     // Without a controller, that finding carries the gaps, since most of them follow from it.
-    if (!cluster.has(Gap.Kind.CONTROLLER)) {
+    if (!cluster.has(MissingEvidence.Kind.CONTROLLER)) {
       cluster.gaps().forEach(gap -> unread.add(Unread.of(gap)));
     }
     unknown.forEach(what -> unread.add(new Unread(Unread.Source.CHECK, what)));

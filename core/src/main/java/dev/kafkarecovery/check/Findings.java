@@ -47,21 +47,21 @@ public record Findings(
     return new RepairHistory.LastCheck(health.cluster().takenAt(), summaries());
   }
 
-  public <E> Optional<Finding<E>> get(Kind<E> kind) {
+  public <E> Optional<Finding<E>> get(FindingKind<E> kind) {
     return kind.in(all);
   }
 
-  public boolean has(Kind<?> kind) {
+  public boolean has(FindingKind<?> kind) {
     return get(kind).isPresent();
   }
 
   /** None if there is no such finding. */
-  public <E> List<E> evidence(Kind<E> kind) {
+  public <E> List<E> evidence(FindingKind<E> kind) {
     return get(kind).map(Finding::evidence).orElse(List.of());
   }
 
   /** None if there is no such finding. */
-  public List<String> subjects(Kind<?> kind) {
+  public List<String> subjects(FindingKind<?> kind) {
     return get(kind).map(Finding::subjects).orElse(List.of());
   }
 
@@ -74,7 +74,8 @@ public record Findings(
    *
    * @param subject empty for all
    */
-  public <E> Findings only(Kind<E> kind, String subject, List<? extends Kind<?>> among) {
+  public <E> Findings only(
+      FindingKind<E> kind, String subject, List<? extends FindingKind<?>> among) {
     List<Finding<?>> left = new ArrayList<>(all);
     left.removeIf(finding -> among.contains(finding.kind()));
     List<E> wanted = new ArrayList<>(evidence(kind));

@@ -5,14 +5,14 @@ import dev.kafkarecovery.operation.Operation;
 import java.util.List;
 
 /** A proposed repair. Only a move tells its progress. */
-public interface Repair extends Operation<MoveProgress, Repaired> {
+public interface Repair extends Operation<MoveProgress, RepairOutcome> {
 
   /** What would be sent, and what is skipped. */
   List<RepairResult> changes();
 
   @Override
-  default Repaired dryRun() {
-    return new Repaired(changes());
+  default RepairOutcome dryRun() {
+    return new RepairOutcome(changes());
   }
 
   default long planned() {

@@ -44,7 +44,7 @@ public interface RepairRequest {
    *
    * @param subject a group or a transactional ID; empty for all
    */
-  default Findings narrowed(Findings findings, Kind<?> kind, String subject) {
+  default Findings narrowed(Findings findings, FindingKind<?> kind, String subject) {
     return findings;
   }
 

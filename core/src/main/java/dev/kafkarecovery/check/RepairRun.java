@@ -48,7 +48,7 @@ public final class RepairRun {
   }
 
   /** Gives a result for each change, also if the cluster or the journal fails half-way. */
-  public static Repaired of(RecoveryContext context, Repair repair, Steps steps)
+  public static RepairOutcome of(RecoveryContext context, Repair repair, Steps steps)
       throws InterruptedException {
     try (Change change = context.begin(Set.of())) {
       RepairRun run = new RepairRun(context, change);
@@ -72,7 +72,7 @@ public final class RepairRun {
                     ? one.as(Status.UNVERIFIED, why)
                     : one);
       }
-      return new Repaired(ended);
+      return new RepairOutcome(ended);
     }
   }
 

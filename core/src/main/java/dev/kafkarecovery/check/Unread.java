@@ -1,6 +1,6 @@
 package dev.kafkarecovery.check;
 
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import java.util.Optional;
 
 /**
@@ -9,8 +9,8 @@ import java.util.Optional;
  * @param what a sentence; for a gap, its kind and subject; for a journal, the place in it
  */
 public record Unread(Source source, String what) {
-  public static final Kind<Unread> UNKNOWN =
-      new Kind<>("UNKNOWN", Severity.UNKNOWN, Stage.UNREAD, Unread::what);
+  public static final FindingKind<Unread> UNKNOWN =
+      new FindingKind<>("UNKNOWN", Severity.UNKNOWN, Stage.UNREAD, Unread::what);
 
   /** Where it is missing. */
   public enum Source {
@@ -20,16 +20,16 @@ public record Unread(Source source, String what) {
     JOURNAL
   }
 
-  public static Unread of(Gap gap) {
+  public static Unread of(MissingEvidence gap) {
     return new Unread(Source.GAP, (gap.kind() + " " + gap.subject()).strip());
   }
 
   /** The gap that {@link #of} gave this subject, as a journal has it. */
-  public static Optional<Gap> gapOf(String subject) {
+  public static Optional<MissingEvidence> gapOf(String subject) {
     String[] parts = subject.split(" ", 2);
-    for (Gap.Kind kind : Gap.Kind.values()) {
+    for (MissingEvidence.Kind kind : MissingEvidence.Kind.values()) {
       if (kind.name().equals(parts[0])) {
-        return Optional.of(new Gap(kind, parts.length > 1 ? parts[1] : "", ""));
+        return Optional.of(new MissingEvidence(kind, parts.length > 1 ? parts[1] : "", ""));
       }
     }
     return Optional.empty();

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * @param logsLeft logs still to load; empty where the broker does not count them now
  * @param logsTotal all its logs, or the most that were seen to be left; empty where not counted
  * @param timeLeft until all logs are loaded
- * @param restarts how often its process started anew before it had loaded all logs
+ * @param restarts how often its process started again before it had loaded all logs
  * @param detail what was seen or why nothing was, such as {@code no progress for 5 min}
  */
 public record BrokerRecovery(

@@ -65,7 +65,7 @@ public interface Cluster extends AutoCloseable {
       throws InterruptedException;
 
   /** Consumer groups and transactions of these partitions, as far as the time allows. */
-  Dependents dependents(Collection<PartitionState> partitions, Duration timeLimit)
+  AffectedClients dependents(Collection<PartitionState> partitions, Duration timeLimit)
       throws InterruptedException;
 
   /**

@@ -25,7 +25,7 @@ public record ClusterSnapshot(
     List<Broker> brokers,
     int totalPartitions,
     List<PartitionState> partitions,
-    List<Gap> gaps,
+    List<MissingEvidence> gaps,
     Optional<Quorum> quorum,
     Optional<SnapshotExtras> extras,
     Optional<Controllers> controllers) {
@@ -41,7 +41,7 @@ public record ClusterSnapshot(
       List<Broker> brokers,
       int totalPartitions,
       List<PartitionState> partitions,
-      List<Gap> gaps,
+      List<MissingEvidence> gaps,
       Optional<Quorum> quorum,
       Optional<SnapshotExtras> extras) {
     this(
@@ -62,7 +62,7 @@ public record ClusterSnapshot(
       List<Broker> brokers,
       int totalPartitions,
       List<PartitionState> partitions,
-      List<Gap> gaps) {
+      List<MissingEvidence> gaps) {
     this(clusterId, takenAt, brokers, totalPartitions, partitions, gaps, Optional.empty());
   }
 
@@ -72,7 +72,7 @@ public record ClusterSnapshot(
       List<Broker> brokers,
       int totalPartitions,
       List<PartitionState> partitions,
-      List<Gap> gaps,
+      List<MissingEvidence> gaps,
       Optional<Quorum> quorum) {
     this(clusterId, takenAt, brokers, totalPartitions, partitions, gaps, quorum, Optional.empty());
   }
@@ -86,7 +86,7 @@ public record ClusterSnapshot(
    * The brokers that are down. Without a controller to fence them, they stay live in the metadata.
    */
   public List<Broker> down() {
-    boolean frozen = has(Gap.Kind.CONTROLLER) && !bootstrapOnly();
+    boolean frozen = has(MissingEvidence.Kind.CONTROLLER) && !bootstrapOnly();
     return brokers.stream().filter(broker -> frozen ? !broker.serving() : !broker.live()).toList();
   }
 
@@ -107,11 +107,11 @@ public record ClusterSnapshot(
     return brokers.stream().filter(broker -> broker.id() == id).findFirst();
   }
 
-  public List<Gap> gaps(Gap.Kind kind) {
+  public List<MissingEvidence> gaps(MissingEvidence.Kind kind) {
     return gaps.stream().filter(gap -> gap.kind() == kind).toList();
   }
 
-  public boolean has(Gap.Kind kind) {
+  public boolean has(MissingEvidence.Kind kind) {
     return gaps.stream().anyMatch(gap -> gap.kind() == kind);
   }
 
@@ -126,7 +126,9 @@ public record ClusterSnapshot(
 
   /** Whether there may be more offline partitions than are seen. */
   public boolean mayHidePartitions() {
-    return has(Gap.Kind.CONTROLLER) || bootstrapOnly() || has(Gap.Kind.HIDDEN_TOPICS);
+    return has(MissingEvidence.Kind.CONTROLLER)
+        || bootstrapOnly()
+        || has(MissingEvidence.Kind.HIDDEN_TOPICS);
   }
 
   public ClusterSnapshot withBrokers(List<Broker> others) {
@@ -140,7 +142,7 @@ public record ClusterSnapshot(
         && (gaps.stream()
                 .noneMatch(
                     gap ->
-                        gap.kind() == Gap.Kind.BROKER_LOGS
+                        gap.kind() == MissingEvidence.Kind.BROKER_LOGS
                             && gap.subject().equals(String.valueOf(broker.id())))
             || partitions.stream()
                 .flatMap(one -> one.replica(broker.id()).stream())

@@ -58,7 +58,7 @@ public record NodePod(
    * @param lastReason Kubernetes' word for the last end, such as {@code OOMKilled}
    * @param lastRun how long the run that ended last had lasted
    * @param probe the failure of a probe for which it was last ended
-   * @param obstacle why Kubernetes cannot start it
+   * @param blocker why Kubernetes cannot start it
    */
   public record History(
       int restarts,
@@ -67,7 +67,7 @@ public record NodePod(
       Optional<Duration> lastRun,
       Optional<Duration> restartIn,
       String probe,
-      String obstacle) {}
+      String blocker) {}
 
   /**
    * The settings of an ephemeral container with the pod's volumes, as JSON.

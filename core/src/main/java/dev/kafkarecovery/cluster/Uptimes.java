@@ -63,7 +63,7 @@ public final class Uptimes {
    *
    * @param news takes the brokers whose state has changed
    */
-  public ClusterSnapshot recall(ClusterSnapshot snapshot, Consumer<Change> news) {
+  public ClusterSnapshot withDowntimes(ClusterSnapshot snapshot, Consumer<Change> news) {
     if (snapshot.bootstrapOnly()) {
       // That is a fault of the way to the brokers.
       return snapshot;

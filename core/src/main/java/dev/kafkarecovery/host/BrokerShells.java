@@ -42,6 +42,6 @@ public final class BrokerShells implements AutoCloseable {
 
   /** Ends every command of the user's, for a process that leaves without its shutdown hooks. */
   public static void endAllCommands() {
-    Children.endAll();
+    ChildProcesses.endAll();
   }
 }

@@ -29,14 +29,15 @@ public final class FollowedCommand implements AutoCloseable {
   public FollowedCommand(ShellCommand command, Consumer<ByteBuffer> listener) {
     this.command = command;
     process =
-        Children.start(
+        ChildProcesses.start(
             command,
             Stream.concat(
-                    Stream.of("sh", "-c", LEASH.formatted(Children.SETSID ? "0" : "$p"), "sh"),
+                    Stream.of(
+                        "sh", "-c", LEASH.formatted(ChildProcesses.SETSID ? "0" : "$p"), "sh"),
                     command.executable().stream())
                 .toList());
 
-    reader = Children.background("followed-command", () -> read(listener));
+    reader = ChildProcesses.background("followed-command", () -> read(listener));
   }
 
   private void read(Consumer<ByteBuffer> listener) {
@@ -64,7 +65,7 @@ public final class FollowedCommand implements AutoCloseable {
     if (running() || process.exitValue() == 0) {
       return Optional.empty();
     }
-    String said = LastWords.lineOf(command.hideArguments(tail));
+    String said = StderrTail.lineOf(command.hideArguments(tail));
     return Optional.of(
         "%s failed%s"
             .formatted(
@@ -73,6 +74,6 @@ public final class FollowedCommand implements AutoCloseable {
 
   @Override
   public void close() {
-    Children.end(process);
+    ChildProcesses.end(process);
   }
 }

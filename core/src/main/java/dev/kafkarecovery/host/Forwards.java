@@ -92,7 +92,9 @@ final class Forwards implements AutoCloseable {
 
   private static void later(Duration delay, Runnable task) {
     CompletableFuture.delayedExecutor(
-            delay.toMillis(), TimeUnit.MILLISECONDS, run -> Children.background("forward", run))
+            delay.toMillis(),
+            TimeUnit.MILLISECONDS,
+            run -> ChildProcesses.background("forward", run))
         .execute(task);
   }
 
@@ -131,7 +133,7 @@ final class Forwards implements AutoCloseable {
     public void close() {
       if (closed.compareAndSet(false, true)) {
         later(DRAIN, this::drop);
-        var unused = Children.background("forward", this::drain);
+        var unused = ChildProcesses.background("forward", this::drain);
       }
     }
 

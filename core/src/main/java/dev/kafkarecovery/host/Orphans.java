@@ -35,7 +35,7 @@ final class Orphans {
     try {
       if (keeper.filter(Process::isAlive).isEmpty() && !PIDS.isEmpty()) {
         ShellCommand shell = new ShellCommand(List.of("sh", "-c", SCRIPT));
-        keeper = Optional.of(Children.start(shell, shell.words()));
+        keeper = Optional.of(ChildProcesses.start(shell, shell.words()));
       }
       if (keeper.isPresent()) {
         String line = PIDS.stream().map(String::valueOf).collect(Collectors.joining(" ", "", "\n"));

@@ -74,16 +74,16 @@ public final class PortForwards implements Route {
   private final class PodForward implements Forwards.Forward {
     private final ShellCommand command;
     private final Process process;
-    private final LastWords lastWords;
+    private final StderrTail stderr;
     private final int port;
 
     PodForward(ShellCommand command) {
       this.command = command;
-      process = Children.start(command, command.executable());
+      process = ChildProcesses.start(command, command.executable());
       Orphans.prevent(process);
-      lastWords = new LastWords(command, process);
+      stderr = new StderrTail(command, process);
       CompletableFuture<Integer> listening = new CompletableFuture<>();
-      var unused = Children.background("port-forward", () -> read(listening));
+      var unused = ChildProcesses.background("port-forward", () -> read(listening));
       port = listening.completeOnTimeout(0, Shell.SILENCE.toSeconds(), TimeUnit.SECONDS).join();
       if (port == 0) {
         close();
@@ -106,9 +106,9 @@ public final class PortForwards implements Route {
     }
 
     private HostException failed() {
-      String said = lastWords.line();
+      String said = stderr.line();
       HostException why =
-          lastWords.connectionRefused()
+          stderr.connectionRefused()
               ? HostException.refused("the connection was refused")
               : new HostException(
                   "%s port-forward %s"
@@ -138,7 +138,7 @@ public final class PortForwards implements Route {
         Thread.currentThread().interrupt();
       }
       // Some releases of kubectl stay.
-      if (lastWords.connectionRefused()) {
+      if (stderr.connectionRefused()) {
         close();
         throw failed();
       }
@@ -146,7 +146,7 @@ public final class PortForwards implements Route {
 
     @Override
     public void close() {
-      Children.end(process);
+      ChildProcesses.end(process);
     }
   }
 

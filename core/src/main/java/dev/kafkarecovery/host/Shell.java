@@ -46,7 +46,7 @@ final class Shell implements AutoCloseable {
 
   private final ShellCommand command;
   private final Process process;
-  private final LastWords lastWords;
+  private final StderrTail stderr;
   private final String mark = UUID.randomUUID().toString();
   private final byte[] ending = (mark + "\n").getBytes(StandardCharsets.US_ASCII);
   private volatile Deadline patience = Deadline.after(SILENCE);
@@ -56,9 +56,9 @@ final class Shell implements AutoCloseable {
   private Shell(ShellCommand command) {
     this.command = command;
     process =
-        Children.start(
+        ChildProcesses.start(
             command, Stream.concat(command.executable().stream(), Stream.of("sh")).toList());
-    lastWords = new LastWords(command, process);
+    stderr = new StderrTail(command, process);
   }
 
   private static ScheduledThreadPoolExecutor watchdog() {
@@ -82,7 +82,7 @@ final class Shell implements AutoCloseable {
           shell.exchange(
               "LC_ALL=C TZ=UTC0; export LC_ALL TZ; exec 3>&1; " + shell.echoMark(), 0, MAX_BANNER);
     } catch (HostException e) {
-      boolean dropped = !shell.hung && shell.lastWords.connectionDropped();
+      boolean dropped = !shell.hung && shell.stderr.connectionDropped();
       throw dropped
           ? new HostException(String.valueOf(e.getMessage()), HostException.Kind.LOGIN_DROPPED)
           : e;
@@ -152,7 +152,7 @@ final class Shell implements AutoCloseable {
               0,
               MAX_BANNER);
     } catch (HostException e) {
-      throw lastWords.connectionRefused() ? HostException.refused("the connection was refused") : e;
+      throw stderr.connectionRefused() ? HostException.refused("the connection was refused") : e;
     }
   }
 
@@ -207,7 +207,7 @@ final class Shell implements AutoCloseable {
   }
 
   private HostException ended() {
-    String said = lastWords.line();
+    String said = stderr.line();
     if (hung) {
       return failed(
           "did not answer within %d s%s"
@@ -248,6 +248,6 @@ final class Shell implements AutoCloseable {
 
   @Override
   public void close() {
-    Children.end(process);
+    ChildProcesses.end(process);
   }
 }

@@ -95,7 +95,7 @@ public final class ShellHost implements Host, AutoCloseable {
       Shell.Reply reply = shell.run(script, expected);
       shells.give(shell);
       if (reply.status() == 127) {
-        throw new HostException("the host lacks a utility: " + LastWords.lineOf(reply.errors()));
+        throw new HostException("the host lacks a utility: " + StderrTail.lineOf(reply.errors()));
       }
       return reply;
     } finally {
@@ -112,7 +112,7 @@ public final class ShellHost implements Host, AutoCloseable {
   }
 
   static IOException failure(Path path, String errors) {
-    String said = LastWords.lineOf(errors);
+    String said = StderrTail.lineOf(errors);
     if (errors.endsWith("Permission denied")) {
       return new AccessDeniedException(path.toString());
     }

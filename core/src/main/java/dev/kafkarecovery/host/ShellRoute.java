@@ -63,7 +63,7 @@ final class ShellRoute implements Route {
   private synchronized void logInAhead() {
     while (shells.idle() + opening.get() < spare) {
       opening.incrementAndGet();
-      var unused = Children.background("tunnel-login", this::logIn);
+      var unused = ChildProcesses.background("tunnel-login", this::logIn);
     }
   }
 

@@ -15,8 +15,8 @@ public final class ShortCommand {
    * Gives what it printed. Throws a {@link HostException} with its last words if it fails or hangs.
    */
   public static String run(ShellCommand command, String input) {
-    Process process = Children.start(command, command.executable());
-    LastWords lastWords = new LastWords(command, process);
+    Process process = ChildProcesses.start(command, command.executable());
+    StderrTail stderr = new StderrTail(command, process);
     AtomicBoolean hung = new AtomicBoolean();
     var unused =
         process
@@ -25,7 +25,7 @@ public final class ShortCommand {
             .exceptionally(
                 late -> {
                   hung.set(true);
-                  Children.end(process);
+                  ChildProcesses.end(process);
                   return process;
                 });
     try {
@@ -43,13 +43,13 @@ public final class ShortCommand {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      Children.end(process);
+      ChildProcesses.end(process);
     }
     if (hung.get()) {
       throw new HostException(
           "%s did not answer within %d s".formatted(command, Shell.SILENCE.toSeconds()));
     }
-    String reason = lastWords.line();
+    String reason = stderr.line();
     throw reason.isEmpty()
         ? new HostException(command + " failed without a message", HostException.Kind.SILENT)
         : new HostException("%s failed: %s".formatted(command, reason));

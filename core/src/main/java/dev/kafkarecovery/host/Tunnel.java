@@ -127,7 +127,7 @@ public final class Tunnel implements AutoCloseable {
     door.setSoTimeout(ACCEPT_MS);
     SocketAddress address = door.getLocalSocketAddress();
     var unused =
-        Children.background(
+        ChildProcesses.background(
             "tunnel",
             () -> {
               try (door;
@@ -153,7 +153,7 @@ public final class Tunnel implements AutoCloseable {
       failures.remove(address);
       connected.add(connection);
       try (connection) {
-        Thread sender = Children.background("tunnel", () -> send(requests, connection));
+        Thread sender = ChildProcesses.background("tunnel", () -> send(requests, connection));
         boolean answered = receive(connection, client.getOutputStream());
         if (!answered && sender.isAlive()) {
           connection.explainEnd();

@@ -84,7 +84,7 @@ final class HistoryReader {
   private boolean cut;
 
   /** Whether an intact line names another cluster. */
-  private boolean foreign;
+  private boolean otherCluster;
 
   private int parsed;
   private int lastHash;
@@ -110,15 +110,17 @@ final class HistoryReader {
             && !torn
             && !cut
             && failure.isEmpty();
-    HistoryReader reader = appended && parse(now) ? this : anew();
+    HistoryReader reader = appended && parse(now) ? this : restarted();
     if (reader.torn
         && Math.abs(System.currentTimeMillis() - now.modifiedMs()) < WRITING.toMillis()) {
       LockSupport.parkNanos(WRITING.toNanos());
     }
-    return reader.torn && !reader.stamp().equals(JournalDigest.Stamp.of(journal)) ? anew() : reader;
+    return reader.torn && !reader.stamp().equals(JournalDigest.Stamp.of(journal))
+        ? restarted()
+        : reader;
   }
 
-  private HistoryReader anew() {
+  private HistoryReader restarted() {
     HistoryReader reader = new HistoryReader(journal, clusterId, skipUntil);
     var unused = reader.parse(JournalDigest.Stamp.of(journal));
     return reader;
@@ -165,7 +167,7 @@ final class HistoryReader {
           || !skips(head.get(), text)) {
         parse(text, head.map(LineHead::event).orElse(""));
       }
-      foreign |=
+      otherCluster |=
           broken.isEmpty()
               && head.flatMap(LineHead::clusterId).filter(id -> !id.equals(clusterId)).isPresent();
     } catch (IllegalArgumentException | DateTimeException e) {
@@ -299,8 +301,8 @@ final class HistoryReader {
     return lines;
   }
 
-  /** Whether it has {@link MemoryEvent}s. */
-  boolean hasMemory() {
+  /** Whether it has {@link ResumeEvent}s. */
+  boolean hasResumeEvents() {
     return memory;
   }
 
@@ -327,7 +329,7 @@ final class HistoryReader {
    * What could not be read. One process writes about one cluster, so its faults concern no other.
    */
   List<String> unread() {
-    if (JournalFolder.ofOneProcess(journal) && foreign && !clusters.contains(clusterId)) {
+    if (JournalFolder.ofOneProcess(journal) && otherCluster && !clusters.contains(clusterId)) {
       return List.of();
     }
     // A cut end keeps its name when more is appended, so that its dismissal holds.

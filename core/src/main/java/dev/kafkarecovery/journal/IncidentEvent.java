@@ -1,8 +1,9 @@
 package dev.kafkarecovery.journal;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
-import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
@@ -17,11 +18,11 @@ import dev.kafkarecovery.plan.OrderResult;
 import dev.kafkarecovery.plan.RecoveryReport.Note;
 import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.plan.ResultCode;
-import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.RecordSpan;
 import dev.kafkarecovery.salvage.RemoteSegment;
 import dev.kafkarecovery.salvage.SavedContent;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
+import dev.kafkarecovery.salvage.StatusRange;
 import dev.kafkarecovery.salvage.topics.TopicKind;
 import dev.kafkarecovery.store.Json;
 import java.io.UncheckedIOException;
@@ -104,7 +105,7 @@ public sealed interface IncidentEvent {
       String detail,
       Optional<Impact> impact)
       implements IncidentEvent {
-    public static Settled of(ElectionResult result, Instant at, Dependents clients) {
+    public static Settled of(ElectionResult result, Instant at, AffectedClients clients) {
       Optional<Impact> impact = OtherLeader.of(result).map(leader -> leader.impact(clients));
       return new Settled(result.id(), at, result.code(), result.leader(), result.detail(), impact);
     }
@@ -155,7 +156,7 @@ public sealed interface IncidentEvent {
       TopicPartition id,
       String topic,
       List<String> directories,
-      List<FateRange> fates,
+      @JsonProperty("fates") List<StatusRange> statuses,
       boolean running,
       Optional<String> stoppedBy)
       implements IncidentEvent {}

@@ -3,7 +3,7 @@ package dev.kafkarecovery.journal;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ElectionTraces;
-import dev.kafkarecovery.cluster.LogMemory;
+import dev.kafkarecovery.cluster.LastSeenLogs;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -16,7 +16,7 @@ import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.journal.repairs.Unfinished;
 import dev.kafkarecovery.plan.Divergence;
-import dev.kafkarecovery.plan.ForeignElection;
+import dev.kafkarecovery.plan.ExternalElection;
 import dev.kafkarecovery.plan.OrderResult;
 import dev.kafkarecovery.plan.RecoveryReport.Note;
 import dev.kafkarecovery.salvage.Unrestored;
@@ -159,7 +159,7 @@ public final class IncidentHistory {
       } else if (isCheck(event) && unsavedElsewhere()) {
         return true;
       }
-      for (ForeignElection election : foreign(event)) {
+      for (ExternalElection election : externalElections(event)) {
         if (election.foundAt().isAfter(last)) {
           return true;
         }
@@ -202,10 +202,10 @@ public final class IncidentHistory {
   }
 
   /** The proven elections by others that an event lists. */
-  private static List<ForeignElection> foreign(IncidentEvent event) {
+  private static List<ExternalElection> externalElections(IncidentEvent event) {
     if (event instanceof IncidentEvent.Repairs repair
-        && repair.event() instanceof RepairEvent.Foreign found) {
-      return found.elections().stream().filter(ForeignElection::proven).toList();
+        && repair.event() instanceof RepairEvent.ExternalElectionsFound found) {
+      return found.elections().stream().filter(ExternalElection::proven).toList();
     }
     return List.of();
   }
@@ -263,7 +263,8 @@ public final class IncidentHistory {
             && (repair.event() instanceof RepairEvent.GroupsStored
                 || repair.event() instanceof RepairEvent.CommitsLost
                 || repair.event() instanceof RepairEvent.SourcesSearched
-                || (repair.event() instanceof RepairEvent.Foreign && foreign(event).isEmpty())));
+                || (repair.event() instanceof RepairEvent.ExternalElectionsFound
+                    && externalElections(event).isEmpty())));
   }
 
   /** A console that only watched an election may know less than the run that sent it. */
@@ -283,12 +284,12 @@ public final class IncidentHistory {
     unsaved.take(event);
     declarations.take(event, at, by);
     quorum.take(event, at);
-    for (ForeignElection found : foreign(event)) {
+    for (ExternalElection found : externalElections(event)) {
       if (isNewLoss(found)) {
         salvage.electedByOthers(found.id(), isAfterAnother(found));
       }
-      if (found.foundAt().isAfter(begun) && ForeignOutages.since(found).isBefore(first)) {
-        first = ForeignOutages.since(found);
+      if (found.foundAt().isAfter(begun) && ExternalOutages.since(found).isBefore(first)) {
+        first = ExternalOutages.since(found);
       }
     }
     if (event instanceof IncidentEvent.Repairs repair
@@ -335,15 +336,15 @@ public final class IncidentHistory {
     }
   }
 
-  private boolean isNewLoss(ForeignElection found) {
+  private boolean isNewLoss(ExternalElection found) {
     boolean known =
-        repairs.foreign().of(found.id()).stream()
+        repairs.external().of(found.id()).stream()
             .anyMatch(one -> one.proven() && one.sameAs(found));
     return !known && !found.impact().loss().none();
   }
 
   /** Whether it follows all known elections of its partition, and so may follow their restore. */
-  private boolean isAfterAnother(ForeignElection found) {
+  private boolean isAfterAnother(ExternalElection found) {
     List<RepairHistory.Election> known = repairs.elections(found.id());
     return !known.isEmpty() && known.get(known.size() - 1).divergence().epoch() < found.epoch();
   }
@@ -400,18 +401,18 @@ public final class IncidentHistory {
     for (OutageTracker tracker : outages.getOrDefault(id, List.of())) {
       seen.add(tracker.outage());
     }
-    List<ForeignElection> foreign = new ArrayList<>(repairs.foreign().of(id));
-    foreign.removeIf(election -> !ofIncident(election));
-    return Outage.countedOnce(ForeignOutages.merge(seen, foreign));
+    List<ExternalElection> external = new ArrayList<>(repairs.external().of(id));
+    external.removeIf(election -> !ofIncident(election));
+    return Outage.countedOnce(ExternalOutages.merge(seen, external));
   }
 
-  private boolean ofIncident(ForeignElection election) {
+  private boolean ofIncident(ExternalElection election) {
     return election.proven() && election.foundAt().isAfter(begun);
   }
 
   /** The elections of this incident that others made. */
-  public List<ForeignElection> foreignElections() {
-    return repairs.foreign().all().stream().filter(this::ofIncident).toList();
+  public List<ExternalElection> externalElections() {
+    return repairs.external().all().stream().filter(this::ofIncident).toList();
   }
 
   /**
@@ -486,7 +487,7 @@ public final class IncidentHistory {
    * The election that was agreed to in the outage that this partition is in, if not before this
    * time.
    */
-  public Optional<Decided> approved(PartitionState now, LogMemory logs, Instant since) {
+  public Optional<Decided> approved(PartitionState now, LastSeenLogs logs, Instant since) {
     return current(now.id())
         .filter(
             outage -> outage.state().open() && logs.sameOutage(now, outage.outage().leaderEpoch()))
@@ -511,9 +512,9 @@ public final class IncidentHistory {
     Set<TopicPartition> concerned = new TreeSet<>(outages.keySet());
     concerned.addAll(salvage.partitions());
     Map<TopicPartition, List<LogTail>> tails = unsaved.checked();
-    var savable = unsaved.savable(foreignElections(), uptimes);
+    var savable = unsaved.savable(externalElections(), uptimes);
     concerned.addAll(tails.keySet());
-    foreignElections().forEach(one -> concerned.add(one.id()));
+    externalElections().forEach(one -> concerned.add(one.id()));
     for (TopicPartition id : concerned) {
       PartitionLedger ledger = salvage.of(id);
       List<Outage> own = outages(id);
@@ -528,7 +529,7 @@ public final class IncidentHistory {
               && own.stream()
                   .flatMap(one -> one.impact().stream())
                   .anyMatch(one -> one.loss().abandoned() > 0);
-      if (!balance.fates().isEmpty()
+      if (!balance.statuses().isEmpty()
           || !balance.gone().isEmpty()
           || !balance.remote().isEmpty()
           || balance.intactRemote() > 0

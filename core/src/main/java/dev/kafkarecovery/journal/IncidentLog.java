@@ -7,7 +7,7 @@ import dev.kafkarecovery.cluster.Leadership;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
-import dev.kafkarecovery.common.Ahead;
+import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.journal.IncidentEvent.Offline;
 import dev.kafkarecovery.journal.IncidentEvent.Settled;
 import dev.kafkarecovery.journal.file.FileJournal;
@@ -41,7 +41,7 @@ public final class IncidentLog {
   private final JournalStore journals;
   private final String clusterId;
   private final ParsedJournals parsed;
-  private final Witness witness = new Witness(this);
+  private final LastSeenState lastSeen = new LastSeenState(this);
 
   /** When this process first saw each partition's latest outage. */
   private final Map<TopicPartition, Offline> firstSeen = new ConcurrentHashMap<>();
@@ -105,7 +105,7 @@ public final class IncidentLog {
   }
 
   /**
-   * Appends events that no request of a workflow goes with.
+   * Appends events that no request of an operation goes with.
    *
    * @throws FileException if they cannot be written
    */
@@ -113,27 +113,27 @@ public final class IncidentLog {
     record(events, List.of());
   }
 
-  public synchronized void record(List<? extends IncidentEvent> events, List<MemoryEvent> memory) {
+  public synchronized void record(List<? extends IncidentEvent> events, List<ResumeEvent> memory) {
     if (!events.isEmpty() || !memory.isEmpty()) {
       try (FileJournal journal = journals().get()) {
         append(journal, events);
-        MemoryEvent.append(journal, clusterId, memory);
+        ResumeEvent.append(journal, clusterId, memory);
       } catch (UncheckedIOException e) {
         throw new FileException(String.valueOf(e.getMessage()), e);
       }
     }
   }
 
-  public Witness witness() {
-    return witness;
+  public LastSeenState lastSeen() {
+    return lastSeen;
   }
 
   Uptimes uptimes() {
     return parsed.uptimes(journals());
   }
 
-  Recollection recollect() {
-    return parsed.recollect(journals());
+  ResumedState resumedState() {
+    return parsed.resumedState(journals());
   }
 
   /** The runs that left replica orders changed. */
@@ -152,7 +152,7 @@ public final class IncidentLog {
 
   /** Begins to parse the journals on another thread, so that {@link #history} returns sooner. */
   public void readAhead() {
-    var unused = new Ahead<>("read-journals", () -> parsed.prepare(journals()));
+    var unused = new BackgroundTask<>("read-journals", () -> parsed.prepare(journals()));
   }
 
   /** The report by the journals alone; empty if they record no incident. */

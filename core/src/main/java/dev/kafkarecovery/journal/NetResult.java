@@ -1,8 +1,8 @@
 package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.plan.DataLoss;
-import dev.kafkarecovery.salvage.Fate;
-import dev.kafkarecovery.salvage.FateRange;
+import dev.kafkarecovery.salvage.RecordStatus;
+import dev.kafkarecovery.salvage.StatusRange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -42,7 +42,7 @@ import java.util.TreeSet;
  *     them
  */
 public record NetResult(
-    Map<Fate, Long> salvaged,
+    Map<RecordStatus, Long> salvaged,
     long unsalvaged,
     long onDisks,
     long abandoned,
@@ -61,7 +61,8 @@ public record NetResult(
     boolean internalLoss,
     boolean open,
     boolean needsRemoteCopy) {
-  private static final Set<Fate> NOT_LOST = Set.of(Fate.NOT_TRUNCATED, Fate.DUPLICATE);
+  private static final Set<RecordStatus> NOT_LOST =
+      Set.of(RecordStatus.NOT_TRUNCATED, RecordStatus.DUPLICATE);
 
   public static NetResult of(Collection<IncidentReport.Topic> topics) {
     return of(topics, /* unwatched= */ false, /* internalLoss= */ false);
@@ -99,7 +100,7 @@ public record NetResult(
 
   /** Written back to their partitions, even if retention has removed them since. */
   public long restored() {
-    return saved(Fate.RESTORED) + saved(Fate.REMOVED_SINCE);
+    return saved(RecordStatus.RESTORED) + saved(RecordStatus.REMOVED_SINCE);
   }
 
   /** Saved, and not written back for a reason. */
@@ -107,12 +108,17 @@ public record NetResult(
     return reasonsLeftOut().values().stream().mapToLong(Long::longValue).sum();
   }
 
-  public Map<Fate, Long> reasonsLeftOut() {
-    Map<Fate, Long> reasons = new EnumMap<>(Fate.class);
+  public Map<RecordStatus, Long> reasonsLeftOut() {
+    Map<RecordStatus, Long> reasons = new EnumMap<>(RecordStatus.class);
     reasons.putAll(salvaged);
     reasons
         .keySet()
-        .removeAll(Set.of(Fate.RESTORED, Fate.REMOVED_SINCE, Fate.PENDING, Fate.INTERNAL));
+        .removeAll(
+            Set.of(
+                RecordStatus.RESTORED,
+                RecordStatus.REMOVED_SINCE,
+                RecordStatus.PENDING,
+                RecordStatus.INTERNAL));
     return reasons;
   }
 
@@ -128,16 +134,16 @@ public record NetResult(
 
   /** Records of Kafka's own topics are lost even if they are saved. */
   public long lost() {
-    return unsalvaged + abandoned + saved(Fate.INTERNAL);
+    return unsalvaged + abandoned + saved(RecordStatus.INTERNAL);
   }
 
   /** Those of the missing records that are saved. */
   public long restorable() {
-    return saved(Fate.PENDING);
+    return saved(RecordStatus.PENDING);
   }
 
-  private long saved(Fate fate) {
-    return salvaged.getOrDefault(fate, 0L);
+  private long saved(RecordStatus status) {
+    return salvaged.getOrDefault(status, 0L);
   }
 
   /** Whether more may have been truncated than was counted. */
@@ -171,7 +177,7 @@ public record NetResult(
   }
 
   private static final class Sums {
-    final Map<Fate, Long> salvaged = new EnumMap<>(Fate.class);
+    final Map<RecordStatus, Long> salvaged = new EnumMap<>(RecordStatus.class);
     final Set<Integer> unread = new TreeSet<>();
     final Set<Integer> unreadLeaders = new TreeSet<>();
     final List<String> lostFrom = new ArrayList<>();
@@ -229,12 +235,12 @@ public record NetResult(
         boolean anyLeaderSince = counted.containsKey(balance.partition());
         if (!anyLeaderSince && offline.contains(balance.partition()) && balance.gone().isEmpty()) {
           // They were saved as a precaution, and are still in their logs.
-          others += balance.fates().stream().mapToLong(FateRange::records).sum();
+          others += balance.statuses().stream().mapToLong(StatusRange::records).sum();
           continue;
         }
         // Only a restore compares them with a leader whose election was not seen.
         upperBound |=
-            !leaderSeen.contains(balance.partition()) && balance.records(Fate.PENDING) > 0;
+            !leaderSeen.contains(balance.partition()) && balance.records(RecordStatus.PENDING) > 0;
         long notSavedBefore = unsalvaged + remote + untracked;
         if (balance.untracked().isPresent()) {
           untracked += older.getOrDefault(balance.partition(), 0L);
@@ -262,16 +268,16 @@ public record NetResult(
     }
 
     private long lost() {
-      return salvaged.getOrDefault(Fate.INTERNAL, 0L) + unsalvaged - onDisks + abandoned;
+      return salvaged.getOrDefault(RecordStatus.INTERNAL, 0L) + unsalvaged - onDisks + abandoned;
     }
 
-    /** Those that were restored since have another fate, and show as more than was counted. */
+    /** Those that were restored since have another status, and show as more than was counted. */
     private static long savedAbandoned(SalvageBalance balance, long counted) {
-      if (balance.fates().isEmpty()) {
+      if (balance.statuses().isEmpty()) {
         return 0;
       }
-      long all = balance.fates().stream().mapToLong(FateRange::records).sum();
-      return Math.max(balance.records(Fate.ABANDONED), all - counted);
+      long all = balance.statuses().stream().mapToLong(StatusRange::records).sum();
+      return Math.max(balance.records(RecordStatus.ABANDONED), all - counted);
     }
 
     /**
@@ -279,10 +285,10 @@ public record NetResult(
      */
     private void add(SalvageBalance balance, long counted) {
       long unexplained = counted;
-      for (FateRange range : balance.fates()) {
-        unexplained -= range.fate() == Fate.ABANDONED ? 0 : range.records();
-        if (!NOT_LOST.contains(range.fate())) {
-          salvaged.merge(range.fate(), range.records(), Long::sum);
+      for (StatusRange range : balance.statuses()) {
+        unexplained -= range.status() == RecordStatus.ABANDONED ? 0 : range.records();
+        if (!NOT_LOST.contains(range.status())) {
+          salvaged.merge(range.status(), range.records(), Long::sum);
         } else {
           others += range.records();
         }
@@ -305,7 +311,7 @@ public record NetResult(
         untracked += Math.max(0, unexplained);
       } else if (located) {
         empty += Math.max(0, unexplained);
-      } else if (balance.fates().isEmpty()) {
+      } else if (balance.statuses().isEmpty()) {
         unsalvaged += Math.max(0, unexplained);
       }
       interrupted |= balance.interrupted();

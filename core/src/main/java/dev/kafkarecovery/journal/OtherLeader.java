@@ -1,6 +1,6 @@
 package dev.kafkarecovery.journal;
 
-import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -36,7 +36,7 @@ public record OtherLeader(int broker, ResultCode code, PartitionState seen, Part
         .map(seen -> new OtherLeader(leader, result.code(), seen, result.before().orElse(seen)));
   }
 
-  public Impact impact(Dependents clients) {
+  public Impact impact(AffectedClients clients) {
     PartitionState compared = withFormerLog();
     DataLoss loss = loss(compared);
     if (!unread() || loss.lost().isEmpty()) {

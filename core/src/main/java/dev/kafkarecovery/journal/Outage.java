@@ -5,7 +5,7 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.ElectionResult;
-import dev.kafkarecovery.plan.ForeignElection;
+import dev.kafkarecovery.plan.ExternalElection;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.ResultCode;
@@ -24,7 +24,7 @@ import java.util.OptionalInt;
  * @param result what became of that election, or how the partition came back
  * @param detail what the cluster said about it
  * @param impact empty while no election can have taken effect
- * @param foreign the election by somebody else that ended it
+ * @param external the election by somebody else that ended it
  */
 public record Outage(
     int partition,
@@ -37,7 +37,7 @@ public record Outage(
     Optional<ResultCode> result,
     String detail,
     Optional<Impact> impact,
-    @JsonIgnore Optional<ForeignElection> foreign) {
+    @JsonIgnore Optional<ExternalElection> external) {
   /** How an outage stands. */
   public enum State {
     OFFLINE,
@@ -81,7 +81,7 @@ public record Outage(
         result,
         detail,
         Optional.of(Impact.of(loss)),
-        foreign);
+        external);
   }
 
   /** Its last election as a result, without the logs that were seen then. */
@@ -144,6 +144,6 @@ public record Outage(
         result,
         detail,
         Optional.of(Impact.of(DataLoss.NONE.withUnseen(leader.getAsInt()))),
-        foreign);
+        external);
   }
 }

@@ -110,11 +110,11 @@ public final class ParsedJournals {
   }
 
   /** What earlier runs saw and chose. */
-  public synchronized Recollection recollect(JournalStore store) {
+  public synchronized ResumedState resumedState(JournalStore store) {
     Reading reading = read(store);
-    return Recollection.of(
+    return ResumedState.of(
         reading.readers().stream()
-            .filter(HistoryReader::hasMemory)
+            .filter(HistoryReader::hasResumeEvents)
             .map(HistoryReader::journal)
             .toList(),
         clusterId,

@@ -7,11 +7,11 @@ import dev.kafkarecovery.journal.IncidentEvent.Saved;
 import dev.kafkarecovery.journal.SalvageBalance.Gone;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
-import dev.kafkarecovery.salvage.Fate;
-import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.RecordSpan;
+import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.SavedContent;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
+import dev.kafkarecovery.salvage.StatusRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -86,7 +86,7 @@ final class PartitionLedger {
     beforeElection = accounts.size() - later.accounts.size() + later.beforeElection;
   }
 
-  /** The events that give the same fates. */
+  /** The events that give the same statuses. */
   Stream<IncidentEvent> events() {
     List<IncidentEvent> oldestFirst = new ArrayList<>(saved);
     accounts.descendingIterator().forEachRemaining(oldestFirst::add);
@@ -94,14 +94,14 @@ final class PartitionLedger {
   }
 
   /** Whether these are records that were saved here. */
-  boolean holds(FateRange range) {
-    return fates().stream()
+  boolean holds(StatusRange range) {
+    return statuses().stream()
         .anyMatch(
             own ->
                 own.fromOffset() < range.toOffset()
                     && range.fromOffset() < own.toOffset()
                     && (own.leaderEpoch() == range.leaderEpoch()
-                        || own.leaderEpoch() == FateLayers.ANY_EPOCH));
+                        || own.leaderEpoch() == StatusLayers.ANY_EPOCH));
   }
 
   void add(Restored event) {
@@ -110,7 +110,7 @@ final class PartitionLedger {
             id,
             event.topic(),
             List.of(),
-            whole(Fate.RESTORED, event.span()),
+            whole(RecordStatus.RESTORED, event.span()),
             /* running= */ false,
             Optional.empty()));
   }
@@ -171,8 +171,10 @@ final class PartitionLedger {
    * No salvage preceded that election, so what was restored is pending until a restore finds it.
    */
   void mayHaveLostRestored() {
-    List<FateRange> pending =
-        restoredTo(id.topic()).stream().map(range -> range.withFate(Fate.PENDING)).toList();
+    List<StatusRange> pending =
+        restoredTo(id.topic()).stream()
+            .map(range -> range.withStatus(RecordStatus.PENDING))
+            .toList();
     if (!pending.isEmpty()) {
       add(
           new IncidentEvent.Accounted(
@@ -182,13 +184,15 @@ final class PartitionLedger {
   }
 
   /** What was restored to a topic since the partition's last lossy election. */
-  List<FateRange> restoredSinceElection(String topic) {
-    FateLayers layers = new FateLayers();
+  List<StatusRange> restoredSinceElection(String topic) {
+    StatusLayers layers = new StatusLayers();
     accounts.stream()
         .limit(accounts.size() - beforeElection)
         .filter(one -> one.topic().equals(topic))
-        .forEach(one -> layers.addBelow(one.fates()));
-    return layers.toList().stream().filter(range -> range.fate() == Fate.RESTORED).toList();
+        .forEach(one -> layers.addBelow(one.statuses()));
+    return layers.toList().stream()
+        .filter(range -> range.status() == RecordStatus.RESTORED)
+        .toList();
   }
 
   void collected(int broker) {
@@ -199,12 +203,12 @@ final class PartitionLedger {
     return collected.contains(broker);
   }
 
-  private static List<FateRange> whole(Fate fate, RecordSpan span) {
+  private static List<StatusRange> whole(RecordStatus status, RecordSpan span) {
     return List.of(
-        new FateRange(
-            fate,
+        new StatusRange(
+            status,
             span.broker(),
-            FateLayers.ANY_EPOCH,
+            StatusLayers.ANY_EPOCH,
             span.fromOffset(),
             span.toOffset(),
             span.records(),
@@ -227,17 +231,17 @@ final class PartitionLedger {
         .toList();
   }
 
-  private FateLayers accountsOf(String topic) {
-    FateLayers layers = new FateLayers();
+  private StatusLayers accountsOf(String topic) {
+    StatusLayers layers = new StatusLayers();
     accounts.stream()
         .filter(one -> one.topic().equals(topic))
-        .forEach(one -> layers.addBelow(one.fates()));
+        .forEach(one -> layers.addBelow(one.statuses()));
     return layers;
   }
 
-  private List<FateRange> restoredTo(String topic) {
+  private List<StatusRange> restoredTo(String topic) {
     return accountsOf(topic).toList().stream()
-        .filter(range -> range.fate() == Fate.RESTORED)
+        .filter(range -> range.status() == RecordStatus.RESTORED)
         .toList();
   }
 
@@ -250,7 +254,7 @@ final class PartitionLedger {
   List<Restored> restored() {
     List<Restored> restored = new ArrayList<>();
     for (String topic : targets()) {
-      for (FateRange range : restoredTo(topic)) {
+      for (StatusRange range : restoredTo(topic)) {
         restored.add(new Restored(span(range), topic));
       }
     }
@@ -258,7 +262,7 @@ final class PartitionLedger {
   }
 
   /** Write times are known only for whole saved ranges. */
-  private RecordSpan span(FateRange range) {
+  private RecordSpan span(StatusRange range) {
     return saved.stream()
         .map(Saved::span)
         .filter(
@@ -279,27 +283,34 @@ final class PartitionLedger {
                     Optional.empty()));
   }
 
-  List<FateRange> fates() {
+  List<StatusRange> statuses() {
     if (saved.isEmpty() && accounts.isEmpty()) {
       return List.of();
     }
-    FateLayers source = accountsOf(id.topic());
-    FateLayers layers = new FateLayers();
+    StatusLayers source = accountsOf(id.topic());
+    StatusLayers layers = new StatusLayers();
     List<String> others = targets().stream().filter(topic -> !topic.equals(id.topic())).toList();
     if (!others.isEmpty()) {
       layers.addBelow(
-          source.toList().stream().filter(range -> range.fate() != Fate.PENDING).toList());
+          source.toList().stream()
+              .filter(range -> range.status() != RecordStatus.PENDING)
+              .toList());
       others.forEach(
           topic ->
               layers.addBelow(
-                  restoredTo(topic).stream().map(range -> range.withFate(Fate.COPIED)).toList()));
+                  restoredTo(topic).stream()
+                      .map(range -> range.withStatus(RecordStatus.COPIED))
+                      .toList()));
     }
     layers.addBelow(source.toList());
     others.forEach(
         topic ->
             layers.addBelow(
                 accountsOf(topic).toList().stream()
-                    .filter(range -> range.fate() != Fate.PENDING && range.fate() != Fate.RESTORED)
+                    .filter(
+                        range ->
+                            range.status() != RecordStatus.PENDING
+                                && range.status() != RecordStatus.RESTORED)
                     .toList()));
     // Copies of what the leader has kept are not lost. The longest replica knows best how
     // transactions ended.
@@ -308,24 +319,27 @@ final class PartitionLedger {
             Comparator.<Saved, Boolean>comparing(kept::contains)
                 .thenComparingLong(PartitionLedger::end)
                 .reversed())
-        .forEach(one -> layers.addBelow(fatesWhenSaved(one)));
+        .forEach(one -> layers.addBelow(statusesWhenSaved(one)));
     return layers.toList();
   }
 
-  private List<FateRange> fatesWhenSaved(Saved one) {
-    List<FateRange> fates =
+  private List<StatusRange> statusesWhenSaved(Saved one) {
+    List<StatusRange> statuses =
         one.detail()
-            .map(SavedContent.Detail::fates)
-            .orElseGet(() -> whole(id.internal() ? Fate.INTERNAL : Fate.PENDING, one.span()));
+            .map(SavedContent.Detail::statuses)
+            .orElseGet(
+                () ->
+                    whole(
+                        id.internal() ? RecordStatus.INTERNAL : RecordStatus.PENDING, one.span()));
     return kept.contains(one)
-        ? fates.stream().map(range -> range.withFate(Fate.NOT_TRUNCATED)).toList()
-        : fates;
+        ? statuses.stream().map(range -> range.withStatus(RecordStatus.NOT_TRUNCATED)).toList()
+        : statuses;
   }
 
   private static OptionalInt lastEpoch(Saved event) {
     return event.detail().stream()
-        .flatMap(detail -> detail.fates().stream())
-        .mapToInt(FateRange::leaderEpoch)
+        .flatMap(detail -> detail.statuses().stream())
+        .mapToInt(StatusRange::leaderEpoch)
         .max();
   }
 
@@ -371,7 +385,7 @@ final class PartitionLedger {
    */
   SalvageBalance balance(List<Outage> outages, List<LogTail> unsaved, List<Offsets> savable) {
     List<Gone> gone = new ArrayList<>();
-    List<FateRange> fates = fates();
+    List<StatusRange> statuses = statuses();
     int previousEpoch = Integer.MIN_VALUE;
     for (Outage outage : outages) {
       int after = previousEpoch;
@@ -385,7 +399,7 @@ final class PartitionLedger {
                       gone(
                           impact,
                           remoteEnd,
-                          fates,
+                          statuses,
                           epoch ->
                               epoch < 0
                                   || outage.leaderEpoch() < 0
@@ -405,7 +419,7 @@ final class PartitionLedger {
     }
     return new SalvageBalance(
         id.partition(),
-        fates,
+        statuses,
         gone,
         interrupted(),
         last.flatMap(IncidentEvent.Accounted::stoppedBy),
@@ -419,13 +433,15 @@ final class PartitionLedger {
    * @param epochs those in which the history that this election cut was written
    */
   private List<Gone> gone(
-      Impact impact, long remoteEnd, List<FateRange> fates, IntPredicate epochs) {
+      Impact impact, long remoteEnd, List<StatusRange> statuses, IntPredicate epochs) {
     List<Saved> own = new ArrayList<>(saved);
     own.removeIf(event -> !lastEpoch(event).stream().allMatch(epochs));
     List<Offsets> covered = new ArrayList<>();
     own.forEach(one -> covered.addAll(covered(one)));
-    for (FateRange range : fates) {
-      if (own.isEmpty() && range.fate() != Fate.ABANDONED && epochs.test(range.leaderEpoch())) {
+    for (StatusRange range : statuses) {
+      if (own.isEmpty()
+          && range.status() != RecordStatus.ABANDONED
+          && epochs.test(range.leaderEpoch())) {
         covered.add(new Offsets(range.fromOffset(), range.toOffset()));
       }
     }
@@ -465,10 +481,10 @@ final class PartitionLedger {
       long from = one.span().fromOffset();
       boolean leadsUp = from < offset && offset <= end(one);
       if (leadsUp
-          && fates().stream()
+          && statuses().stream()
               .anyMatch(
                   range ->
-                      range.fate() == Fate.PENDING
+                      range.status() == RecordStatus.PENDING
                           && range.fromOffset() < offset
                           && from < range.toOffset())) {
         return Optional.of(one.directory());
@@ -478,7 +494,7 @@ final class PartitionLedger {
   }
 
   /** The last directory in which these records were saved from their beginning. */
-  Optional<String> directoryOf(FateRange range) {
+  Optional<String> directoryOf(StatusRange range) {
     return saved.stream()
         .filter(
             one ->
@@ -498,7 +514,7 @@ final class PartitionLedger {
   /** A run that could not read the target does not settle what a killed one wrote. */
   private boolean interrupted() {
     for (IncidentEvent.Accounted account : accounts) {
-      if (account.running() || !account.fates().isEmpty() || account.stoppedBy().isEmpty()) {
+      if (account.running() || !account.statuses().isEmpty() || account.stoppedBy().isEmpty()) {
         return account.running();
       }
     }

@@ -3,9 +3,9 @@ package dev.kafkarecovery.journal;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.kafkarecovery.plan.RemoteRange;
-import dev.kafkarecovery.salvage.Fate;
-import dev.kafkarecovery.salvage.FateRange;
+import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
+import dev.kafkarecovery.salvage.StatusRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,7 +14,7 @@ import java.util.OptionalLong;
 /**
  * Where the records that one partition lost are now.
  *
- * @param fates every saved record once, however many replicas held it
+ * @param statuses every saved record once, however many replicas held it
  * @param gone lost offsets that were not saved
  * @param interrupted a restore began and did not record its end, so it may have written more
  * @param stoppedBy why the last restore did not finish
@@ -25,7 +25,7 @@ import java.util.OptionalLong;
  */
 public record SalvageBalance(
     int partition,
-    List<FateRange> fates,
+    @JsonProperty("fates") List<StatusRange> statuses,
     List<Gone> gone,
     boolean interrupted,
     Optional<String> stoppedBy,
@@ -55,18 +55,22 @@ public record SalvageBalance(
 
   /** Released schemas know applications' own topics only as internal ones. */
   @JsonProperty("fates")
-  List<FateRange> releasedFates() {
-    List<FateRange> released = new ArrayList<>();
-    for (FateRange range : fates) {
+  List<StatusRange> releasedStatuses() {
+    List<StatusRange> released = new ArrayList<>();
+    for (StatusRange range : statuses) {
       boolean ofApplication =
-          range.fate() == Fate.APPLICATION_STATE || range.fate() == Fate.OUT_OF_ORDER;
-      released.add(ofApplication ? range.withFate(Fate.INTERNAL) : range);
+          range.status() == RecordStatus.APPLICATION_STATE
+              || range.status() == RecordStatus.OUT_OF_ORDER;
+      released.add(ofApplication ? range.withStatus(RecordStatus.INTERNAL) : range);
     }
     return released;
   }
 
-  public long records(Fate fate) {
-    return fates.stream().filter(range -> range.fate() == fate).mapToLong(FateRange::records).sum();
+  public long records(RecordStatus status) {
+    return statuses.stream()
+        .filter(range -> range.status() == status)
+        .mapToLong(StatusRange::records)
+        .sum();
   }
 
   /** How many of these offsets were last seen in remote storage. */

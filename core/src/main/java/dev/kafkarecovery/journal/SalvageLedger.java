@@ -4,10 +4,10 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.Unfinished;
 import dev.kafkarecovery.plan.RemoteRange;
-import dev.kafkarecovery.salvage.Fate;
-import dev.kafkarecovery.salvage.FateRange;
+import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
+import dev.kafkarecovery.salvage.StatusRange;
 import dev.kafkarecovery.salvage.Unrestored;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -130,8 +130,8 @@ public final class SalvageLedger {
     boolean onlyOld =
         directories.getOrDefault(false, List.of()).isEmpty()
             && Collections.disjoint(of(account.id()).directories(), account.directories());
-    Map<Boolean, List<FateRange>> fates =
-        account.fates().stream()
+    Map<Boolean, List<StatusRange>> statuses =
+        account.statuses().stream()
             .collect(Collectors.partitioningBy(range -> onlyOld || old.holds(range)));
     for (boolean isOld : onlyOld ? List.of(true) : List.of(true, false)) {
       (isOld ? old : open(account.id()))
@@ -140,7 +140,7 @@ public final class SalvageLedger {
                   account.id(),
                   account.topic(),
                   directories.getOrDefault(isOld, List.of()),
-                  fates.getOrDefault(isOld, List.of()),
+                  statuses.getOrDefault(isOld, List.of()),
                   account.running(),
                   account.stoppedBy()));
     }
@@ -190,14 +190,14 @@ public final class SalvageLedger {
 
   /** Each once, however many replicas held it. */
   public long savedRecords(TopicPartition id) {
-    return of(id).fates().stream().mapToLong(FateRange::records).sum();
+    return of(id).statuses().stream().mapToLong(StatusRange::records).sum();
   }
 
   /** Those of them that belong to aborted transactions. */
   public long abortedRecords(TopicPartition id) {
-    return of(id).fates().stream()
-        .filter(range -> range.fate() == Fate.ABORTED)
-        .mapToLong(FateRange::records)
+    return of(id).statuses().stream()
+        .filter(range -> range.status() == RecordStatus.ABORTED)
+        .mapToLong(StatusRange::records)
         .sum();
   }
 
@@ -251,8 +251,8 @@ public final class SalvageLedger {
   }
 
   /** The records of a partition that were restored to a topic since its last election. */
-  public List<FateRange> restored(TopicPartition source, String topic) {
-    List<FateRange> restored = new ArrayList<>();
+  public List<StatusRange> restored(TopicPartition source, String topic) {
+    List<StatusRange> restored = new ArrayList<>();
     for (Map<TopicPartition, PartitionLedger> ledgers : List.of(earlier, partitions)) {
       PartitionLedger ledger = ledgers.get(source);
       if (ledger != null) {
@@ -262,14 +262,14 @@ public final class SalvageLedger {
     return restored;
   }
 
-  /** How many records of this incident have each fate, without those that are dismissed. */
-  public Map<Fate, Long> totals() {
-    Map<Fate, Long> totals = new EnumMap<>(Fate.class);
+  /** How many records of this incident have each status, without those that are dismissed. */
+  public Map<RecordStatus, Long> totals() {
+    Map<RecordStatus, Long> totals = new EnumMap<>(RecordStatus.class);
     partitions
         .values()
         .forEach(
             one ->
-                one.fates().stream()
+                one.statuses().stream()
                     .filter(
                         range ->
                             dismissed.isEmpty()
@@ -277,7 +277,7 @@ public final class SalvageLedger {
                                     .map(Path::of)
                                     .filter(dismissed::contains)
                                     .isEmpty())
-                    .forEach(range -> totals.merge(range.fate(), range.records(), Long::sum)));
+                    .forEach(range -> totals.merge(range.status(), range.records(), Long::sum)));
     return totals;
   }
 
@@ -373,8 +373,8 @@ public final class SalvageLedger {
     for (Map<TopicPartition, PartitionLedger> ledgers : List.of(earlier, partitions)) {
       ledgers.forEach(
           (id, ledger) -> {
-            for (FateRange range : ledger.fates()) {
-              if (range.fate() == Fate.PENDING) {
+            for (StatusRange range : ledger.statuses()) {
+              if (range.status() == RecordStatus.PENDING) {
                 ledger
                     .directoryOf(range)
                     .map(Path::of)
@@ -399,8 +399,8 @@ public final class SalvageLedger {
   /** The directory with this partition's records that are restored only if their topic is named. */
   public Optional<Path> withheldIn(TopicPartition id) {
     PartitionLedger ledger = of(id);
-    for (FateRange range : ledger.fates()) {
-      if (range.fate() == Fate.APPLICATION_STATE) {
+    for (StatusRange range : ledger.statuses()) {
+      if (range.status() == RecordStatus.APPLICATION_STATE) {
         return ledger
             .directoryOf(range)
             .map(Path::of)
@@ -412,8 +412,10 @@ public final class SalvageLedger {
 
   /** How many salvaged records are restored only if the operator chooses them. */
   public long optionalRecords() {
-    Map<Fate, Long> totals = totals();
-    return Fate.OPTIONAL.stream().mapToLong(fate -> totals.getOrDefault(fate, 0L)).sum();
+    Map<RecordStatus, Long> totals = totals();
+    return RecordStatus.OPTIONAL.stream()
+        .mapToLong(status -> totals.getOrDefault(status, 0L))
+        .sum();
   }
 
   /** The parts of a tiered log share a directory, so that one restore has them all in order. */

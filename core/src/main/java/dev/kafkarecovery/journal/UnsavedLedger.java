@@ -4,7 +4,7 @@ import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.journal.repairs.Unfinished;
-import dev.kafkarecovery.plan.ForeignElection;
+import dev.kafkarecovery.plan.ExternalElection;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -64,10 +64,10 @@ public final class UnsavedLedger {
    * The offsets that were seen on disks, unless they are dismissed or their brokers serve again.
    */
   Map<TopicPartition, List<Offsets>> savable(
-      Collection<ForeignElection> elections, Uptimes uptimes) {
+      Collection<ExternalElection> elections, Uptimes uptimes) {
     List<LogTail> tails = new ArrayList<>(open);
-    for (ForeignElection election : elections) {
-      for (ForeignElection.Tail tail : election.tails()) {
+    for (ExternalElection election : elections) {
+      for (ExternalElection.Tail tail : election.tails()) {
         if (!tail.truncated()) {
           tails.add(
               new LogTail(

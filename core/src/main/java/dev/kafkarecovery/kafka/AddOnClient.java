@@ -2,7 +2,7 @@ package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.EpochEnd;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -138,7 +138,7 @@ public final class AddOnClient implements RecoverySource {
   List<PartitionState> addLogs(
       List<PartitionState> partitions,
       Map<Integer, Broker> brokers,
-      List<Gap> gaps,
+      List<MissingEvidence> gaps,
       Duration timeLimit)
       throws InterruptedException {
     Map<Integer, List<PartitionState>> byBroker = new TreeMap<>();
@@ -173,7 +173,11 @@ public final class AddOnClient implements RecoverySource {
       answer
           .why()
           .filter(why -> why.reason() == Reason.NOT_AUTHORIZED || why.reason() == Reason.FAILED)
-          .ifPresent(why -> gaps.add(new Gap(Gap.Kind.PROGRESS, "" + one.getKey(), why.detail())));
+          .ifPresent(
+              why ->
+                  gaps.add(
+                      new MissingEvidence(
+                          MissingEvidence.Kind.PROGRESS, "" + one.getKey(), why.detail())));
     }
     return partitions.stream().map(partition -> withLogs(partition, logs)).toList();
   }

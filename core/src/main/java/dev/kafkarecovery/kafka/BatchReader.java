@@ -137,7 +137,7 @@ record BatchReader(BrokerConnection broker, ClusterHealth health, Deadline deadl
             .setTopics(List.copyOf(topics.values()));
     Map<TopicPartition, PartitionData> answers = new LinkedHashMap<>();
     for (var topic :
-        broker.send(Requests.of(request), FetchResponse.class, deadline).data().responses()) {
+        broker.send(RawRequests.of(request), FetchResponse.class, deadline).data().responses()) {
       for (var data : topic.partitions()) {
         TopicPartition id =
             new TopicPartition(

@@ -299,7 +299,7 @@ final class BrokerConnection implements AutoCloseable {
     metrics.close();
   }
 
-  /** Sends ApiVersions anew, so an answer also shows that the broker responds now. */
+  /** Sends ApiVersions again, so an answer also shows that the broker responds now. */
   ApiVersionsResponse requestVersions(Deadline deadline)
       throws BrokerException, InterruptedException {
     return send(new ApiVersionsRequest.Builder(), ApiVersionsResponse.class, deadline);

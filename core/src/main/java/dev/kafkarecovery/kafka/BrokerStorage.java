@@ -70,7 +70,10 @@ record BrokerStorage(
       BrokerConnection broker, DescribeLogDirsRequestData request, Deadline deadline)
       throws BrokerException, InterruptedException {
     var results =
-        broker.send(Requests.of(request), DescribeLogDirsResponse.class, deadline).data().results();
+        broker
+            .send(RawRequests.of(request), DescribeLogDirsResponse.class, deadline)
+            .data()
+            .results();
     if (results.isEmpty()) {
       throw new BrokerException(
           Reason.NOT_AUTHORIZED, "missing DESCRIBE permission on the cluster");

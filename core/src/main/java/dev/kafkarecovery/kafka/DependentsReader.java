@@ -1,9 +1,9 @@
 package dev.kafkarecovery.kafka;
 
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ConsumerGroups;
-import dev.kafkarecovery.cluster.Dependents;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -28,7 +28,7 @@ import org.apache.kafka.common.protocol.Errors;
 final class DependentsReader {
   private DependentsReader() {}
 
-  static Dependents read(
+  static AffectedClients read(
       KafkaRepairs repairs,
       BrokerClient brokers,
       Collection<PartitionState> partitions,
@@ -73,7 +73,7 @@ final class DependentsReader {
         groups.complete()
             && commitsVisible
             && groups.unchecked().isEmpty()
-            && !health.cluster().has(Gap.Kind.TOPIC)
+            && !health.cluster().has(MissingEvidence.Kind.TOPIC)
             && (none
                 || partitions.stream()
                     .allMatch(state -> nodes.keySet().containsAll(state.brokers(Replica::online))));
@@ -90,7 +90,7 @@ final class DependentsReader {
                           open.computeIfAbsent(transaction.id(), any -> new TreeMap<>())
                               .merge(one.getKey(), 1, Integer::sum)));
     }
-    return new Dependents(committed, open, complete);
+    return new AffectedClients(committed, open, complete);
   }
 
   /** A coordinator shows only the commits below its high watermark. */

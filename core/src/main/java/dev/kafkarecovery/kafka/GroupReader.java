@@ -347,7 +347,7 @@ record GroupReader(Leaders leaders, Duration timeLimit) {
                     .toList());
     try {
       return broker
-          .send(Requests.of(request), OffsetFetchResponse.class, deadline)
+          .send(RawRequests.of(request), OffsetFetchResponse.class, deadline)
           .data()
           .groups()
           .stream()

@@ -4,7 +4,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionHealth.Service;
 import dev.kafkarecovery.cluster.Reassignment;
@@ -44,15 +44,15 @@ record HealthReader(
             candidates.get(),
             broker -> new MetadataReader(broker, deadline).metadata(topics),
             deadline);
-    List<Gap> gaps = new ArrayList<>(seen.gaps());
+    List<MissingEvidence> gaps = new ArrayList<>(seen.gaps());
     gaps.removeIf(
         gap ->
             Set.of(
-                    Gap.Kind.KEEP_DOWN,
-                    Gap.Kind.LOG_DIRS,
-                    Gap.Kind.GUESSED_LOG_DIRS,
-                    Gap.Kind.LOG_FILE,
-                    Gap.Kind.PROGRESS)
+                    MissingEvidence.Kind.KEEP_DOWN,
+                    MissingEvidence.Kind.LOG_DIRS,
+                    MissingEvidence.Kind.GUESSED_LOG_DIRS,
+                    MissingEvidence.Kind.LOG_FILE,
+                    MissingEvidence.Kind.PROGRESS)
                 .contains(gap.kind()));
     List<String> unknown = new ArrayList<>();
     Map<Integer, Broker> all = new TreeMap<>();
@@ -64,7 +64,7 @@ record HealthReader(
       String topicId = topic.topicId().toString();
       Errors error = Errors.forCode(topic.errorCode());
       if (error == Errors.TOPIC_AUTHORIZATION_FAILED) {
-        gaps.add(new Gap(Gap.Kind.TOPIC, name, ""));
+        gaps.add(new MissingEvidence(MissingEvidence.Kind.TOPIC, name, ""));
       } else if (error != Errors.NONE && error != Errors.UNKNOWN_TOPIC_OR_PARTITION) {
         unknown.add("Topic %s could not be described (%s).".formatted(name, error.name()));
       }
@@ -91,7 +91,7 @@ record HealthReader(
     found.sort(Comparator.comparing(PartitionHealth::id));
     Map<TopicPartition, PartitionHealth> partitions = new LinkedHashMap<>();
     found.forEach(one -> partitions.put(one.id(), one));
-    boolean listed = !seen.has(Gap.Kind.CONTROLLER);
+    boolean listed = !seen.has(MissingEvidence.Kind.CONTROLLER);
     if (listed) {
       // A reassignment completes when all replicas are in sync, so only the others can have one.
       var inFlight =
@@ -166,7 +166,7 @@ record HealthReader(
   }
 
   /** Asks every live broker: one that only follows can block writes too. */
-  ClusterHealth withLeaders(ClusterHealth health, Optional<Gap> hiddenTopics)
+  ClusterHealth withLeaders(ClusterHealth health, Optional<MissingEvidence> hiddenTopics)
       throws InterruptedException {
     Map<Integer, List<PartitionHealth>> led =
         health.partitions().values().stream()
@@ -201,7 +201,8 @@ record HealthReader(
                       });
             });
     ClusterSnapshot seen = health.cluster();
-    List<Gap> gaps = Stream.concat(seen.gaps().stream(), hiddenTopics.stream()).toList();
+    List<MissingEvidence> gaps =
+        Stream.concat(seen.gaps().stream(), hiddenTopics.stream()).toList();
     return new ClusterHealth(
         new ClusterSnapshot(
                 seen.clusterId(),

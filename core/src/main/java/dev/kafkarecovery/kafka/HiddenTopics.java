@@ -1,7 +1,7 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.ClusterException;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.common.Deadline;
@@ -24,7 +24,7 @@ final class HiddenTopics {
   /** A broker that is silent for so long is not waited for: others know most of the topics, too. */
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
-  /** While nothing is offline, or topics seem hidden, the answer is read anew after so long. */
+  /** While nothing is offline, or topics seem hidden, the answer is read again after so long. */
   private static final Duration AGE = Duration.ofMinutes(1);
 
   /** Nobody has this topic. Who may not describe it may not see others, too. */
@@ -38,7 +38,7 @@ final class HiddenTopics {
   private final BrokerClient brokers;
 
   /** The last answer: reading it is costly, and rights rarely change. */
-  private @Nullable CompletableFuture<Optional<Gap>> last;
+  private @Nullable CompletableFuture<Optional<MissingEvidence>> last;
 
   private long lastNanos;
 
@@ -49,10 +49,11 @@ final class HiddenTopics {
   /**
    * What is hidden, or why that is not known; empty if nothing is.
    *
-   * @param renew whether an old answer is read anew
+   * @param renew whether an old answer is read again
    */
-  synchronized CompletableFuture<Optional<Gap>> gap(ClusterMetadata seen, boolean renew) {
-    CompletableFuture<Optional<Gap>> answer = last;
+  synchronized CompletableFuture<Optional<MissingEvidence>> gap(
+      ClusterMetadata seen, boolean renew) {
+    CompletableFuture<Optional<MissingEvidence>> answer = last;
     boolean hidden = answer != null && answer.isDone() && answer.join().isPresent();
     if (answer == null || ((renew || hidden) && System.nanoTime() - lastNanos > AGE.toNanos())) {
       lastNanos = System.nanoTime();
@@ -62,7 +63,7 @@ final class HiddenTopics {
     return answer;
   }
 
-  private Optional<Gap> read(ClusterMetadata seen) {
+  private Optional<MissingEvidence> read(ClusterMetadata seen) {
     try {
       if (hidesNothing(seen)) {
         return Optional.empty();
@@ -136,7 +137,7 @@ final class HiddenTopics {
             .orElse(false);
   }
 
-  private static Optional<Gap> gap(String detail) {
-    return Optional.of(new Gap(Gap.Kind.HIDDEN_TOPICS, "", detail));
+  private static Optional<MissingEvidence> gap(String detail) {
+    return Optional.of(new MissingEvidence(MissingEvidence.Kind.HIDDEN_TOPICS, "", detail));
   }
 }

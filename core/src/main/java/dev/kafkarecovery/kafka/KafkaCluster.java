@@ -1,11 +1,11 @@
 package dev.kafkarecovery.kafka;
 
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterRepairs;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.Leadership;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
@@ -262,10 +262,10 @@ public final class KafkaCluster implements Cluster {
   }
 
   @Override
-  public Dependents dependents(Collection<PartitionState> partitions, Duration timeLimit)
+  public AffectedClients dependents(Collection<PartitionState> partitions, Duration timeLimit)
       throws InterruptedException {
     return partitions.isEmpty()
-        ? Dependents.NONE
+        ? AffectedClients.NONE
         : DependentsReader.read(repairs, brokers, partitions, timeLimit);
   }
 

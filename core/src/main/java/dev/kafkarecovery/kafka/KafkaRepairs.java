@@ -9,10 +9,10 @@ import dev.kafkarecovery.cluster.ClusterRepairs;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.DiskUsage;
-import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.LogRange;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
@@ -82,7 +82,7 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
             known.candidates().get(0),
             leader -> List.of());
     // Before the leaders are read: its short time limit must not run while they are busy with that.
-    Optional<Gap> hidden =
+    Optional<MissingEvidence> hidden =
         seen.gaps().isEmpty()
             ? hiddenTopics.gap(metadata, /* renew= */ false).join()
             : Optional.empty();
@@ -185,7 +185,7 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
                     new ReplicaLogReader(broker, deadline)
                         .offsets(
                             replicas.getOrDefault(id, List.of()),
-                            Requests.DEBUGGING_REPLICA,
+                            RawRequests.DEBUGGING_REPLICA,
                             ListOffsetsRequest.LATEST_TIMESTAMP),
             deadline)
         .forEach((id, answer) -> answer.asOptional().ifPresent(found -> ends.put(id, found)));

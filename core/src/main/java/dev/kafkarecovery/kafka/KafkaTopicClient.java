@@ -180,7 +180,7 @@ final class KafkaTopicClient implements TopicClient {
   private MetadataResponse metadata(Set<String> topics) throws InterruptedException {
     MetadataResponse response =
         askAny(
-            Requests.of(
+            RawRequests.of(
                 new MetadataRequestData()
                     .setTopics(MetadataRequest.convertToMetadataRequestTopic(topics))
                     .setAllowAutoTopicCreation(false)
@@ -235,7 +235,7 @@ final class KafkaTopicClient implements TopicClient {
   private long offset(TopicPartition partition, long timestamp) throws InterruptedException {
     ListOffsetsRequestData request =
         new ListOffsetsRequestData()
-            .setReplicaId(Requests.DEBUGGING_REPLICA)
+            .setReplicaId(RawRequests.DEBUGGING_REPLICA)
             .setTopics(
                 List.of(
                     new ListOffsetsTopic()
@@ -248,7 +248,7 @@ final class KafkaTopicClient implements TopicClient {
                                     .setTimestamp(timestamp)))));
     var answer =
         only(
-            only(ask(partition, Requests.of(request), ListOffsetsResponse.class).topics())
+            only(ask(partition, RawRequests.of(request), ListOffsetsResponse.class).topics())
                 .partitions());
     check(answer.errorCode(), null);
     return answer.offset();

@@ -80,7 +80,7 @@ final class LeaderReader {
     for (List<PartitionHealth> chunk : Chunks.of(led, PER_REQUEST)) {
       List<TopicPartition> ids = chunk.stream().map(PartitionHealth::id).toList();
       // The log end first, so that a later write does not look like an open transaction.
-      var ends = offsets(ids, Requests.DEBUGGING_REPLICA, ListOffsetsRequest.LATEST_TIMESTAMP);
+      var ends = offsets(ids, RawRequests.DEBUGGING_REPLICA, ListOffsetsRequest.LATEST_TIMESTAMP);
       var stable =
           offsets(ids, ListOffsetsRequest.CONSUMER_REPLICA_ID, ListOffsetsRequest.LATEST_TIMESTAMP);
       var watermarks =
@@ -259,7 +259,7 @@ final class LeaderReader {
       throws BrokerException, InterruptedException {
     Map<TopicPartition, LeaderLog> logs = new HashMap<>();
     for (List<TopicPartition> chunk : Chunks.of(ids, PER_REQUEST)) {
-      var ends = offsets(chunk, Requests.DEBUGGING_REPLICA, ListOffsetsRequest.LATEST_TIMESTAMP);
+      var ends = offsets(chunk, RawRequests.DEBUGGING_REPLICA, ListOffsetsRequest.LATEST_TIMESTAMP);
       // Only a leader answers this one.
       var starts =
           offsets(
@@ -349,7 +349,7 @@ final class LeaderReader {
             .setTopics(List.copyOf(topics.values()));
     Map<TopicPartition, ListOffsetsPartitionResponse> answers = new HashMap<>();
     for (var topic :
-        broker.send(Requests.of(request), ListOffsetsResponse.class, deadline).topics()) {
+        broker.send(RawRequests.of(request), ListOffsetsResponse.class, deadline).topics()) {
       topic
           .partitions()
           .forEach(one -> answers.put(new TopicPartition(topic.name(), one.partitionIndex()), one));

@@ -1,8 +1,8 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Broker;
-import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Leadership;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -72,7 +72,7 @@ final class MetadataReader {
       int totalPartitions,
       List<PartitionState> partitions,
       Set<String> topics,
-      List<Gap> gaps,
+      List<MissingEvidence> gaps,
       Node source,
       IntFunction<List<TopicPartition>> ledBy) {
     Map<Integer, Node> liveNodes() {
@@ -117,10 +117,14 @@ final class MetadataReader {
       partitions.add(partition(one, brokers, eligible));
     }
     partitions.sort(Comparator.comparing(PartitionState::id));
-    List<Gap> gaps = new ArrayList<>();
+    List<MissingEvidence> gaps = new ArrayList<>();
     metadata.topics().stream()
         .filter(topic -> topic.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code())
-        .forEach(topic -> gaps.add(new Gap(Gap.Kind.TOPIC, String.valueOf(topic.name()), "")));
+        .forEach(
+            topic ->
+                gaps.add(
+                    new MissingEvidence(
+                        MissingEvidence.Kind.TOPIC, String.valueOf(topic.name()), "")));
     return new ClusterMetadata(
         String.valueOf(metadata.clusterId()),
         metadata.controllerId(),
@@ -244,7 +248,7 @@ final class MetadataReader {
         topics
             .map(all -> all.stream().map(one -> new MetadataRequestTopic().setName(one)).toList())
             .orElse(null));
-    return broker.send(Requests.of(request), MetadataResponse.class, deadline).data();
+    return broker.send(RawRequests.of(request), MetadataResponse.class, deadline).data();
   }
 
   /** All registered brokers, also fenced ones; unknown on clusters before KIP-1073. */
@@ -256,7 +260,7 @@ final class MetadataReader {
         () ->
             List.copyOf(
                 broker
-                    .send(Requests.of(request), DescribeClusterResponse.class, deadline)
+                    .send(RawRequests.of(request), DescribeClusterResponse.class, deadline)
                     .data()
                     .brokers()));
   }
@@ -310,7 +314,7 @@ final class MetadataReader {
           while (!open.isEmpty()) {
             DescribeTopicPartitionsResponseData data =
                 broker
-                    .send(Requests.of(request), DescribeTopicPartitionsResponse.class, deadline)
+                    .send(RawRequests.of(request), DescribeTopicPartitionsResponse.class, deadline)
                     .data();
             for (var topic : data.topics()) {
               String name = String.valueOf(topic.name());
@@ -396,7 +400,7 @@ final class MetadataReader {
     var logs =
         broker
             .send(
-                Requests.of(new DescribeLogDirsRequestData().setTopics(null)),
+                RawRequests.of(new DescribeLogDirsRequestData().setTopics(null)),
                 DescribeLogDirsResponse.class,
                 deadline)
             .data();

@@ -2,7 +2,7 @@ package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.EpochEnd;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -30,7 +30,7 @@ final class ReplicaCollector {
   private final Map<Integer, Node> live;
   private final BrokerDisks disks;
   private final Duration timeLimit;
-  private final List<Gap> gaps = new ArrayList<>();
+  private final List<MissingEvidence> gaps = new ArrayList<>();
   private final Map<Integer, BrokerStorage> storage = new HashMap<>();
 
   /**
@@ -73,7 +73,11 @@ final class ReplicaCollector {
         (id, answer) ->
             answer
                 .why()
-                .ifPresent(why -> gaps.add(new Gap(Gap.Kind.BROKER_LOGS, "" + id, why.detail()))));
+                .ifPresent(
+                    why ->
+                        gaps.add(
+                            new MissingEvidence(
+                                MissingEvidence.Kind.BROKER_LOGS, "" + id, why.detail()))));
     // Without a live replica, other brokers' directories matter: as a hint, and for new replicas.
     boolean stranded =
         partitions.stream().anyMatch(one -> one.replicas().stream().noneMatch(Replica::online));
@@ -220,7 +224,7 @@ final class ReplicaCollector {
   }
 
   /** The brokers that did not answer. */
-  List<Gap> gaps() {
+  List<MissingEvidence> gaps() {
     return gaps;
   }
 }

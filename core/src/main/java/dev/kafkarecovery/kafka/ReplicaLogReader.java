@@ -91,7 +91,7 @@ final class ReplicaLogReader {
     Map<TopicPartition, Observed<Long>> ends =
         offsets(
             partitions.stream().map(PartitionState::id).toList(),
-            Requests.DEBUGGING_REPLICA,
+            RawRequests.DEBUGGING_REPLICA,
             ListOffsetsRequest.LATEST_TIMESTAMP);
     for (PartitionState partition : partitions) {
       Observed<Long> end =
@@ -121,7 +121,7 @@ final class ReplicaLogReader {
       Map<TopicPartition, Observed<ReplicaLog>> logs)
       throws BrokerException, InterruptedException {
     for (var local :
-        offsets(tiered, Requests.DEBUGGING_REPLICA, ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP)
+        offsets(tiered, RawRequests.DEBUGGING_REPLICA, ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP)
             .entrySet()) {
       TopicPartition id = local.getKey();
       Observed<ReplicaLog> log = logs.get(id);
@@ -458,7 +458,7 @@ final class ReplicaLogReader {
     FetchResponse response;
     do {
       // Over a consumer quota a broker answers at once with nothing, and the connection then waits.
-      response = broker.send(Requests.of(request), FetchResponse.class, deadline);
+      response = broker.send(RawRequests.of(request), FetchResponse.class, deadline);
     } while (response.throttleTimeMs() > 0
         && response.data().responses().isEmpty()
         && response.data().errorCode() == Errors.NONE.code());
@@ -512,7 +512,7 @@ final class ReplicaLogReader {
 
   private Observed<Long> offset(TopicPartition id, long timestamp)
       throws BrokerException, InterruptedException {
-    return offsets(List.of(id), Requests.DEBUGGING_REPLICA, timestamp)
+    return offsets(List.of(id), RawRequests.DEBUGGING_REPLICA, timestamp)
         .getOrDefault(id, Observed.unknown(Reason.FAILED, "it is missing from the response"));
   }
 
@@ -543,7 +543,7 @@ final class ReplicaLogReader {
               .setReplicaId(replica)
               .setTopics(List.copyOf(topics.values()));
       for (var topic :
-          broker.send(Requests.of(request), ListOffsetsResponse.class, deadline).topics()) {
+          broker.send(RawRequests.of(request), ListOffsetsResponse.class, deadline).topics()) {
         for (var partition : topic.partitions()) {
           Errors error = Errors.forCode(partition.errorCode());
           offsets.put(

@@ -3,8 +3,8 @@ package dev.kafkarecovery.kafka;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
-import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.LogDirectory;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -56,7 +56,7 @@ final class SnapshotReader implements AutoCloseable {
   private final TopicSettings topics;
   private final Reachability reachability;
   private final UnlistedPartitions unlisted;
-  private final Remembered<Map<Integer, Broker>, AssignmentRules> knownRules = new Remembered<>();
+  private final CachedRead<Map<Integer, Broker>, AssignmentRules> knownRules = new CachedRead<>();
 
   /** The voters that ran with a new directory ID when the quorum last had a leader. */
   private volatile Set<Integer> replacedVoters = Set.of();
@@ -66,7 +66,7 @@ final class SnapshotReader implements AutoCloseable {
    *
    * @param way the broker through which the controller answered; empty if it did not
    */
-  private record Look(ClusterSnapshot seen, Optional<Node> way) {}
+  private record Attempt(ClusterSnapshot seen, Optional<Node> way) {}
 
   /** The logs of the requested partitions, and the brokers with their log directories. */
   private record Logs(List<PartitionState> partitions, Collection<Broker> brokers) {}
@@ -95,10 +95,10 @@ final class SnapshotReader implements AutoCloseable {
   }
 
   ClusterSnapshot read(Targets targets, Duration timeLimit) throws InterruptedException {
-    Look first = look(targets, timeLimit);
+    Attempt first = attempt(targets, timeLimit);
     // A broker that lost the controller goes on serving its last metadata.
     boolean current = first.way().map(brokers::prefer).orElse(true);
-    return current ? first.seen() : look(targets, timeLimit).seen();
+    return current ? first.seen() : attempt(targets, timeLimit).seen();
   }
 
   /** Makes the next snapshot ask the controller for its rules again. */
@@ -106,7 +106,7 @@ final class SnapshotReader implements AutoCloseable {
     knownRules.forget();
   }
 
-  private Look look(Targets targets, Duration timeLimit) throws InterruptedException {
+  private Attempt attempt(Targets targets, Duration timeLimit) throws InterruptedException {
     long began = System.nanoTime();
     ClusterMetadata metadata = metadata(targets, timeLimit);
     Reachability.Check check = reachability.start(metadata.liveNodes().values(), began, timeLimit);
@@ -115,17 +115,17 @@ final class SnapshotReader implements AutoCloseable {
         || metadata.liveNodes().values().stream()
             .map(BrokerClient::address)
             .anyMatch(source::equals)) {
-      return look(targets, timeLimit, metadata, check, /* bootstrapOnly= */ false);
+      return attempt(targets, timeLimit, metadata, check, /* bootstrapOnly= */ false);
     }
     Optional<Node> reachable = check.any();
     if (reachable.isEmpty()) {
-      return look(targets, timeLimit, metadata, check, /* bootstrapOnly= */ true);
+      return attempt(targets, timeLimit, metadata, check, /* bootstrapOnly= */ true);
     }
     // Behind a load balancer, another broker than the one that answered could reach the controller.
     brokers.avoid(List.of());
     brokers.prefer(reachable.get());
     ClusterMetadata direct = metadata(targets, timeLimit);
-    return look(
+    return attempt(
         targets,
         timeLimit,
         direct,
@@ -135,7 +135,7 @@ final class SnapshotReader implements AutoCloseable {
         /* bootstrapOnly= */ false);
   }
 
-  private Look look(
+  private Attempt attempt(
       Targets targets,
       Duration timeLimit,
       ClusterMetadata metadata,
@@ -155,12 +155,12 @@ final class SnapshotReader implements AutoCloseable {
         reassignments.thenCompose(found -> rules(found.way(), metadata));
     CompletableFuture<Observed<Controllers>> leader =
         reassignments.thenApplyAsync(found -> controllers(found.way(), metadata.source()));
-    CompletableFuture<Optional<Gap>> hidden =
+    CompletableFuture<Optional<MissingEvidence>> hidden =
         targets.listed().isEmpty() && !bootstrapOnly
             ? hiddenTopics.gap(metadata, offline.isEmpty())
             : CompletableFuture.completedFuture(Optional.empty());
 
-    List<Gap> gaps = new ArrayList<>(metadata.gaps());
+    List<MissingEvidence> gaps = new ArrayList<>(metadata.gaps());
     UnreachableBrokers unreachable;
     Logs logs;
     if (bootstrapOnly) {
@@ -176,7 +176,7 @@ final class SnapshotReader implements AutoCloseable {
     unreachable.addTo(gaps);
 
     Reassignments found = reassignments.join();
-    Optional<Gap> noController =
+    Optional<MissingEvidence> noController =
         found
             .inFlight()
             .why()
@@ -185,7 +185,9 @@ final class SnapshotReader implements AutoCloseable {
     Observed<Controllers> active = leader.join();
     if (noController.isEmpty() && active.isUnknown(Reason.NOT_RESPONDING)) {
       noController =
-          Optional.of(new Gap(Gap.Kind.CONTROLLER, "", active.why().orElseThrow().detail()));
+          Optional.of(
+              new MissingEvidence(
+                  MissingEvidence.Kind.CONTROLLER, "", active.why().orElseThrow().detail()));
     }
     active
         .asOptional()
@@ -202,7 +204,7 @@ final class SnapshotReader implements AutoCloseable {
             ? new QuorumReader(checks, disks)
                 .read(metadata, unreachable.serving(), replacedVoters, timeLimit)
             : Optional.empty();
-    return new Look(
+    return new Attempt(
         new ClusterSnapshot(
             metadata.clusterId(),
             takenAt,
@@ -268,7 +270,8 @@ final class SnapshotReader implements AutoCloseable {
     return unreachable;
   }
 
-  private Logs logs(Targets targets, ClusterMetadata metadata, List<Gap> gaps, Duration timeLimit)
+  private Logs logs(
+      Targets targets, ClusterMetadata metadata, List<MissingEvidence> gaps, Duration timeLimit)
       throws InterruptedException {
     locateDisks(metadata, timeLimit);
     ReplicaCollector collector =

@@ -129,15 +129,15 @@ record TieredReplicaReader(Leaders leaders, Duration timeLimit) {
     }
     LeaderReader reader = new LeaderReader(broker, deadline);
     // A broker that has stopped leading refuses a consumer.
-    int asker = leading ? ListOffsetsRequest.CONSUMER_REPLICA_ID : Requests.DEBUGGING_REPLICA;
+    int asker = leading ? ListOffsetsRequest.CONSUMER_REPLICA_ID : RawRequests.DEBUGGING_REPLICA;
     Map<TopicPartition, Observed<UploadOffsets>> found = new HashMap<>();
     for (List<TopicPartition> chunk : Chunks.of(ids, PER_REQUEST)) {
       var localStarts =
           reader.offsets(
-              chunk, Requests.DEBUGGING_REPLICA, ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP);
+              chunk, RawRequests.DEBUGGING_REPLICA, ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP);
       var uploads =
           reader.offsets(
-              chunk, Requests.DEBUGGING_REPLICA, ListOffsetsRequest.LATEST_TIERED_TIMESTAMP);
+              chunk, RawRequests.DEBUGGING_REPLICA, ListOffsetsRequest.LATEST_TIERED_TIMESTAMP);
       var logStarts = reader.offsets(chunk, asker, ListOffsetsRequest.EARLIEST_TIMESTAMP);
       for (TopicPartition id : chunk) {
         found.put(

@@ -200,7 +200,7 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
   /**
    * The coordinator raises the epoch by one when it aborts an Ongoing transaction. From Kafka 4.2,
    * a partition with an open transaction refuses a marker of the same epoch too, and the
-   * coordinator does not try again until it is loaded anew.
+   * coordinator does not try again until it is loaded again.
    */
   private boolean mayRefuseMarker(
       OpenTransaction producer, @Nullable Coordinated state, long since) {

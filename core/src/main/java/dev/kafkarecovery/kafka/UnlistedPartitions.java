@@ -23,7 +23,7 @@ final class UnlistedPartitions {
 
   private final BrokerClient brokers;
   private final BrokerDisks disks;
-  private final Remembered<Inputs, Set<TopicPartition>> endangered = new Remembered<>();
+  private final CachedRead<Inputs, Set<TopicPartition>> endangered = new CachedRead<>();
 
   /**
    * The partitions to read in addition.

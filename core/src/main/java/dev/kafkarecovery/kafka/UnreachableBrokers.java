@@ -1,7 +1,7 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Broker;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -51,7 +51,7 @@ record UnreachableBrokers(ClusterMetadata metadata, Map<Integer, String> failure
   }
 
   /** Adds a gap for each broker that has none yet, or one for all if none answers. */
-  void addTo(List<Gap> gaps) {
+  void addTo(List<MissingEvidence> gaps) {
     if (!failures.isEmpty() && serving().isEmpty()) {
       String addresses =
           nodes().stream()
@@ -59,7 +59,10 @@ record UnreachableBrokers(ClusterMetadata metadata, Map<Integer, String> failure
               .map(node -> "broker %d at %s".formatted(node.id(), BrokerClient.address(node)))
               .collect(Collectors.joining(", "));
       gaps.add(
-          new Gap(Gap.Kind.UNREACHABLE, "", addresses + (failures.size() > NAMED ? ", ..." : "")));
+          new MissingEvidence(
+              MissingEvidence.Kind.UNREACHABLE,
+              "",
+              addresses + (failures.size() > NAMED ? ", ..." : "")));
       return;
     }
     failures.forEach(
@@ -67,25 +70,28 @@ record UnreachableBrokers(ClusterMetadata metadata, Map<Integer, String> failure
           String subject = id.toString();
           gaps.replaceAll(
               gap ->
-                  gap.kind() == Gap.Kind.LOG_DIRS && gap.subject().equals(subject)
-                      ? new Gap(
+                  gap.kind() == MissingEvidence.Kind.LOG_DIRS && gap.subject().equals(subject)
+                      ? new MissingEvidence(
                           gap.kind(),
                           subject,
                           "its partition logs are not read until the controller has fenced it")
                       : gap);
           if (gaps.stream()
               .noneMatch(
-                  gap -> gap.kind() == Gap.Kind.BROKER_LOGS && gap.subject().equals(subject))) {
-            gaps.add(new Gap(Gap.Kind.UNREACHABLE, subject, why));
+                  gap ->
+                      gap.kind() == MissingEvidence.Kind.BROKER_LOGS
+                          && gap.subject().equals(subject))) {
+            gaps.add(new MissingEvidence(MissingEvidence.Kind.UNREACHABLE, subject, why));
           }
         });
   }
 
   /** In ZooKeeper mode the controller is a broker, which may be healthy but unreachable. */
-  Gap controllerGap(Observed.Unknown<?> why) {
+  MissingEvidence controllerGap(Observed.Unknown<?> why) {
     String failure = failures.get(metadata.controller());
     return why.reason() == Reason.UNREACHABLE && failure != null
-        ? new Gap(Gap.Kind.CONTROLLER, Integer.toString(metadata.controller()), failure)
-        : new Gap(Gap.Kind.CONTROLLER, "", why.detail());
+        ? new MissingEvidence(
+            MissingEvidence.Kind.CONTROLLER, Integer.toString(metadata.controller()), failure)
+        : new MissingEvidence(MissingEvidence.Kind.CONTROLLER, "", why.detail());
   }
 }

@@ -17,11 +17,11 @@ import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.BrokerSite;
 import dev.kafkarecovery.node.disk.DiskCheck;
 import dev.kafkarecovery.node.disk.NodeDisk;
-import dev.kafkarecovery.node.log.BrokerLog;
 import dev.kafkarecovery.node.log.BrokerRun;
 import dev.kafkarecovery.node.log.LogFeed;
 import dev.kafkarecovery.node.log.LogSources;
 import dev.kafkarecovery.node.log.LogVerdict;
+import dev.kafkarecovery.node.log.ServerLog;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.time.Duration;
@@ -248,14 +248,14 @@ final class BrokerInspection implements AutoCloseable {
           return Optional.empty();
         }
         // A file of several brokers, or of another one, names other directories.
-        Optional<BrokerLog> own =
+        Optional<ServerLog> own =
             read.get()
                 .logs()
                 .of(broker.id())
                 .asOptional()
                 .filter(log -> log.namesOnly(broker.id()));
-        loggedDirectories = own.map(BrokerLog::directories).orElse(List.of());
-        List<BrokerRun> runs = own.map(BrokerLog::runs).orElse(List.of());
+        loggedDirectories = own.map(ServerLog::directories).orElse(List.of());
+        List<BrokerRun> runs = own.map(ServerLog::runs).orElse(List.of());
         stuckOn = runs.isEmpty() ? Set.of() : runs.get(runs.size() - 1).stuckOn();
         logOwner = logOwner.isPresent() ? logOwner : source.owner();
         return Optional.of(

@@ -3,8 +3,8 @@ package dev.kafkarecovery.node;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.LogChunk;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
@@ -55,7 +55,7 @@ public final class ClusterLookup {
     Set<TopicPartition> wanted = new HashSet<>();
     for (NodeDisk disk : disks) {
       wanted.addAll(disk.partitions());
-      wanted.addAll(inForeignFolders(disk));
+      wanted.addAll(inUnexpectedFolders(disk));
       wanted.addAll(cluster.assignedTo(disk.node(), LIMIT));
     }
     ClusterSnapshot snapshot = cluster.snapshot(Targets.of(wanted), LIMIT);
@@ -74,7 +74,7 @@ public final class ClusterLookup {
 
   /** Whether a controller is seen to be active. */
   static boolean hasController(ClusterSnapshot seen) {
-    return seen.controllers().isPresent() && !seen.has(Gap.Kind.CONTROLLER);
+    return seen.controllers().isPresent() && !seen.has(MissingEvidence.Kind.CONTROLLER);
   }
 
   static boolean hasController(Cluster cluster) throws InterruptedException {
@@ -99,10 +99,10 @@ public final class ClusterLookup {
     }
   }
 
-  private static Set<TopicPartition> inForeignFolders(NodeDisk disk) {
+  private static Set<TopicPartition> inUnexpectedFolders(NodeDisk disk) {
     Set<TopicPartition> partitions = new HashSet<>();
     for (StorageDirectory directory : disk.directories()) {
-      for (String name : directory.foreignFolders()) {
+      for (String name : directory.unexpectedFolders()) {
         try {
           disk.logsIn(directory.path().resolve(name))
               .forEach(log -> log.partition().ifPresent(partitions::add));

@@ -8,7 +8,7 @@ import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.node.causes.Cause;
 import dev.kafkarecovery.node.causes.Causes;
 import dev.kafkarecovery.node.causes.ClusterView;
-import dev.kafkarecovery.node.causes.Evidence;
+import dev.kafkarecovery.node.causes.ProbeInput;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -89,15 +89,15 @@ public record Diagnosis(
   /** The verdict on a disk without its node's log; unknown if the disk cannot be read. */
   public static StartVerdict verdictOn(NodeDisk disk, Optional<ClusterView> cluster) {
     try {
-      String suffix = Evidence.suffix(disk.host().now());
-      return Rehearsal.of(new Evidence(disk, cluster, Set.of(), OptionalLong.empty(), suffix))
+      String suffix = ProbeInput.suffix(disk.host().now());
+      return Rehearsal.of(new ProbeInput(disk, cluster, Set.of(), OptionalLong.empty(), suffix))
           .verdict();
     } catch (IOException | UncheckedIOException | HostException e) {
       return StartVerdict.of(StartRisk.Kind.DISK_NOT_READ, String.valueOf(e.getMessage()));
     }
   }
 
-  public static Diagnosis of(Evidence evidence, List<StartFault> logged) throws IOException {
+  public static Diagnosis of(ProbeInput evidence, List<StartFault> logged) throws IOException {
     Rehearsal disk = Rehearsal.of(evidence);
     List<StartFault> faults = new ArrayList<>(disk.faults());
     List<String> notes = new ArrayList<>();
@@ -152,7 +152,7 @@ public record Diagnosis(
   }
 
   /** Whether the disk would show this fault, and does not. */
-  private static boolean repaired(Evidence evidence, Cause cause, StartFault fault)
+  private static boolean repaired(ProbeInput evidence, Cause cause, StartFault fault)
       throws IOException {
     NodeDisk disk = evidence.disk();
     if (cause.probe().isEmpty()

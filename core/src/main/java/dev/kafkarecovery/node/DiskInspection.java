@@ -11,7 +11,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.node.causes.Cause;
 import dev.kafkarecovery.node.causes.Causes;
 import dev.kafkarecovery.node.causes.ClusterView;
-import dev.kafkarecovery.node.causes.Evidence;
+import dev.kafkarecovery.node.causes.ProbeInput;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.BrokerSite;
 import dev.kafkarecovery.node.disk.DiskCheck;
@@ -167,11 +167,11 @@ final class DiskInspection {
       }
       Set<Cause> logged = log.faults().stream().map(Causes::of).collect(Collectors.toSet());
       if (suffix.isEmpty()) {
-        suffix = Evidence.suffix(disk.host().now());
+        suffix = ProbeInput.suffix(disk.host().now());
       }
       Diagnosis found =
           Diagnosis.of(
-              new Evidence(disk, view, logged, ownerOnHost(disk, log), suffix), log.faults());
+              new ProbeInput(disk, view, logged, ownerOnHost(disk, log), suffix), log.faults());
       found
           .remedy()
           .map(Remedy::after)

@@ -2,7 +2,7 @@ package dev.kafkarecovery.node;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.StartRisk;
@@ -11,7 +11,7 @@ import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.host.Host;
 import dev.kafkarecovery.node.causes.ClusterView;
-import dev.kafkarecovery.node.causes.Evidence;
+import dev.kafkarecovery.node.causes.ProbeInput;
 import dev.kafkarecovery.node.disk.LogFolder;
 import dev.kafkarecovery.node.disk.MetadataFolder;
 import dev.kafkarecovery.node.disk.MetadataRecords;
@@ -34,17 +34,17 @@ import java.util.TreeSet;
  * one.
  */
 final class DiskVerdict {
-  private final Evidence evidence;
+  private final ProbeInput evidence;
   private final NodeDisk disk;
   private final List<StartRisk> risks = new ArrayList<>();
 
-  private DiskVerdict(Evidence evidence) {
+  private DiskVerdict(ProbeInput evidence) {
     this.evidence = evidence;
     this.disk = evidence.disk();
   }
 
   /** Without regard to the faults that the probes find. */
-  static StartVerdict of(Evidence evidence) {
+  static StartVerdict of(ProbeInput evidence) {
     DiskVerdict verdict = new DiskVerdict(evidence);
     verdict.checkDirectories();
     verdict.checkMetadataLog();
@@ -68,8 +68,8 @@ final class DiskVerdict {
 
   private void checkDirectories() {
     disk.layout().missing().forEach(path -> add(Kind.DATA_MISSING, path + " does not exist"));
-    if (!disk.layout().doubt().isEmpty()) {
-      add(Kind.DIRECTORIES_UNCONFIRMED, disk.layout().doubt());
+    if (!disk.layout().uncertainty().isEmpty()) {
+      add(Kind.DIRECTORIES_UNCONFIRMED, disk.layout().uncertainty());
     }
     disk.unread().stream().limit(1).forEach(why -> add(Kind.DISK_NOT_READ, why));
   }
@@ -125,7 +125,7 @@ final class DiskVerdict {
       if (evidence.voter().orElse(false)) {
         add(Kind.DISK_NOT_READ, "the metadata log of this controller cannot be read to its end");
       }
-    } else if (isForeign(records.get())) {
+    } else if (isOfOtherQuorum(records.get())) {
       add(
           Kind.HARMS_QUORUM,
           "the metadata log in %s is not this cluster's".formatted(holder.get().path()));
@@ -133,7 +133,7 @@ final class DiskVerdict {
   }
 
   /** It is ahead of the quorum's leader, or it has topics and none of those that the node holds. */
-  private boolean isForeign(MetadataRecords records) {
+  private boolean isOfOtherQuorum(MetadataRecords records) {
     if (evidence.controllers().filter(known -> records.epoch() > known.epoch()).isPresent()) {
       return true;
     }
@@ -170,10 +170,10 @@ final class DiskVerdict {
 
   private StartVerdict compare(ClusterView cluster) {
     ClusterSnapshot seen = cluster.snapshot();
-    if (seen.has(Gap.Kind.CONTROLLER)) {
+    if (seen.has(MissingEvidence.Kind.CONTROLLER)) {
       checkDiskAlone("no controller responds");
     }
-    if (seen.has(Gap.Kind.TOPIC)) {
+    if (seen.has(MissingEvidence.Kind.TOPIC)) {
       add(Kind.NOT_COMPARED, "some of its topics are hidden from this user");
     }
     disk.directories().forEach(directory -> checkTopics(cluster, directory));

@@ -40,11 +40,11 @@ final class PodEvidence {
       // The hold itself may have cut a start short.
       faults.removeIf(fault -> Causes.of(fault).equals(Causes.KILLED));
       notes.add(0, "Its pod is held.");
-    } else if (pod.state() == NodePod.State.WAITING && history.obstacle().isEmpty()) {
+    } else if (pod.state() == NodePod.State.WAITING && history.blocker().isEmpty()) {
       // It was just released, so its log is of the time before the repair.
       faults.clear();
-    } else if (!history.obstacle().isEmpty()) {
-      faults.add(0, PodCauses.POD_WAITING.fault("").withFinding(history.obstacle()));
+    } else if (!history.blocker().isEmpty()) {
+      faults.add(0, PodCauses.POD_WAITING.fault("").withFinding(history.blocker()));
     } else if (lastEnd.isPresent()) {
       faults.removeIf(fault -> List.of(Causes.KILLED, Causes.UNKNOWN).contains(Causes.of(fault)));
       faults.add(0, lastEnd.get());

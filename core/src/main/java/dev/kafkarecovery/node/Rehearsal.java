@@ -14,8 +14,8 @@ import dev.kafkarecovery.node.causes.Cause;
 import dev.kafkarecovery.node.causes.Causes;
 import dev.kafkarecovery.node.causes.ClusterView;
 import dev.kafkarecovery.node.causes.DiskFault;
-import dev.kafkarecovery.node.causes.Evidence;
 import dev.kafkarecovery.node.causes.Fix;
+import dev.kafkarecovery.node.causes.ProbeInput;
 import dev.kafkarecovery.node.disk.LogFolder;
 import dev.kafkarecovery.node.disk.MetadataFolder;
 import dev.kafkarecovery.node.disk.NodeDisk;
@@ -43,11 +43,11 @@ import java.util.Set;
  * @param remedy empty unless all faults would be gone
  */
 record Rehearsal(List<StartFault> faults, StartVerdict verdict, Optional<Remedy> remedy) {
-  static Rehearsal of(Evidence evidence) throws IOException {
+  static Rehearsal of(ProbeInput evidence) throws IOException {
     List<StartFault> faults = new ArrayList<>();
     List<FileOperation> operations = new ArrayList<>();
     Set<String> costs = new LinkedHashSet<>();
-    Evidence rehearsed = evidence;
+    ProbeInput rehearsed = evidence;
     boolean complete = true;
     for (Cause cause : Causes.ALL) {
       List<FileOperation> next = new ArrayList<>();
@@ -110,11 +110,11 @@ record Rehearsal(List<StartFault> faults, StartVerdict verdict, Optional<Remedy>
         .with(List.of(StartRisk.of(StartRisk.Kind.NOT_REPAIRED, "")));
   }
 
-  private static List<DiskFault> find(Cause cause, Evidence evidence) throws IOException {
+  private static List<DiskFault> find(Cause cause, ProbeInput evidence) throws IOException {
     return cause.probe().isPresent() ? cause.probe().get().find(evidence) : List.of();
   }
 
-  private static Fix fix(DiskFault fault, Evidence evidence) {
+  private static Fix fix(DiskFault fault, ProbeInput evidence) {
     try {
       return fault.fix(evidence);
     } catch (IOException e) {
@@ -123,7 +123,7 @@ record Rehearsal(List<StartFault> faults, StartVerdict verdict, Optional<Remedy>
     }
   }
 
-  private static boolean anyFault(Evidence evidence) throws IOException {
+  private static boolean anyFault(ProbeInput evidence) throws IOException {
     for (Cause cause : Causes.ALL) {
       if (!find(cause, evidence).isEmpty()) {
         return true;
@@ -136,7 +136,7 @@ record Rehearsal(List<StartFault> faults, StartVerdict verdict, Optional<Remedy>
    * Each log that leaves the directories must be contained in one that stays, or in its leader's.
    */
   private static List<StartRisk> recordsSetAside(
-      Evidence before, NodeDisk after, List<FileOperation> operations) throws IOException {
+      ProbeInput before, NodeDisk after, List<FileOperation> operations) throws IOException {
     Set<Path> putBack = new HashSet<>();
     for (FileOperation operation : operations) {
       if (operation instanceof FileOperation.Move move
@@ -165,7 +165,7 @@ record Rehearsal(List<StartFault> faults, StartVerdict verdict, Optional<Remedy>
     return risks;
   }
 
-  private static boolean keptElsewhere(Evidence evidence, NodeDisk after, LogFolder copy) {
+  private static boolean keptElsewhere(ProbeInput evidence, NodeDisk after, LogFolder copy) {
     Optional<ReplicaLog> log = copy.log();
     if (log.isEmpty() || copy.damaged()) {
       return false;

@@ -24,9 +24,9 @@ import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.SavedRanges;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
-import dev.kafkarecovery.plan.ForeignElection;
-import dev.kafkarecovery.plan.ForeignElection.Tail;
-import dev.kafkarecovery.plan.ForeignElections;
+import dev.kafkarecovery.plan.ExternalElection;
+import dev.kafkarecovery.plan.ExternalElection.Tail;
+import dev.kafkarecovery.plan.ExternalElections;
 import dev.kafkarecovery.plan.Truncation;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.store.FileException;
@@ -78,20 +78,20 @@ public final class ElectionSearch {
   private record Traced(
       ClusterHealth health,
       IncidentHistory history,
-      Map<TopicPartition, ForeignElections> partitions) {
+      Map<TopicPartition, ExternalElections> partitions) {
 
     /** For a partition that exists. */
-    ForeignElections of(TopicPartition id) {
+    ExternalElections of(TopicPartition id) {
       return partitions.computeIfAbsent(id, this::journalled);
     }
 
-    private ForeignElections journalled(TopicPartition id) {
+    private ExternalElections journalled(TopicPartition id) {
       PartitionHealth partition = health.partition(id).orElseThrow();
-      List<ForeignElection> known =
-          history.repairs().foreign().of(id).stream()
+      List<ExternalElection> known =
+          history.repairs().external().of(id).stream()
               .filter(one -> one.topicId().equals(partition.topicId()))
               .toList();
-      return new ForeignElections(partition, history.ownElections(partition), known);
+      return new ExternalElections(partition, history.ownElections(partition), known);
     }
   }
 
@@ -205,7 +205,7 @@ public final class ElectionSearch {
    */
   private static Set<TopicPartition> takeRecords(
       Traced traced, List<Elected> records, Instant now) {
-    for (ForeignElection known : traced.history().repairs().foreign().all()) {
+    for (ExternalElection known : traced.history().repairs().external().all()) {
       if (traced
           .health()
           .partition(known.id())
@@ -249,13 +249,13 @@ public final class ElectionSearch {
         .partitions()
         .forEach(
             (id, elections) -> {
-              List<ForeignElection> found =
+              List<ExternalElection> found =
                   elections.result(
                       Optional.ofNullable(leaders.get(id)),
                       commits.getOrDefault(id, List.of()),
                       now);
-              if (!found.isEmpty() && !found.equals(traced.history().repairs().foreign().of(id))) {
-                news.add(new RepairEvent.Foreign(id, found));
+              if (!found.isEmpty() && !found.equals(traced.history().repairs().external().of(id))) {
+                news.add(new RepairEvent.ExternalElectionsFound(id, found));
               }
             });
     return news;

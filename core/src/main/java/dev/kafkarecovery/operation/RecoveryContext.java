@@ -1,9 +1,9 @@
 package dev.kafkarecovery.operation;
 
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterHealth;
-import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Ticker;
@@ -11,8 +11,8 @@ import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.IncidentReport;
-import dev.kafkarecovery.journal.MemoryEvent;
-import dev.kafkarecovery.journal.Witness;
+import dev.kafkarecovery.journal.LastSeenState;
+import dev.kafkarecovery.journal.ResumeEvent;
 import dev.kafkarecovery.journal.file.FileJournal;
 import dev.kafkarecovery.journal.file.JournalFolder;
 import dev.kafkarecovery.plan.ElectionResult;
@@ -152,14 +152,14 @@ public final class RecoveryContext {
   }
 
   /** Records new outages, and partitions that got a leader without an election from here. */
-  public void witnessed(
+  public void recordOutages(
       List<? extends IncidentEvent> outages, List<ElectionResult> returned, Instant at) {
     if (readOnly.isEmpty()) {
       List<IncidentEvent> events =
           new ArrayList<>(
               log.sightings(returned.stream().flatMap(result -> result.seen().stream()).toList()));
       returned.forEach(
-          result -> events.add(IncidentEvent.Settled.of(result, at, Dependents.UNKNOWN)));
+          result -> events.add(IncidentEvent.Settled.of(result, at, AffectedClients.UNKNOWN)));
       events.addAll(
           IncidentEvent.Repairs.of(
               returned.stream()
@@ -177,11 +177,11 @@ public final class RecoveryContext {
    * @throws FileException if they cannot be written
    */
   public void remember(List<? extends IncidentEvent> decisions, List<LeaderChoice> choices) {
-    Witness.News news = log.witness().takeNews();
+    LastSeenState.News news = log.lastSeen().takeNews();
     if (readOnly.isEmpty()) {
       log.record(
           Stream.concat(news.events().stream(), decisions.stream()).toList(),
-          Stream.concat(news.memory().stream(), choices.stream().map(MemoryEvent.Chose::new))
+          Stream.concat(news.memory().stream(), choices.stream().map(ResumeEvent.Chose::new))
               .toList());
     }
   }

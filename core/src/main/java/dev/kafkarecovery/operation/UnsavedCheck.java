@@ -17,7 +17,7 @@ import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.journal.SavedRanges;
 import dev.kafkarecovery.journal.UnsavedLedger;
 import dev.kafkarecovery.journal.file.JournalFolder;
-import dev.kafkarecovery.plan.ForeignElection;
+import dev.kafkarecovery.plan.ExternalElection;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.Salvager;
 import dev.kafkarecovery.store.FileException;
@@ -183,7 +183,7 @@ public record UnsavedCheck(
             notCollected(history, one.getKey(), outage.impact().get().loss().unreadBrokers()));
       }
     }
-    for (ForeignElection one : history.foreignElections()) {
+    for (ExternalElection one : history.externalElections()) {
       if (one.foundAt().isAfter(since)) {
         List<Integer> unread = one.unread();
         one.elected().ifPresent(elected -> unread.removeAll(elected.rejoined()));

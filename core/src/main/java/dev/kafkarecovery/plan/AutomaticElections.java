@@ -1,6 +1,6 @@
 package dev.kafkarecovery.plan;
 
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,8 @@ public final class AutomaticElections {
   private AutomaticElections() {}
 
   /** A gap for each stale broker that Kafka would elect if it came first. */
-  public static List<Gap> gaps(List<PartitionState> partitions, Set<String> uncleanTopics) {
+  public static List<MissingEvidence> gaps(
+      List<PartitionState> partitions, Set<String> uncleanTopics) {
     Map<String, List<PartitionState>> byStale = new TreeMap<>();
     for (PartitionState partition : partitions) {
       if (partition.offline() && uncleanTopics.contains(partition.id().topic())) {
@@ -40,8 +41,8 @@ public final class AutomaticElections {
                       .distinct()
                       .sorted()
                       .toList();
-              return new Gap(
-                  Gap.Kind.UNCLEAN_ELECTION,
+              return new MissingEvidence(
+                  MissingEvidence.Kind.UNCLEAN_ELECTION,
                   one.getKey(),
                   "%s%s; last in sync on %s"
                       .formatted(

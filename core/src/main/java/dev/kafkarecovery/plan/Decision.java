@@ -41,7 +41,7 @@ public record Decision(
     List<Integer> better,
     Observed<Duration> timeLeft,
     List<Integer> keepDown,
-    StartAdvice.Step start) {
+    StartAdvice.Need start) {
   /** The kinds of decisions, in the order in which they are best dealt with. */
   public enum Kind {
     /** An in-sync replica is online. The controller takes it, whatever its log holds. */
@@ -148,7 +148,7 @@ public record Decision(
   public List<Integer> notLoadable() {
     return partition.brokers(
         replica ->
-            Situation.Evidence.of(replica) == Situation.Evidence.NOT_LOADABLE
+            OfflineCase.Evidence.of(replica) == OfflineCase.Evidence.NOT_LOADABLE
                 && brokers.contains(replica.broker()));
   }
 
@@ -195,26 +195,27 @@ public record Decision(
   }
 
   /** What this partition needs before the broker of one of its replicas is started. */
-  public Situation.Step beforeStart(Replica replica) {
+  public OfflineCase.Recommendation beforeStart(Replica replica) {
     int broker = replica.broker();
     boolean awaited = brokers.contains(broker);
-    if (awaited && start == StartAdvice.Step.REPAIR) {
-      return Situation.Step.FIX;
+    if (awaited && start == StartAdvice.Need.REPAIR) {
+      return OfflineCase.Recommendation.FIX;
     }
     if (notLoadable().contains(broker)) {
-      return Situation.Step.FIX_LOG;
+      return OfflineCase.Recommendation.FIX_LOG;
     }
     if (!awaited && KeepDown.of(List.of(partition), Set.of()).containsKey(broker)) {
-      return Situation.Step.KEEP_DOWN_AND_ELECT;
+      return OfflineCase.Recommendation.KEEP_DOWN_AND_ELECT;
     }
     if (DataLoss.lostRecords(partition, replica)) {
-      return Situation.Step.INSPECT;
+      return OfflineCase.Recommendation.INSPECT;
     }
     if (keepDown.contains(broker)) {
-      return Situation.Step.KEEP_DOWN;
+      return OfflineCase.Recommendation.KEEP_DOWN;
     }
-    boolean missing = awaited && Situation.Evidence.of(replica) == Situation.Evidence.NOT_SUPPLIED;
-    return missing ? Situation.Step.SUPPLY_DIRS : Situation.Step.NONE;
+    boolean missing =
+        awaited && OfflineCase.Evidence.of(replica) == OfflineCase.Evidence.NOT_SUPPLIED;
+    return missing ? OfflineCase.Recommendation.SUPPLY_DIRS : OfflineCase.Recommendation.NONE;
   }
 
   public TopicPartition id() {

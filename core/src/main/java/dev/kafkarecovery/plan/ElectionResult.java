@@ -1,7 +1,7 @@
 package dev.kafkarecovery.plan;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -65,7 +65,7 @@ public record ElectionResult(
       case REASSIGNMENT ->
           now.reassignment().asOptional().filter(one -> !one.inFlight()).isPresent();
       case REASSIGNMENT_UNKNOWN -> now.reassignment().isKnown();
-      case NO_CONTROLLER -> !cluster.has(Gap.Kind.CONTROLLER);
+      case NO_CONTROLLER -> !cluster.has(MissingEvidence.Kind.CONTROLLER);
       default -> false;
     };
   }

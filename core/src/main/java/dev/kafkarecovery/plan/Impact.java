@@ -1,6 +1,6 @@
 package dev.kafkarecovery.plan;
 
-import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import java.time.Instant;
@@ -60,7 +60,8 @@ public record Impact(
         unreadLeader);
   }
 
-  public static Impact of(PartitionState partition, int leader, DataLoss loss, Dependents clients) {
+  public static Impact of(
+      PartitionState partition, int leader, DataLoss loss, AffectedClients clients) {
     if (partition.log(leader).isEmpty() || loss.none()) {
       return of(loss);
     }

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.plan;
 
-import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.LogFlaw;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -120,12 +120,12 @@ public final class KeepDown {
   }
 
   /** The same finding for partitions that a snapshot will not contain. */
-  public static List<Gap> gaps(Collection<PartitionState> unlisted) {
+  public static List<MissingEvidence> gaps(Collection<PartitionState> unlisted) {
     return of(unlisted, Set.of()).entrySet().stream()
         .map(
             one ->
-                new Gap(
-                    Gap.Kind.KEEP_DOWN,
+                new MissingEvidence(
+                    MissingEvidence.Kind.KEEP_DOWN,
                     one.getKey().toString(),
                     "such as " + one.getValue().get(0)))
         .toList();

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.plan;
 
-import dev.kafkarecovery.cluster.LogMemory;
+import dev.kafkarecovery.cluster.LastSeenLogs;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.Collection;
@@ -23,7 +23,7 @@ public final class LeaderChoices {
   private final Set<TopicPartition> unrecorded = new LinkedHashSet<>();
 
   /** Takes a choice from a journal, if the partition is still in that outage. */
-  public void resume(LeaderChoice choice, PartitionState now, LogMemory logs) {
+  public void resume(LeaderChoice choice, PartitionState now, LastSeenLogs logs) {
     if (now.offline()
         && choice.topicId().equals(now.topicId())
         && logs.sameOutage(now, choice.leaderEpoch())) {

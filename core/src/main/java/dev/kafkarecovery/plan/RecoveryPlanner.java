@@ -24,7 +24,7 @@ import java.util.Set;
 public record RecoveryPlanner(
     Set<Integer> declaredLost,
     Map<Integer, BrokerRecovery> recovery,
-    Map<Integer, StartAdvice.Step> starts) {
+    Map<Integer, StartAdvice.Need> starts) {
   /** By the snapshot alone. */
   public static final RecoveryPlanner SNAPSHOT_ONLY = new RecoveryPlanner(Set.of(), Map.of());
 
@@ -168,7 +168,7 @@ public record RecoveryPlanner(
                         && !keepDown(one.broker()))
             : best.isEmpty() || loss.none() ? List.of() : better(partition, best.get(), awaited),
         timeLeft(kind, awaited),
-        starts.containsValue(StartAdvice.Step.KEEP_DOWN)
+        starts.containsValue(StartAdvice.Need.KEEP_DOWN)
             ? partition.brokers(replica -> keepDown(replica.broker()))
             : List.of(),
         start(awaited));
@@ -179,13 +179,13 @@ public record RecoveryPlanner(
   }
 
   private boolean keepDown(int broker) {
-    return starts.get(broker) == StartAdvice.Step.KEEP_DOWN;
+    return starts.get(broker) == StartAdvice.Need.KEEP_DOWN;
   }
 
-  private StartAdvice.Step start(List<Integer> brokers) {
-    StartAdvice.Step worst = StartAdvice.Step.START;
+  private StartAdvice.Need start(List<Integer> brokers) {
+    StartAdvice.Need worst = StartAdvice.Need.START;
     for (int broker : brokers) {
-      StartAdvice.Step step = starts.getOrDefault(broker, StartAdvice.Step.CHECK);
+      StartAdvice.Need step = starts.getOrDefault(broker, StartAdvice.Need.CHECK);
       worst = step.compareTo(worst) > 0 ? step : worst;
     }
     return worst;

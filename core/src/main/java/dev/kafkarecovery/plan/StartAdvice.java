@@ -24,7 +24,7 @@ public record StartAdvice(
     boolean faulty,
     Optional<String> pod) {
   /** What comes first for a node, the worst last. */
-  public enum Step {
+  public enum Need {
     START,
     /** The verdict is unknown, and {@link StartVerdict#startable}. */
     START_AT_RISK,
@@ -40,19 +40,19 @@ public record StartAdvice(
     return rehearsed.orElse(verdict);
   }
 
-  public Step step() {
-    Step unknown = outcome().startable() ? Step.START_AT_RISK : Step.CHECK;
+  public Need step() {
+    Need unknown = outcome().startable() ? Need.START_AT_RISK : Need.CHECK;
     return switch (outcome().without(StartRisk.Kind.NOT_REPAIRED).kind()) {
-      case KEEP_DOWN -> Step.KEEP_DOWN;
-      case SAVE_FIRST -> Step.SAVE;
-      case UNKNOWN -> faulty ? Step.REPAIR : unknown;
-      case SAFE -> faulty ? Step.REPAIR : Step.START;
+      case KEEP_DOWN -> Need.KEEP_DOWN;
+      case SAVE_FIRST -> Need.SAVE;
+      case UNKNOWN -> faulty ? Need.REPAIR : unknown;
+      case SAFE -> faulty ? Need.REPAIR : Need.START;
     };
   }
 
   /** Whether its verdict speaks against a start. */
   public boolean warns() {
-    return step().compareTo(Step.SAVE) >= 0;
+    return step().compareTo(Need.SAVE) >= 0;
   }
 
   /** See {@link StartVerdict#onlyUncompared}. */
@@ -61,8 +61,8 @@ public record StartAdvice(
   }
 
   /** The step of each node. */
-  public static Map<Integer, Step> steps(Map<Integer, StartAdvice> advice) {
-    Map<Integer, Step> steps = new TreeMap<>();
+  public static Map<Integer, Need> steps(Map<Integer, StartAdvice> advice) {
+    Map<Integer, Need> steps = new TreeMap<>();
     advice.forEach((node, one) -> steps.put(node, one.step()));
     return steps;
   }

@@ -1,9 +1,9 @@
 package dev.kafkarecovery.plan;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -104,11 +104,11 @@ public final class StartRisks {
             all.add(
                 new StartRisk(
                     group.kind(), ids, group.brokers(), details.getOrDefault(group.kind(), ""))));
-    for (Gap gap : snapshot.gaps()) {
+    for (MissingEvidence gap : snapshot.gaps()) {
       boolean aboutNode = gap.subject().equals(String.valueOf(node));
-      if (aboutNode && gap.kind() == Gap.Kind.UNCLEAN_ELECTION) {
+      if (aboutNode && gap.kind() == MissingEvidence.Kind.UNCLEAN_ELECTION) {
         all.add(StartRisk.of(StartRisk.Kind.STALE_LEADER, gap.detail()));
-      } else if (aboutNode && gap.kind() == Gap.Kind.KEEP_DOWN) {
+      } else if (aboutNode && gap.kind() == MissingEvidence.Kind.KEEP_DOWN) {
         all.add(StartRisk.of(StartRisk.Kind.TRUNCATES_UNLISTED, gap.detail()));
       }
     }
@@ -127,7 +127,7 @@ public final class StartRisks {
     ReplicaLog log = known.value();
     int leader = partition.leader().orElse(-1);
     Optional<ReplicaLog> led = leader == node ? Optional.empty() : partition.log(leader);
-    if (led.isEmpty() && snapshot.has(Gap.Kind.CONTROLLER)) {
+    if (led.isEmpty() && snapshot.has(MissingEvidence.Kind.CONTROLLER)) {
       // The leader has stopped too, and the verdict is unknown for want of a controller.
       return;
     }

@@ -67,7 +67,7 @@ public record Salvage(
   }
 
   /** The run folders in this directory that hold records of another cluster. */
-  public List<Path> foreignFolders() {
+  public List<Path> unexpectedFolders() {
     return runFolders(directory).stream()
         .filter(
             folder ->

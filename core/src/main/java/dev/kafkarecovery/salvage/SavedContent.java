@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.nio.file.Path;
@@ -18,9 +19,9 @@ public record SavedContent(RecordSpan span, Detail detail) {
    * The range by its offsets.
    *
    * @param covered the offsets of the partition's lost history that are saved, markers included
-   * @param fates the records, as far as the range alone tells what they are
+   * @param statuses the records, as far as the range alone tells what they are
    */
-  public record Detail(List<Offsets> covered, List<FateRange> fates) {}
+  public record Detail(List<Offsets> covered, @JsonProperty("fates") List<StatusRange> statuses) {}
 
   static SavedContent read(Path salvage, SavedRange saved) {
     try (Reader reader = new Reader(salvage, saved)) {
@@ -34,7 +35,7 @@ public record SavedContent(RecordSpan span, Detail detail) {
     private final SavedRange saved;
     private final TruncatedRange range;
     private final RangeKinds kinds;
-    private final FateRanges fates = new FateRanges();
+    private final StatusRanges statuses = new StatusRanges();
     private @Nullable RecordSpan span;
 
     Reader(Path salvage, SavedRange saved) {
@@ -45,8 +46,8 @@ public record SavedContent(RecordSpan span, Detail detail) {
 
     void addHead(RecordBatch batch) {
       for (Record record : batch) {
-        fates.add(
-            Fate.PENDING,
+        statuses.add(
+            RecordStatus.PENDING,
             range.broker(),
             batch.partitionLeaderEpoch(),
             record.offset(),
@@ -78,8 +79,8 @@ public record SavedContent(RecordSpan span, Detail detail) {
           RecordSpan.of(
               range.partition(), range.broker(), from, from + records, records, timestampMs);
       span = span == null ? more : span.plus(more);
-      fates.add(
-          fate(batch, from),
+      statuses.add(
+          status(batch, from),
           range.broker(),
           batch.partitionLeaderEpoch(),
           from,
@@ -87,14 +88,14 @@ public record SavedContent(RecordSpan span, Detail detail) {
           records);
     }
 
-    private Fate fate(RecordBatch batch, long offset) {
+    private RecordStatus status(RecordBatch batch, long offset) {
       if (range.partition().internal()) {
-        return Fate.INTERNAL;
+        return RecordStatus.INTERNAL;
       }
       if (kinds.of(batch) == Kind.ABORTED) {
-        return Fate.ABORTED;
+        return RecordStatus.ABORTED;
       }
-      return offset >= saved.abandonedFrom() ? Fate.ABANDONED : Fate.PENDING;
+      return offset >= saved.abandonedFrom() ? RecordStatus.ABANDONED : RecordStatus.PENDING;
     }
 
     SavedContent content() {
@@ -104,7 +105,7 @@ public record SavedContent(RecordSpan span, Detail detail) {
               : RecordSpan.of(range.partition(), range.broker(), range.from(), range.to(), 0, -1),
           new Detail(
               new Offsets(range.from(), saved.abandonedFrom()).without(saved.deleted()),
-              fates.toList()));
+              statuses.toList()));
     }
 
     @Override

@@ -16,8 +16,8 @@ import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.replicas.StalledFollower;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.check.replicas.Throttle;
-import dev.kafkarecovery.check.transactions.EpochWorkflow;
-import dev.kafkarecovery.check.transactions.TransactionsWorkflow;
+import dev.kafkarecovery.check.transactions.ProducerEpochRepair;
+import dev.kafkarecovery.check.transactions.TransactionsRepair;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.MissingTopic;
@@ -76,8 +76,8 @@ final class OutageFindingsTest {
       long offset, int epoch, String code, long reset, String consent) throws InterruptedException {
     rig.kafka.committed(
         "g", ORDERS, offset, epoch < 0 ? OptionalInt.empty() : OptionalInt.of(epoch));
-    assertThat(rig.kinds()).extracting(Kind::code).containsExactly(code);
-    Kind<?> kind = rig.kinds().get(0);
+    assertThat(rig.kinds()).extracting(FindingKind::code).containsExactly(code);
+    FindingKind<?> kind = rig.kinds().get(0);
     assertThat(rig.check().finished()).isTrue();
     assertThat(rig.offsets(Uncertain.REWIND).planned()).isZero();
     assertThat(rig.step(kind).consent().words()).contains(consent);
@@ -141,14 +141,15 @@ final class OutageFindingsTest {
                         Set.of(ORDERS),
                         /* stuck= */ false)))));
     rig.kafka.lastWriteMs.put(ORDERS, laterRecords ? now : 0);
-    assertThat(rig.kinds().stream().map(Kind::code).collect(Collectors.joining())).isEqualTo(kind);
+    assertThat(rig.kinds().stream().map(FindingKind::code).collect(Collectors.joining()))
+        .isEqualTo(kind);
     apply(
         Advised.collector(rig.context())
-            .propose(rig.check(), new TransactionsWorkflow.Request(Set.of()), Set.of()));
+            .propose(rig.check(), new TransactionsRepair.Request(Set.of()), Set.of()));
     assertThat(rig.kafka.sent).isEmpty();
     apply(
         Advised.collector(rig.context())
-            .propose(rig.check(), new TransactionsWorkflow.Request(Set.of("job")), Set.of()));
+            .propose(rig.check(), new TransactionsRepair.Request(Set.of("job")), Set.of()));
     assertThat(rig.kafka.sent).containsExactly("fence job");
   }
 
@@ -171,7 +172,7 @@ final class OutageFindingsTest {
     assertThat(
             apply(
                 Advised.collector(rig.context())
-                    .propose(rig.check(), new EpochWorkflow.Request(), Set.of())))
+                    .propose(rig.check(), new ProducerEpochRepair.Request(), Set.of())))
         .hasSize(setBack ? 1 : 0)
         .allMatch(line -> line.startsWith("DONE"));
     assertThat(rig.check().applicationsWork()).isTrue();

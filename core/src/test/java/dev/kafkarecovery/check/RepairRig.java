@@ -2,13 +2,13 @@ package dev.kafkarecovery.check;
 
 import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.check.groups.GroupCheck;
-import dev.kafkarecovery.check.groups.OffsetsWorkflow;
+import dev.kafkarecovery.check.groups.OffsetsRepair;
 import dev.kafkarecovery.check.groups.Uncertain;
-import dev.kafkarecovery.check.replicas.MinIsrWorkflow;
+import dev.kafkarecovery.check.replicas.MinIsrRepair;
+import dev.kafkarecovery.check.replicas.MoveRepair;
 import dev.kafkarecovery.check.replicas.MoveRequest;
-import dev.kafkarecovery.check.replicas.MoveWorkflow;
-import dev.kafkarecovery.check.replicas.SettingsWorkflow;
-import dev.kafkarecovery.check.transactions.TransactionsWorkflow;
+import dev.kafkarecovery.check.replicas.SettingsRepair;
+import dev.kafkarecovery.check.transactions.TransactionsRepair;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -22,7 +22,7 @@ import dev.kafkarecovery.journal.repairs.Rewind;
 import dev.kafkarecovery.operation.ExecutionSettings;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.election.BrokerWait;
-import dev.kafkarecovery.operation.election.ElectionWorkflow;
+import dev.kafkarecovery.operation.election.ElectionOperation;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import java.nio.file.Path;
@@ -74,18 +74,18 @@ public final class RepairRig {
   }
 
   /** The repair that the next step of this finding names. */
-  public Repair step(Kind<?> kind) throws InterruptedException {
+  public Repair step(FindingKind<?> kind) throws InterruptedException {
     Findings found = watched();
     return Advised.collector(context())
         .propose(found, step(found, kind).repair().orElseThrow(), Set.of());
   }
 
-  public static NextStep step(Findings found, Kind<?> kind) {
+  public static NextStep step(Findings found, FindingKind<?> kind) {
     return found.get(kind).orElseThrow().step();
   }
 
-  public List<Kind<?>> kinds() throws InterruptedException {
-    return check().all().stream().<Kind<?>>map(Finding::kind).toList();
+  public List<FindingKind<?>> kinds() throws InterruptedException {
+    return check().all().stream().<FindingKind<?>>map(Finding::kind).toList();
   }
 
   public List<Rewind> rewinds() throws InterruptedException {
@@ -102,9 +102,9 @@ public final class RepairRig {
         snapshot.partitions().stream()
             .map(new RecoveryPlanner(Set.of(3, 4), Map.of())::decide)
             .toList();
-    ElectionWorkflow.propose(
+    ElectionOperation.propose(
             context(),
-            ElectionWorkflow.plan(snapshot, decisions, Set.of(3, 4), Map.of(), Map.of()),
+            ElectionOperation.plan(snapshot, decisions, Set.of(3, 4), Map.of(), Map.of()),
             snapshot,
             decisions,
             OptionalLong.empty(),
@@ -112,7 +112,7 @@ public final class RepairRig {
         .apply(any -> {}, () -> false);
   }
 
-  public MoveWorkflow move(boolean lower, OptionalLong throttle) throws InterruptedException {
+  public MoveRepair move(boolean lower, OptionalLong throttle) throws InterruptedException {
     return proposeMove(
         context(),
         check(),
@@ -120,24 +120,24 @@ public final class RepairRig {
         Set.of());
   }
 
-  public OffsetsWorkflow offsets(Uncertain uncertain) throws InterruptedException {
-    return (OffsetsWorkflow)
+  public OffsetsRepair offsets(Uncertain uncertain) throws InterruptedException {
+    return (OffsetsRepair)
         Advised.collector(context())
-            .propose(check(), new OffsetsWorkflow.RewindRequest(Set.of(), uncertain), Set.of());
+            .propose(check(), new OffsetsRepair.RewindRequest(Set.of(), uncertain), Set.of());
   }
 
-  public TransactionsWorkflow transactions(String... fence) throws InterruptedException {
-    return (TransactionsWorkflow)
+  public TransactionsRepair transactions(String... fence) throws InterruptedException {
+    return (TransactionsRepair)
         Advised.collector(context())
-            .propose(check(), new TransactionsWorkflow.Request(Set.of(fence)), Set.of());
+            .propose(check(), new TransactionsRepair.Request(Set.of(fence)), Set.of());
   }
 
-  public MinIsrWorkflow minIsr() throws InterruptedException {
-    return new MinIsrWorkflow(context(), check(), topic -> true);
+  public MinIsrRepair minIsr() throws InterruptedException {
+    return new MinIsrRepair(context(), check(), topic -> true);
   }
 
-  public SettingsWorkflow restore() throws InterruptedException {
-    return new SettingsWorkflow(context(), check(), key -> true);
+  public SettingsRepair restore() throws InterruptedException {
+    return new SettingsRepair(context(), check(), key -> true);
   }
 
   /** Gives each result as {@code STATUS subject change detail}. */
@@ -154,9 +154,9 @@ public final class RepairRig {
         .toList();
   }
 
-  public static MoveWorkflow proposeMove(
+  public static MoveRepair proposeMove(
       RecoveryContext context, Findings found, MoveRequest request, Set<TopicPartition> onDisks)
       throws InterruptedException {
-    return (MoveWorkflow) Advised.collector(context).propose(found, request, onDisks);
+    return (MoveRepair) Advised.collector(context).propose(found, request, onDisks);
   }
 }

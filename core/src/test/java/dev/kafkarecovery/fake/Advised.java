@@ -15,8 +15,8 @@ import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.election.BrokerWait;
-import dev.kafkarecovery.operation.election.ElectionWorkflow;
-import dev.kafkarecovery.operation.election.Proposal;
+import dev.kafkarecovery.operation.election.ElectionOperation;
+import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.store.SnapshotFile;
@@ -80,11 +80,11 @@ public final class Advised {
   }
 
   /** Of the recommended elections. */
-  public static Proposal proposal(Advice advice) {
+  public static ElectionProposal proposal(Advice advice) {
     ClusterSnapshot snapshot = advice.cluster().orElseThrow();
     Collection<Decision> decisions = advice.partitions().decisions().values();
-    return ElectionWorkflow.proposal(
-        ElectionWorkflow.plan(snapshot, decisions, advice.lost(), Map.of(), Map.of()),
+    return ElectionOperation.proposal(
+        ElectionOperation.plan(snapshot, decisions, advice.lost(), Map.of(), Map.of()),
         snapshot,
         decisions,
         OptionalLong.empty(),

@@ -1,15 +1,15 @@
 package dev.kafkarecovery.fake;
 
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.Answer.Status;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
-import dev.kafkarecovery.cluster.Dependents;
-import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Leadership;
 import dev.kafkarecovery.cluster.LogChunk;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -46,7 +46,8 @@ import java.util.stream.Collectors;
 public final class FakeCluster implements Cluster {
   public final Map<String, TopicPolicy> policies = new ConcurrentHashMap<>();
   public static final String ID = "fake-cluster";
-  private static final Gap NO_QUORUM = new Gap(Gap.Kind.CONTROLLER, "", "no majority");
+  private static final MissingEvidence NO_QUORUM =
+      new MissingEvidence(MissingEvidence.Kind.CONTROLLER, "", "no majority");
   private int silentBroker = -1;
   private Controllers controllers =
       new Controllers(
@@ -87,7 +88,7 @@ public final class FakeCluster implements Cluster {
   private final Map<TopicPartition, Answer> refused = new HashMap<>();
   private final List<Map<TopicPartition, List<Integer>>> orders = new ArrayList<>();
   private final List<Set<TopicPartition>> elections = new ArrayList<>();
-  private Dependents dependents = Dependents.NONE;
+  private AffectedClients dependents = AffectedClients.NONE;
   private LogReader logs = (id, broker, offset, size) -> Observed.unknown(Reason.NO_REPLICA, "");
   private long controllerBack;
   private boolean denied;
@@ -143,7 +144,7 @@ public final class FakeCluster implements Cluster {
     change(id, state -> state.withReassignment(Observed.known(reassignment)));
   }
 
-  public void commit(Dependents known) {
+  public void commit(AffectedClients known) {
     dependents = known;
   }
 
@@ -236,9 +237,12 @@ public final class FakeCluster implements Cluster {
                       targets.listed().map(ids -> ids.contains(state.id())).orElse(state.offline()))
               .map(this::seen)
               .toList();
-      List<Gap> gaps = new ArrayList<>();
+      List<MissingEvidence> gaps = new ArrayList<>();
       frozen.forEach(
-          broker -> gaps.add(new Gap(Gap.Kind.BROKER_LOGS, "" + broker, noAnswer(timeLimit))));
+          broker ->
+              gaps.add(
+                  new MissingEvidence(
+                      MissingEvidence.Kind.BROKER_LOGS, "" + broker, noAnswer(timeLimit))));
       if (lostVoter >= 0) {
         gaps.add(NO_QUORUM);
       }
@@ -575,7 +579,7 @@ public final class FakeCluster implements Cluster {
   }
 
   @Override
-  public Dependents dependents(Collection<PartitionState> asked, Duration timeLimit) {
+  public AffectedClients dependents(Collection<PartitionState> asked, Duration timeLimit) {
     return dependents;
   }
 

@@ -10,11 +10,11 @@ import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.DiskUsage;
 import dev.kafkarecovery.cluster.EpochEnd;
-import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.LogDirectory;
 import dev.kafkarecovery.cluster.LogRange;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
@@ -61,7 +61,7 @@ public final class FakeRepairs implements ClusterRepairs {
   public final Map<SettingKey, String> settings = new HashMap<>();
   public final Map<Integer, Long> freeBytes = new HashMap<>();
   public final Map<Integer, String> racks = new HashMap<>();
-  public final List<Gap> gaps = new ArrayList<>();
+  public final List<MissingEvidence> gaps = new ArrayList<>();
 
   /** High watermarks that are behind until an assignment changes with the minimum ISR met. */
   public final Set<TopicPartition> stalled = new TreeSet<>();

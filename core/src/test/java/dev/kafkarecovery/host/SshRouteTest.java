@@ -79,7 +79,7 @@ final class SshRouteTest {
                     throw new UncheckedIOException(e);
                   }
                 },
-                task -> Children.background("echo", task));
+                task -> ChildProcesses.background("echo", task));
       }
     } catch (IOException e) {
       // The test has closed the server.
@@ -93,7 +93,7 @@ final class SshRouteTest {
     List<Socket> clients = new ArrayList<>();
     try (Tunnel tunnel = new Tunnel(ssh(forwarding), 0);
         ServerSocket server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
-      var unused = Children.background("echo", () -> echo(server));
+      var unused = ChildProcesses.background("echo", () -> echo(server));
       for (int number = 0; number < CONNECTIONS; number++) {
         Socket client = connect(tunnel, server.getLocalPort());
         clients.add(client);

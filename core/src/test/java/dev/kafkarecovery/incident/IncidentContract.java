@@ -2,8 +2,8 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
@@ -130,7 +130,7 @@ abstract class IncidentContract {
   @Test
   @Order(1)
   void commits_and_open_transactions_are_those_of_the_incident() throws Exception {
-    Dependents dependents = cluster.dependents(snapshot.partitions(), LIMIT);
+    AffectedClients dependents = cluster.dependents(snapshot.partitions(), LIMIT);
     assertThat(dependents.complete()).as("__consumer_offsets is offline in part").isFalse();
     for (PartitionState partition : snapshot.partitions()) {
       Diverged diverged = expected.get(partition.id()).diverged();

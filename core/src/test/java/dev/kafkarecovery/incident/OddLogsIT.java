@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.EpochEnd;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.Replica;
@@ -223,7 +223,7 @@ final class OddLogsIT {
     lab.startBroker(2);
     ClusterSnapshot snapshot = cluster.snapshot(Targets.ALL_OFFLINE, LIMIT.multipliedBy(2));
     assertThat(snapshot.partitions()).hasSize(10).allMatch(one -> one.log(2).isPresent());
-    assertThat(snapshot.has(Gap.Kind.BROKER_LOGS)).isFalse();
+    assertThat(snapshot.has(MissingEvidence.Kind.BROKER_LOGS)).isFalse();
     lab.awaitServing(2);
   }
 

@@ -12,12 +12,12 @@ import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LogBatch;
 import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.log.ElectionTraceReader;
 import dev.kafkarecovery.node.log.LogSources;
-import dev.kafkarecovery.node.log.NodeSources;
 import dev.kafkarecovery.operation.ElectionSearch;
 import dev.kafkarecovery.operation.ExecutionSettings;
 import dev.kafkarecovery.operation.RecoveryContext;
-import dev.kafkarecovery.plan.ForeignElection;
+import dev.kafkarecovery.plan.ExternalElection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -85,14 +85,14 @@ final class RandomForeignElections {
         given.contains(Evidence.METADATA_LOG)
             ? List.of(lab.metadataLog(Lab.CONTROLLER_ID))
             : List.of();
-    return new NodeSources(() -> files, disks, metadata, false);
+    return new ElectionTraceReader(() -> files, disks, metadata, false);
   }
 
   /** Searches with each kind of evidence alone, and without a journal; adds what is wrong. */
   String judge(List<String> wrong) throws Exception {
     List<String> counts = new ArrayList<>();
     for (Evidence evidence : Evidence.values()) {
-      List<ForeignElection> found = search(evidence);
+      List<ExternalElection> found = search(evidence);
       Set<TopicPartition> shown = new TreeSet<>();
       if (evidence == Evidence.BROKER_LOGS_AND_DISKS) {
         history.partitions.stream().filter(this::diskShowsLoss).forEach(shown::add);
@@ -117,7 +117,7 @@ final class RandomForeignElections {
           }
         }
       }
-      for (ForeignElection one : found) {
+      for (ExternalElection one : found) {
         if (!mayHaveHappened(one)) {
           wrong.add(difference(evidence, one.id(), "nobody made " + one));
         }
@@ -127,7 +127,7 @@ final class RandomForeignElections {
               .formatted(
                   evidence,
                   found.stream()
-                      .map(ForeignElection::id)
+                      .map(ExternalElection::id)
                       .distinct()
                       .filter(shown::contains)
                       .count(),
@@ -140,7 +140,7 @@ final class RandomForeignElections {
     return "%s by %s: %s%n%s%n".formatted(id, evidence, what, history.of(id));
   }
 
-  private List<ForeignElection> search(Evidence evidence) throws Exception {
+  private List<ExternalElection> search(Evidence evidence) throws Exception {
     BrokerDisks disks =
         evidence == Evidence.BROKER_LOGS_AND_DISKS ? disks() : new BrokerDisks(List.of());
     Path none = Files.createTempDirectory(lab.dir(), "no-journals");
@@ -170,7 +170,7 @@ final class RandomForeignElections {
               failure -> {
                 throw failure;
               });
-      return log.history().foreignElections().stream()
+      return log.history().externalElections().stream()
           .filter(one -> history.partitions.contains(one.id()))
           .toList();
     }
@@ -179,7 +179,7 @@ final class RandomForeignElections {
   /**
    * A broker that returns with an emptied disk can be elected cleanly, and lack committed records.
    */
-  private boolean mayHaveHappened(ForeignElection found) {
+  private boolean mayHaveHappened(ExternalElection found) {
     boolean recorded = found.elected().isPresent();
     boolean attempted =
         history.attemptedElections.stream()

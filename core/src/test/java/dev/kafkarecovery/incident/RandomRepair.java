@@ -3,22 +3,22 @@ package dev.kafkarecovery.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.Kind;
 import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.Repair;
 import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.RepairRig;
 import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
-import dev.kafkarecovery.check.groups.OffsetsWorkflow;
+import dev.kafkarecovery.check.groups.OffsetsRepair;
 import dev.kafkarecovery.check.groups.Uncertain;
-import dev.kafkarecovery.check.replicas.MinIsrWorkflow;
+import dev.kafkarecovery.check.replicas.MinIsrRepair;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
-import dev.kafkarecovery.check.transactions.AbandonWorkflow;
+import dev.kafkarecovery.check.transactions.AbandonRepair;
 import dev.kafkarecovery.check.transactions.TransactionCheck;
-import dev.kafkarecovery.check.transactions.TransactionsWorkflow;
+import dev.kafkarecovery.check.transactions.TransactionsRepair;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
@@ -42,9 +42,9 @@ import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.operation.ExecutionSettings;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.election.BrokerWait;
-import dev.kafkarecovery.operation.election.ElectionWorkflow;
-import dev.kafkarecovery.operation.election.EmptyReplicasWorkflow;
-import dev.kafkarecovery.operation.election.LeaderWorkflow;
+import dev.kafkarecovery.operation.election.ElectionOperation;
+import dev.kafkarecovery.operation.election.EmptyReplicasOperation;
+import dev.kafkarecovery.operation.election.LeaderOperation;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -85,14 +85,14 @@ final class RandomRepair {
   private final String clusterId;
 
   /** Present if Kafka's tool elects, so that the checks have to find its elections. */
-  private final Optional<ElectionSources> foreign;
+  private final Optional<ElectionSources> external;
 
   private final KillPoints killPoints = new KillPoints();
   private boolean killing;
   private boolean watching;
   private final Set<Integer> lost = new TreeSet<>(RandomHistory.BROKERS);
   private final StockClients clients;
-  private final Set<Kind<?>> seen = new LinkedHashSet<>();
+  private final Set<FindingKind<?>> seen = new LinkedHashSet<>();
   private final Set<String> abandoned = new TreeSet<>();
   private final Set<String> elected = new TreeSet<>();
   private int allClears;
@@ -103,9 +103,9 @@ final class RandomRepair {
       RandomHistory history,
       RandomApplications applications,
       Path state,
-      Optional<ElectionSources> foreign)
+      Optional<ElectionSources> external)
       throws InterruptedException {
-    this.foreign = foreign;
+    this.external = external;
     this.cluster = cluster;
     this.history = history;
     this.applications = applications;
@@ -123,13 +123,13 @@ final class RandomRepair {
         Optional.empty(),
         Optional.empty(),
         ExecutionSettings.DEFAULT,
-        foreign.orElse(ElectionSources.NONE));
+        external.orElse(ElectionSources.NONE));
   }
 
   /** Returns what the checks found. */
   String run(Random random) throws Exception {
     applications.groups.readReplicas(history.up);
-    if (foreign.isPresent()) {
+    if (external.isPresent()) {
       electWithKafkasTool();
     }
     StockAdmin admin = new StockAdmin(history.admin);
@@ -139,7 +139,7 @@ final class RandomRepair {
     Findings found = check();
     killing = random.nextInt(3) > 0;
     if (random.nextBoolean()) {
-      found = apply((context, now) -> new MinIsrWorkflow(context, now, topic -> true), found);
+      found = apply((context, now) -> new MinIsrRepair(context, now, topic -> true), found);
     }
     OptionalLong throttle = random.nextBoolean() ? OptionalLong.of(10 << 20) : OptionalLong.empty();
     var request =
@@ -159,7 +159,7 @@ final class RandomRepair {
           apply(
               (context, now) ->
                   Advised.collector(context)
-                      .propose(now, new TransactionsWorkflow.Request(goneProducers(now)), Set.of()),
+                      .propose(now, new TransactionsRepair.Request(goneProducers(now)), Set.of()),
               found);
       found = follow(TransactionCheck.EPOCHS_ROLLED_BACK, found);
     }
@@ -176,8 +176,7 @@ final class RandomRepair {
     abandoned.addAll(found.subjects(TransactionCheck.STUCK_IDS));
     found =
         apply(
-            (context, now) ->
-                new AbandonWorkflow(context, now.subjects(TransactionCheck.STUCK_IDS)),
+            (context, now) -> new AbandonRepair(context, now.subjects(TransactionCheck.STUCK_IDS)),
             found);
     found = awaitFollowers(found);
     assertThat(found.evidence(GroupCheck.BEFORE_LOG_START)).isEmpty();
@@ -213,13 +212,13 @@ final class RandomRepair {
   }
 
   private Findings rewind(Findings found) throws Exception {
-    RepairRequest request = new OffsetsWorkflow.RewindRequest(Set.of(), Uncertain.REWIND);
+    RepairRequest request = new OffsetsRepair.RewindRequest(Set.of(), Uncertain.REWIND);
     return apply(
         (context, now) -> Advised.collector(context).propose(now, request, Set.of()), found);
   }
 
   /** Makes the repair that the next step of this finding names, if there is one. */
-  private Findings follow(Kind<?> kind, Findings found) throws Exception {
+  private Findings follow(FindingKind<?> kind, Findings found) throws Exception {
     Optional<RepairRequest> request =
         found
             .get(kind)
@@ -280,16 +279,16 @@ final class RandomRepair {
   private void electRemaining() throws InterruptedException {
     ClusterSnapshot snapshot = cluster.snapshot(Targets.ALL_OFFLINE, LIMIT);
     var decisions = Advised.decide(lost, snapshot);
-    RecoveryPlan plan = ElectionWorkflow.plan(snapshot, decisions, lost, Map.of(), Map.of());
+    RecoveryPlan plan = ElectionOperation.plan(snapshot, decisions, lost, Map.of(), Map.of());
     elect(
-        ElectionWorkflow.propose(
+        ElectionOperation.propose(
             context(cluster), plan, snapshot, decisions, OptionalLong.empty(), BrokerWait.NONE));
-    elect(EmptyReplicasWorkflow.propose(context(cluster), snapshot, decisions, lost, Map.of()));
+    elect(EmptyReplicasOperation.propose(context(cluster), snapshot, decisions, lost, Map.of()));
   }
 
-  private void elect(LeaderWorkflow workflow) throws InterruptedException {
+  private void elect(LeaderOperation operation) throws InterruptedException {
     List<String> results = new ArrayList<>();
-    workflow
+    operation
         .apply(any -> {}, () -> false)
         .report()
         .results()
@@ -298,7 +297,7 @@ final class RandomRepair {
               results.add(one.id() + " " + one.code());
               elected.add(one.id().toString());
             });
-    history.say("", workflow.getClass().getSimpleName() + ": " + results);
+    history.say("", operation.getClass().getSimpleName() + ": " + results);
   }
 
   private Findings apply(Proposer step, Findings before) throws Exception {

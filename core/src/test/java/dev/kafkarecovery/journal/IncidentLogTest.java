@@ -15,7 +15,7 @@ import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.operation.ExecutionSettings;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.election.BrokerWait;
-import dev.kafkarecovery.operation.election.ElectionWorkflow;
+import dev.kafkarecovery.operation.election.ElectionOperation;
 import dev.kafkarecovery.plan.Decision;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -66,9 +66,9 @@ final class IncidentLogTest {
     cluster.put(partition(topic, 0).onDisk(3, "0:130").alive(2, "0:50").alive(1, "0:100").isr(3));
     ClusterSnapshot seen = cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO);
     List<Decision> decisions = Advised.decide(Set.of(), seen);
-    ElectionWorkflow.propose(
+    ElectionOperation.propose(
             context(readOnly),
-            ElectionWorkflow.plan(seen, decisions, Set.of(), Map.of(), Map.of()),
+            ElectionOperation.plan(seen, decisions, Set.of(), Map.of(), Map.of()),
             seen,
             decisions,
             OptionalLong.empty(),

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.kafkarecovery.cluster.Broker;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -85,7 +85,7 @@ final class AddOnClientTest {
       for (int id = 1; id <= 6; id++) {
         brokers.put(id, broker(id));
       }
-      List<Gap> gaps = new ArrayList<>();
+      List<MissingEvidence> gaps = new ArrayList<>();
       // Those that are silent come first, and there are more of them than processors.
       List<PartitionState> told =
           client(

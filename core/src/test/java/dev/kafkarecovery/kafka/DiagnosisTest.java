@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Quorum;
 import dev.kafkarecovery.cluster.Quorum.Contact;
@@ -143,8 +143,8 @@ final class DiagnosisTest {
     assertThat(seen.bootstrapOnly()).isTrue();
     assertThat(seen.gaps())
         .containsExactly(
-            new Gap(
-                Gap.Kind.UNREACHABLE,
+            new MissingEvidence(
+                MissingEvidence.Kind.UNREACHABLE,
                 "",
                 "broker 1 at 127.0.0.1:%d, broker 2 at 127.0.0.1:%d"
                     .formatted(advertised.get(1), advertised.get(2))));
@@ -159,8 +159,8 @@ final class DiagnosisTest {
     advertised.put(2, listen(FakePort.RESETS));
     ClusterSnapshot seen = snapshot(listen(broker(() -> Errors.NOT_CONTROLLER)));
     assertThat(seen.gaps())
-        .extracting(Gap::kind, Gap::subject)
-        .contains(tuple(Gap.Kind.CONTROLLER, "2"));
+        .extracting(MissingEvidence::kind, MissingEvidence::subject)
+        .contains(tuple(MissingEvidence.Kind.CONTROLLER, "2"));
     assertThat(seen.quorum()).isEmpty();
   }
 
@@ -220,7 +220,7 @@ final class DiagnosisTest {
         .extracting(Quorum.Voter::contact)
         .containsExactly(Contact.ANSWERS, Contact.REFUSES_CONNECTIONS, Contact.NO_RESPONSE);
     assertThat(quorum.lost()).isTrue();
-    assertThat(seen.has(Gap.Kind.HIDDEN_TOPICS)).isFalse();
+    assertThat(seen.has(MissingEvidence.Kind.HIDDEN_TOPICS)).isFalse();
   }
 
   @Test
@@ -263,10 +263,10 @@ final class DiagnosisTest {
     advertised.put(1, listen(broker(() -> Errors.NONE)));
     Targets first = Targets.of(Set.of(new TopicPartition("foo", 0)));
     try (KafkaCluster cluster = cluster(advertised.get(1), wiped.toString())) {
-      assertThat(cluster.snapshot(first, LIMIT).has(Gap.Kind.KEEP_DOWN)).isTrue();
-      assertThat(cluster.snapshot(first, LIMIT).has(Gap.Kind.KEEP_DOWN)).isTrue();
+      assertThat(cluster.snapshot(first, LIMIT).has(MissingEvidence.Kind.KEEP_DOWN)).isTrue();
+      assertThat(cluster.snapshot(first, LIMIT).has(MissingEvidence.Kind.KEEP_DOWN)).isTrue();
       leaders = List.of(-1, 1);
-      assertThat(cluster.snapshot(first, LIMIT).has(Gap.Kind.KEEP_DOWN)).isFalse();
+      assertThat(cluster.snapshot(first, LIMIT).has(MissingEvidence.Kind.KEEP_DOWN)).isFalse();
       assertThat(fullMetadataReads).hasValue(1);
     }
   }
@@ -310,7 +310,7 @@ final class DiagnosisTest {
               return Errors.NONE;
             });
     advertised.put(1, listen(broker));
-    assertThat(snapshot(advertised.get(1)).has(Gap.Kind.CONTROLLER)).isFalse();
+    assertThat(snapshot(advertised.get(1)).has(MissingEvidence.Kind.CONTROLLER)).isFalse();
     assertThat(broker.heard).containsOnlyOnce(ApiKeys.LIST_PARTITION_REASSIGNMENTS);
   }
 }

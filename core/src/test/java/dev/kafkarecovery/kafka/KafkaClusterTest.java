@@ -8,7 +8,7 @@ import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.Answer.Status;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Replica;
@@ -214,8 +214,8 @@ final class KafkaClusterTest {
       assertThat(logs.get(3).isUnknown(Reason.NOT_RESPONDING)).isTrue();
     }
     assertThat(snapshot.gaps())
-        .filteredOn(gap -> gap.kind() == Gap.Kind.BROKER_LOGS)
-        .extracting(Gap::subject)
+        .filteredOn(gap -> gap.kind() == MissingEvidence.Kind.BROKER_LOGS)
+        .extracting(MissingEvidence::subject)
         .containsExactly("2", "3", "4", "5", "6");
   }
 
@@ -293,7 +293,7 @@ final class KafkaClusterTest {
                 request -> new DescribeLogDirsResponseData().setResults(List.of(dir))));
     try (KafkaCluster cluster = cluster(1)) {
       ClusterSnapshot snapshot = cluster.snapshot(Targets.ALL_OFFLINE, LIMIT);
-      assertThat(snapshot.has(Gap.Kind.HIDDEN_TOPICS)).isTrue();
+      assertThat(snapshot.has(MissingEvidence.Kind.HIDDEN_TOPICS)).isTrue();
     }
   }
 
@@ -513,7 +513,8 @@ final class KafkaClusterTest {
                 DescribeAclsRequest.class,
                 request -> new DescribeAclsResponseData().setErrorCode(answer.code())));
     try (KafkaCluster cluster = cluster(1)) {
-      assertThat(cluster.snapshot(Targets.ALL_OFFLINE, LIMIT).has(Gap.Kind.HIDDEN_TOPICS))
+      assertThat(
+              cluster.snapshot(Targets.ALL_OFFLINE, LIMIT).has(MissingEvidence.Kind.HIDDEN_TOPICS))
           .isEqualTo(answer != Errors.SECURITY_DISABLED);
     }
   }

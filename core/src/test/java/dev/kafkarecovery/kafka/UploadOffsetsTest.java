@@ -31,8 +31,8 @@ final class UploadOffsetsTest {
     "all uploads expired and the leader restarted, 100 100 -, 100 100 99",
     "retention before the topic was tiered, 0 0 9, 40 40 9"
   })
-  void healthy(String situation, String leader, String follower) {
-    assertThat(judge(leader, follower)).as(situation).isEqualTo(TieredReplicas.NONE);
+  void healthy(String offlineCase, String leader, String follower) {
+    assertThat(judge(leader, follower)).as(offlineCase).isEqualTo(TieredReplicas.NONE);
   }
 
   @ParameterizedTest

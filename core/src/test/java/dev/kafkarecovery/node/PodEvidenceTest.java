@@ -30,12 +30,12 @@ final class PodEvidenceTest {
       NodePod.State state,
       String lastReason,
       String probe,
-      String obstacle,
+      String blocker,
       String cause,
       boolean recovers,
       boolean worthWaiting) {
     BrokerRecovery byLog = Logs.verdict(3, Logs.read("INFO Loading logs from log dirs [/d]"));
-    NodePod pod = pod(state, lastReason, probe, obstacle);
+    NodePod pod = pod(state, lastReason, probe, blocker);
 
     BrokerRecovery found = PodEvidence.add(byLog, pod);
 
@@ -44,8 +44,7 @@ final class PodEvidenceTest {
     assertThat(found.mayComeBack()).isEqualTo(worthWaiting);
   }
 
-  private static NodePod pod(
-      NodePod.State state, String lastReason, String probe, String obstacle) {
+  private static NodePod pod(NodePod.State state, String lastReason, String probe, String blocker) {
     NodePod.History history =
         new NodePod.History(
             1,
@@ -54,7 +53,7 @@ final class PodEvidenceTest {
             Optional.of(Duration.ofSeconds(5)),
             Optional.empty(),
             probe,
-            obstacle);
+            blocker);
     return new NodePod(
         3,
         "k-3",

@@ -3,7 +3,7 @@ package dev.kafkarecovery.plan;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
 import java.util.List;
 import java.util.Set;
@@ -18,7 +18,7 @@ final class AutomaticElectionsTest {
             partition("b", 0).dead(2).dead(3).isr(3).build());
 
     assertThat(AutomaticElections.gaps(partitions, Set.of("a")))
-        .extracting(Gap::subject)
+        .extracting(MissingEvidence::subject)
         .containsExactly("1");
   }
 }

@@ -428,11 +428,11 @@ final class RecoveryPlannerTest {
 
   @Test
   void live_replica_is_preferred_to_a_damaged_log_that_adds_nothing() {
-    Situation same = Situation.of(decide(foo().alive(2, "0:9").damagedDisk(3, "0:9").isr(3)));
-    Situation more = Situation.of(decide(foo().alive(2, "0:5").damagedDisk(3, "0:9").isr(3)));
+    OfflineCase same = OfflineCase.of(decide(foo().alive(2, "0:9").damagedDisk(3, "0:9").isr(3)));
+    OfflineCase more = OfflineCase.of(decide(foo().alive(2, "0:5").damagedDisk(3, "0:9").isr(3)));
 
-    assertThat(same.step()).isEqualTo(Situation.Step.KEEP_DOWN_AND_ELECT);
-    assertThat(more.step()).isEqualTo(Situation.Step.SAVE_FIRST);
+    assertThat(same.step()).isEqualTo(OfflineCase.Recommendation.KEEP_DOWN_AND_ELECT);
+    assertThat(more.step()).isEqualTo(OfflineCase.Recommendation.SAVE_FIRST);
     assertThat(more.returnsWhole()).isFalse();
   }
 
@@ -441,11 +441,11 @@ final class RecoveryPlannerTest {
     Partitions orders = Partitions.partition("orders", 0).alive(3, "0:100").dead(2).elr(2);
 
     assertThat(
-            Situation.of(RecoveryPlanner.SNAPSHOT_ONLY.decide(orders.lastKnownElr(2).build()))
+            OfflineCase.of(RecoveryPlanner.SNAPSHOT_ONLY.decide(orders.lastKnownElr(2).build()))
                 .returnsWhole())
         .isTrue();
     assertThat(
-            Situation.of(RecoveryPlanner.SNAPSHOT_ONLY.decide(orders.lastKnownElr(3).build()))
+            OfflineCase.of(RecoveryPlanner.SNAPSHOT_ONLY.decide(orders.lastKnownElr(3).build()))
                 .returnsWhole())
         .isFalse();
   }
@@ -455,24 +455,25 @@ final class RecoveryPlannerTest {
     PartitionState orders =
         Partitions.partition("orders", 0).alive(2, "0:130").onDisk(3, "0:100").isr(3).build();
     RecoveryPlanner planner =
-        new RecoveryPlanner(Set.of(), Map.of(), Map.of(3, StartAdvice.Step.KEEP_DOWN));
+        new RecoveryPlanner(Set.of(), Map.of(), Map.of(3, StartAdvice.Need.KEEP_DOWN));
 
-    assertThat(Situation.of(planner.decide(orders)).step())
-        .isEqualTo(Situation.Step.KEEP_DOWN_AND_ELECT);
+    assertThat(OfflineCase.of(planner.decide(orders)).step())
+        .isEqualTo(OfflineCase.Recommendation.KEEP_DOWN_AND_ELECT);
   }
 
   @Test
   void step_before_a_start_depends_on_what_the_disk_lacks_and_who_else_has_it() {
-    assertThat(beforeStart(foo().onDisk(3, "0:9").alive(1, "0:5"))).isEqualTo(Situation.Step.NONE);
+    assertThat(beforeStart(foo().onDisk(3, "0:9").alive(1, "0:5")))
+        .isEqualTo(OfflineCase.Recommendation.NONE);
     assertThat(beforeStart(foo().notOnDisk(3, Reason.NOT_SUPPLIED).alive(1, "0:5")))
-        .isEqualTo(Situation.Step.SUPPLY_DIRS);
+        .isEqualTo(OfflineCase.Recommendation.SUPPLY_DIRS);
     assertThat(beforeStart(foo().notOnDisk(3, Reason.NO_REPLICA).alive(1, "0:5")))
-        .isEqualTo(Situation.Step.KEEP_DOWN_AND_ELECT);
+        .isEqualTo(OfflineCase.Recommendation.KEEP_DOWN_AND_ELECT);
     assertThat(beforeStart(foo().notOnDisk(3, Reason.NO_REPLICA)))
-        .isEqualTo(Situation.Step.INSPECT);
+        .isEqualTo(OfflineCase.Recommendation.INSPECT);
   }
 
-  private static Situation.Step beforeStart(Partitions partition) {
+  private static OfflineCase.Recommendation beforeStart(Partitions partition) {
     Decision decision = decide(partition.isr(3));
     return decision.beforeStart(decision.partition().replica(3).orElseThrow());
   }

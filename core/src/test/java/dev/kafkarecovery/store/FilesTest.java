@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.file.FileJournal;
@@ -177,7 +177,9 @@ final class FilesTest {
                     partition("b", 1).alive(2, "0:1").leader(2).leaderHidden())
                 .map(one -> one.build())
                 .toList(),
-            List.of(new Gap(Gap.Kind.BROKER_LOGS, "2", "no response within 5 s")));
+            List.of(
+                new MissingEvidence(
+                    MissingEvidence.Kind.BROKER_LOGS, "2", "no response within 5 s")));
     Path file = folder.resolve("snapshot.json");
     SnapshotFile.write(file, snapshot, /* overwrite= */ false);
     assertThat(SnapshotFile.read(file)).isEqualTo(snapshot);

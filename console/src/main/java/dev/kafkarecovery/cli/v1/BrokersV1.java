@@ -20,7 +20,7 @@ public final class BrokersV1 {
   /** The document of --show-log-recovery. */
   public static Object document(
       ClusterSnapshot snapshot, long offline, LogRecoveryTable brokers, List<String> problems) {
-    return Fields.document(Fields.RECOVERY_TOOL)
+    return FieldsV1.document(FieldsV1.RECOVERY_TOOL)
         .put("clusterId", snapshot.clusterId())
         .put("takenAt", snapshot.takenAt())
         .put("offlinePartitions", offline)
@@ -28,13 +28,13 @@ public final class BrokersV1 {
         .put("problems", problems);
   }
 
-  static List<Fields> of(LogRecoveryTable brokers, boolean withRecovery) {
+  static List<FieldsV1> of(LogRecoveryTable brokers, boolean withRecovery) {
     return brokers.rows().stream().map(row -> broker(row, withRecovery)).toList();
   }
 
-  private static Fields broker(LogRecoveryTable.Row row, boolean withRecovery) {
+  private static FieldsV1 broker(LogRecoveryTable.Row row, boolean withRecovery) {
     Broker broker = row.broker();
-    return new Fields()
+    return new FieldsV1()
         .put("broker", broker.id())
         .put("registration", broker.live() ? "SERVING" : broker.state().name())
         .put("heals", broker.live() ? null : row.bringsBack())
@@ -59,9 +59,9 @@ public final class BrokersV1 {
         detail);
   }
 
-  private static Fields recovery(BrokerRecovery recovery) {
+  private static FieldsV1 recovery(BrokerRecovery recovery) {
     Observed<Integer> left =
-        Fields.known(recovery.logsLeft().stream().boxed().findFirst(), NOT_COUNTED);
+        FieldsV1.known(recovery.logsLeft().stream().boxed().findFirst(), NOT_COUNTED);
     return progress(recovery)
         .put("sentence", recovery.detail())
         .observed("logsLeft", left)
@@ -81,7 +81,7 @@ public final class BrokersV1 {
         .put("logDirs", List.of());
   }
 
-  static Fields progress(BrokerRecovery recovery) {
+  static FieldsV1 progress(BrokerRecovery recovery) {
     String state =
         switch (recovery.state()) {
           case STARTING -> "NOT_LOADING";
@@ -90,9 +90,9 @@ public final class BrokersV1 {
         };
     Optional<Integer> percent =
         Optional.of(recovery.loaded()).filter(part -> part >= 0).map(part -> (int) (part * 100));
-    return new Fields()
+    return new FieldsV1()
         .put("state", state)
-        .observed("loadedPercent", Fields.known(percent, NOT_COUNTED))
+        .observed("loadedPercent", FieldsV1.known(percent, NOT_COUNTED))
         .observed("timeLeftMs", recovery.timeLeft().map(Duration::toMillis));
   }
 }

@@ -28,11 +28,11 @@ record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery, Logs
     REJECTED
   }
 
-  Fields fields() {
+  FieldsV1 fields() {
     PartitionState state = decision.partition();
     String sentence = sentence();
     Observed<Topic> topic = logs.topic(state.id().topic());
-    return Fields.of(state.id())
+    return FieldsV1.of(state.id())
         .put("topicId", state.topicId())
         .put("internal", state.id().internal())
         .put("offline", state.offline())
@@ -56,7 +56,7 @@ record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery, Logs
                 .toList())
         .put(
             "recommendation",
-            new Fields()
+            new FieldsV1()
                 .put("kind", kind())
                 .put("pick", decision.leader())
                 .put("loss", decision.leader().isPresent() ? loss() : null)
@@ -85,7 +85,7 @@ record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery, Logs
     return decision.leader().stream().anyMatch(decision.partition()::inSync);
   }
 
-  private Fields advice() {
+  private FieldsV1 advice() {
     String kind =
         switch (decision.kind()) {
           case HAS_LEADER -> "NONE";
@@ -94,7 +94,7 @@ record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery, Logs
           case UNDECIDED -> "LOGS_UNKNOWN";
           case NO_REPLICA -> "NO_LIVE_COPY";
         };
-    return new Fields()
+    return new FieldsV1()
         .put("kind", kind)
         .put(
             "brokers",
@@ -102,7 +102,7 @@ record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery, Logs
         .observed("timeLeftMs", decision.timeLeft().map(Duration::toMillis));
   }
 
-  private Fields loss() {
+  private FieldsV1 loss() {
     return new LossV1(decision.partition(), decision.leader().orElseThrow(), logs)
         .fields(decision.loss());
   }
@@ -117,7 +117,7 @@ record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery, Logs
     return replica.log().isKnown() ? Standing.CANDIDATE : Standing.UNPROVEN;
   }
 
-  private Fields replica(Replica replica) {
+  private FieldsV1 replica(Replica replica) {
     Log log = logs.log(decision.id(), replica);
     Standing standing = standing(replica);
     boolean chosen = decision.leader().equals(OptionalInt.of(replica.broker()));
@@ -129,8 +129,8 @@ record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery, Logs
           case UNPROVEN -> "its log is unknown";
           case REJECTED -> "not electable";
         };
-    Fields fields =
-        new Fields()
+    FieldsV1 fields =
+        new FieldsV1()
             .put("broker", replica.broker())
             .put("state", replica.onDisk() ? Replica.State.NOT_LIVE : replica.state())
             .put("standing", standing)
@@ -156,10 +156,10 @@ record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery, Logs
         : fields;
   }
 
-  private void addCut(Fields fields, Extent follower) {
+  private void addCut(FieldsV1 fields, Extent follower) {
     PartitionState state = decision.partition();
     Observed<Extent> leader =
-        Fields.known(
+        FieldsV1.known(
             state
                 .replica(decision.leader().orElseThrow())
                 .flatMap(one -> logs.extent(state.id(), one)),
@@ -167,7 +167,7 @@ record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery, Logs
     Observed<Long> cut =
         leader.flatMap(
             one ->
-                Fields.known(
+                FieldsV1.known(
                     logs.cut(state, one, follower), "the logs diverge at an unknown offset"));
     Observed<Content> tail =
         cut.flatMap(offset -> logs.tail(state.id(), follower.broker(), offset));

@@ -40,12 +40,12 @@ final class LogsV1 {
   }
 
   Observed<Topic> topic(String name) {
-    return Fields.known(Optional.ofNullable(topics.get(name)), Fields.NOT_COLLECTED);
+    return FieldsV1.known(Optional.ofNullable(topics.get(name)), FieldsV1.NOT_COLLECTED);
   }
 
   Observed<Content> tail(TopicPartition id, int broker, long from) {
-    return Fields.known(
-            Optional.ofNullable(tails.get(new Key(id, broker, from))), Fields.NOT_COLLECTED)
+    return FieldsV1.known(
+            Optional.ofNullable(tails.get(new Key(id, broker, from))), FieldsV1.NOT_COLLECTED)
         .flatMap(content -> content);
   }
 
@@ -59,11 +59,11 @@ final class LogsV1 {
     Observed<ReplicaLog> measured =
         log.flatMap(
             one ->
-                Fields.known(
+                FieldsV1.known(
                     Optional.of(one).filter(any -> replica.readable()),
                     "the add-on does not report it"));
     Observed<Replica.Storage> storage =
-        Fields.known(replica.storage(), "the broker did not report it");
+        FieldsV1.known(replica.storage(), "the broker did not report it");
     return new Log(
         id,
         replica.broker(),
@@ -71,7 +71,7 @@ final class LogsV1 {
         log.map(ReplicaLog::endOffset),
         log.map(one -> (long) one.lastEpoch()),
         measured.map(ReplicaLog::highWatermark),
-        log.flatMap(one -> Fields.known(one.lastTimestampMs(), "no record was read")),
+        log.flatMap(one -> FieldsV1.known(one.lastTimestampMs(), "no record was read")),
         storage.map(Replica.Storage::sizeBytes),
         storage.map(Replica.Storage::logDir),
         Optional.of(replica.online() ? "PLAIN_PROTOCOL" : "ADD_ON")

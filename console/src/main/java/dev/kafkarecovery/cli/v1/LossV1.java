@@ -57,7 +57,7 @@ final class LossV1 {
    *
    * @param current today's count, which also knows of damaged and lost disks
    */
-  Fields fields(DataLoss current) {
+  FieldsV1 fields(DataLoss current) {
     long committed = distinct(this::committedEnd).orElseGet(() -> largest(this::committedEnd));
     boolean allCut = cuts.size() == others.size();
     if (state.inSync(pick)) {
@@ -75,14 +75,14 @@ final class LossV1 {
     return fields(Math.max(committed, atLeast), committed, all.isPresent(), unseen, above);
   }
 
-  private static Fields fields(
+  private static FieldsV1 fields(
       long atLeast, long committed, boolean counted, Set<Integer> unseen, Set<Integer> above) {
     boolean exact = counted && above.isEmpty() && (atLeast > 0 || unseen.isEmpty());
     Observed<Long> known =
-        Fields.known(
+        FieldsV1.known(
             Optional.of(atLeast).filter(count -> exact || count > 0),
             "not all logs could be read and compared");
-    return new Fields()
+    return new FieldsV1()
         .observed("atLeast", known)
         .observed("committed", known.map(any -> committed))
         .put("exact", exact)

@@ -31,7 +31,7 @@ public record OrdersV1(
     Map<TopicPartition, List<Integer>> present = new HashMap<>();
     before.ifPresent(
         seen -> seen.partitions().forEach(one -> present.put(one.id(), one.assignment())));
-    return Fields.document(Fields.RECOVERY_TOOL)
+    return FieldsV1.document(FieldsV1.RECOVERY_TOOL)
         .put("clusterId", before.map(ClusterSnapshot::clusterId))
         .put("restoredFrom", journal.toString())
         .put("dryRun", dryRun)
@@ -43,10 +43,10 @@ public record OrdersV1(
         .put("exitStatus", exitStatus);
   }
 
-  private Fields partition(OrderResult result, @Nullable List<Integer> present, boolean sent) {
+  private FieldsV1 partition(OrderResult result, @Nullable List<Integer> present, boolean sent) {
     boolean restored = result.code() == OrderResult.Code.RESTORED;
-    Fields fields =
-        Fields.of(result.id())
+    FieldsV1 fields =
+        FieldsV1.of(result.id())
             .put("before", result.before())
             .put("set", Optional.ofNullable(changes.get(result.id())).map(OrderChange::set))
             .put("present", restored && sent ? result.before() : present);

@@ -3,7 +3,7 @@ package dev.kafkarecovery.cli.v1;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -14,8 +14,8 @@ import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.ResultCode.Outcome;
 import dev.kafkarecovery.text.ComputedList;
-import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.LogRecoveryTable;
+import dev.kafkarecovery.text.MissingEvidenceText;
 import dev.kafkarecovery.text.ResultText;
 import java.time.Duration;
 import java.util.Comparator;
@@ -66,7 +66,7 @@ public final class ReportV1 {
                 Comparator.comparing((Decision one) -> !one.id().internal())
                     .thenComparing(Decision::id))
             .toList();
-    seen.gaps().forEach(gap -> problem(subject(gap), GapText.sentence(gap)));
+    seen.gaps().forEach(gap -> problem(subject(gap), MissingEvidenceText.sentence(gap)));
     for (Decision decision : decisions) {
       if (decision.leader().isEmpty()) {
         DecisionV1 old = new DecisionV1(decision, known, logs);
@@ -83,7 +83,7 @@ public final class ReportV1 {
     }
   }
 
-  private static String subject(Gap gap) {
+  private static String subject(MissingEvidence gap) {
     return switch (gap.kind()) {
       case HIDDEN_TOPICS -> "hidden topics";
       case TOPIC -> "topic " + gap.subject();
@@ -186,7 +186,7 @@ public final class ReportV1 {
 
   /** The document as of now. */
   public Object document(Optional<String> planFile, List<String> warnings, int exitStatus) {
-    return Fields.document(tool)
+    return FieldsV1.document(tool)
         .put("dryRun", dryRun)
         .put("clusterId", snapshot.map(ClusterSnapshot::clusterId))
         .put("takenAt", snapshot.map(ClusterSnapshot::takenAt))
@@ -207,7 +207,7 @@ public final class ReportV1 {
                 .filter(one -> heldBack.contains(one.id()))
                 .map(
                     one ->
-                        Fields.of(one.id())
+                        FieldsV1.of(one.id())
                             .put("brokers", one.brokers())
                             .observed("timeLeftMs", one.timeLeft().map(Duration::toMillis)))
                 .toList())
@@ -219,7 +219,7 @@ public final class ReportV1 {
         .put("exitStatus", exitStatus);
   }
 
-  private List<Fields> results() {
+  private List<FieldsV1> results() {
     Map<TopicPartition, PartitionState> states = new HashMap<>();
     decisions.forEach(one -> states.put(one.id(), one.partition()));
     return ComputedList.of(
@@ -232,7 +232,7 @@ public final class ReportV1 {
                   && attempted.contains(entry.getKey())
                   && result.designated().isPresent()
                   && !state.inSync(result.designated().getAsInt());
-          return Fields.of(entry.getKey())
+          return FieldsV1.of(entry.getKey())
               .put("outcome", result.outcome())
               .put("designatedLeader", result.designated())
               .put("leader", result.leader())
@@ -242,8 +242,8 @@ public final class ReportV1 {
         });
   }
 
-  private Fields summary() {
-    return new Fields()
+  private FieldsV1 summary() {
+    return new FieldsV1()
         .put("electable", decisions.stream().filter(one -> !results.containsKey(one.id())).count())
         .put("elected", count(Outcome.ELECTED))
         .put("alreadyHadLeader", count(Outcome.NOT_NEEDED))

@@ -18,19 +18,19 @@ public final class SalvageJsonV1 {
 
   public static Object listing(Salvage salvage, boolean verified, List<String> faults) {
     String absent = "not recorded in the manifest";
-    return new Fields()
+    return new FieldsV1()
         .observed(
             "clusterId",
-            Fields.known(Optional.of(salvage.clusterId()).filter(id -> !id.isEmpty()), absent))
-        .observed("created", Fields.known(salvage.created(), absent))
+            FieldsV1.known(Optional.of(salvage.clusterId()).filter(id -> !id.isEmpty()), absent))
+        .observed("created", FieldsV1.known(salvage.created(), absent))
         .put("verified", verified)
         .put("faults", faults)
         .put("tails", ComputedList.of(salvage.ranges(), SalvageJsonV1::tail));
   }
 
-  private static Fields tail(SavedRange saved) {
+  private static FieldsV1 tail(SavedRange saved) {
     TruncatedRange range = saved.range();
-    return Fields.of(range.partition())
+    return FieldsV1.of(range.partition())
         .put("topicId", range.topicId())
         .put("broker", range.broker())
         .put("leader", range.leader())
@@ -51,7 +51,7 @@ public final class SalvageJsonV1 {
 
   /** Differs from version 2 in binary data, headers and records below the truncation offset. */
   public static Object record(SalvagedRecord record) {
-    Fields fields = new Fields();
+    FieldsV1 fields = new FieldsV1();
     SalvageText.fields(record).forEach((key, value) -> put(fields, key, value));
     if (!record.kind().marker()) {
       fields.put(
@@ -60,7 +60,7 @@ public final class SalvageJsonV1 {
               .map(
                   header ->
                       put(
-                          new Fields().put("key", header.key()),
+                          new FieldsV1().put("key", header.key()),
                           "value",
                           SalvageText.text(header.value())))
               .toList());
@@ -68,7 +68,7 @@ public final class SalvageJsonV1 {
     return record.truncated() ? fields : fields.put("belowCut", true);
   }
 
-  private static Fields put(Fields fields, String key, @Nullable Object value) {
+  private static FieldsV1 put(FieldsV1 fields, String key, @Nullable Object value) {
     return value instanceof Map<?, ?> binary
         ? fields.put(key + "Base64", binary.get("base64"))
         : fields.put(key, value);

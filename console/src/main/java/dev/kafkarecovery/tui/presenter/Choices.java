@@ -3,7 +3,7 @@ package dev.kafkarecovery.tui.presenter;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentEvent;
-import dev.kafkarecovery.operation.Resumption;
+import dev.kafkarecovery.operation.ResumedIncident;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.LeaderChoices;
@@ -59,7 +59,7 @@ public final class Choices {
   }
 
   /** Takes over what earlier runs decided. */
-  void resume(Resumption earlier) {
+  void resume(ResumedIncident earlier) {
     earlier.lost().forEach(one -> lost.add(one.broker()));
     leaders.resume(earlier.choices());
     changed();

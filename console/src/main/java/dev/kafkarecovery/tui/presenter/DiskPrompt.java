@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Asks for log directories of stopped brokers, and reads them from then on. */
-public record DiskPrompt(Desk desk, BrokerDisks disks, Memory memory) {
+public record DiskPrompt(ConsoleContext console, BrokerDisks disks, ResumePresenter memory) {
   private static final String HINT =
       "Its log directories, mounted here or as ID=DIR behind its shell, separated by commas: those with meta.properties. They are never modified. Records that exist only on this disk can then be counted and salvaged.";
 
@@ -28,19 +28,20 @@ public record DiskPrompt(Desk desk, BrokerDisks disks, Memory memory) {
             () -> ask("", HINT))
         .unless(
             () ->
-                desk.incident().snapshot().isEmpty()
+                console.incident().snapshot().isEmpty()
                     ? Optional.of(
                         "No broker has answered yet. To read a disk now, start with --log-dirs ID=DIR, or press p for a shell.")
-                    : desk.connection().live().isEmpty()
+                    : console.connection().live().isEmpty()
                         ? Optional.of("Disks cannot be added to a saved snapshot.")
                         : Optional.empty());
   }
 
   private void ask(String start, String hint) {
-    desk.app()
+    console
+        .app()
         .open(
             new PromptScreen(
-                desk.app(),
+                console.app(),
                 "The disk of a stopped broker",
                 hint,
                 start,
@@ -48,8 +49,8 @@ public record DiskPrompt(Desk desk, BrokerDisks disks, Memory memory) {
                   if (typed.isEmpty()) {
                     return Optional.of("Type a directory, or press esc.");
                   }
-                  String clusterId = desk.incident().snapshot().orElseThrow().clusterId();
-                  desk.jobs().start(() -> add(typed, clusterId), this::added);
+                  String clusterId = console.incident().snapshot().orElseThrow().clusterId();
+                  console.jobs().start(() -> add(typed, clusterId), this::added);
                   return Optional.empty();
                 }));
   }
@@ -81,7 +82,7 @@ public record DiskPrompt(Desk desk, BrokerDisks disks, Memory memory) {
   private void added(Added added) {
     memory.record();
     if (!added.counted().isEmpty()) {
-      desk.app().say("Now counted: %s.".formatted(String.join(", ", added.counted())));
+      console.app().say("Now counted: %s.".formatted(String.join(", ", added.counted())));
     }
     if (!added.refused().isEmpty()) {
       ask(String.join(",", added.refused()), String.join(" ", added.problems()));

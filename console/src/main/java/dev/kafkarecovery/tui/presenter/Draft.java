@@ -1,13 +1,13 @@
 package dev.kafkarecovery.tui.presenter;
 
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.election.BrokerWait;
-import dev.kafkarecovery.operation.election.ElectionWorkflow;
-import dev.kafkarecovery.operation.election.EmptyReplicasWorkflow;
-import dev.kafkarecovery.operation.election.LeaderWorkflow;
-import dev.kafkarecovery.operation.election.Proposal;
+import dev.kafkarecovery.operation.election.ElectionOperation;
+import dev.kafkarecovery.operation.election.ElectionProposal;
+import dev.kafkarecovery.operation.election.EmptyReplicasOperation;
+import dev.kafkarecovery.operation.election.LeaderOperation;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.LeaderChoices;
 import dev.kafkarecovery.plan.RecoveryPlan;
@@ -21,35 +21,37 @@ import java.util.Set;
 /**
  * Elections to review.
  *
- * @param workflow what would carry them out; empty for a saved snapshot
+ * @param operation what would carry them out; empty for a saved snapshot
  */
-record Draft(Proposal proposal, Optional<LeaderWorkflow> workflow) {
-  static Draft of(LeaderWorkflow workflow) {
-    return new Draft(workflow.proposal(), Optional.of(workflow));
+record Draft(ElectionProposal proposal, Optional<LeaderOperation> operation) {
+  static Draft of(LeaderOperation operation) {
+    return new Draft(operation.proposal(), Optional.of(operation));
   }
 
-  private static Draft saved(Proposal proposal) {
-    return new Draft(proposal.with(Dependents.UNKNOWN), Optional.empty());
+  private static Draft saved(ElectionProposal proposal) {
+    return new Draft(proposal.with(AffectedClients.UNKNOWN), Optional.empty());
   }
 
-  static Draft elections(Desk desk, RecoveryPlan plan) {
-    return elections(desk, plan, desk.incident().decisions());
+  static Draft elections(ConsoleContext console, RecoveryPlan plan) {
+    return elections(console, plan, console.incident().decisions());
   }
 
   /** The same where the decisions about the plan's partitions are at hand. */
-  static Draft elections(Desk desk, RecoveryPlan plan, Collection<Decision> decisions) {
-    ClusterSnapshot snapshot = desk.incident().snapshot().orElseThrow();
-    return desk.connection()
+  static Draft elections(
+      ConsoleContext console, RecoveryPlan plan, Collection<Decision> decisions) {
+    ClusterSnapshot snapshot = console.incident().snapshot().orElseThrow();
+    return console
+        .connection()
         .live()
         .map(
             context ->
                 of(
-                    ElectionWorkflow.propose(
+                    ElectionOperation.propose(
                         context, plan, snapshot, decisions, OptionalLong.empty(), BrokerWait.NONE)))
         .orElseGet(
             () ->
                 saved(
-                    ElectionWorkflow.proposal(
+                    ElectionOperation.proposal(
                         plan,
                         snapshot,
                         decisions,
@@ -59,30 +61,32 @@ record Draft(Proposal proposal, Optional<LeaderWorkflow> workflow) {
                         Set.of())));
   }
 
-  static Draft emptyReplicas(Desk desk, List<Decision> decisions) {
-    ClusterSnapshot snapshot = desk.incident().snapshot().orElseThrow();
-    Set<Integer> lost = Set.copyOf(desk.incident().lostBrokers());
-    Map<TopicPartition, String> notes = desk.incident().choices().notes();
-    return desk.connection()
+  static Draft emptyReplicas(ConsoleContext console, List<Decision> decisions) {
+    ClusterSnapshot snapshot = console.incident().snapshot().orElseThrow();
+    Set<Integer> lost = Set.copyOf(console.incident().lostBrokers());
+    Map<TopicPartition, String> notes = console.incident().choices().notes();
+    return console
+        .connection()
         .live()
         .map(
-            context -> of(EmptyReplicasWorkflow.propose(context, snapshot, decisions, lost, notes)))
+            context ->
+                of(EmptyReplicasOperation.propose(context, snapshot, decisions, lost, notes)))
         .orElseGet(
             () ->
                 saved(
-                    EmptyReplicasWorkflow.proposal(
+                    EmptyReplicasOperation.proposal(
                         snapshot, decisions, lost, notes, Optional.empty())));
   }
 
-  /** See {@link Proposal#reviewed}. */
+  /** See {@link ElectionProposal#reviewed}. */
   Draft reviewed(LeaderChoices choices) {
-    return workflow.orElse(null) instanceof ElectionWorkflow elections
+    return operation.orElse(null) instanceof ElectionOperation elections
         ? of(elections.reviewed(choices))
-        : new Draft(proposal.reviewed(choices), workflow);
+        : new Draft(proposal.reviewed(choices), operation);
   }
 
   /** The proposal with its groups and transactions, as far as they can be read. Blocks. */
-  Proposal withClients() throws InterruptedException {
-    return workflow.isPresent() ? workflow.get().withClients() : proposal;
+  ElectionProposal withClients() throws InterruptedException {
+    return operation.isPresent() ? operation.get().withClients() : proposal;
   }
 }

@@ -1,14 +1,14 @@
 package dev.kafkarecovery.tui.presenter;
 
 import dev.kafkarecovery.advice.Advice;
-import dev.kafkarecovery.check.replicas.MoveWorkflow;
+import dev.kafkarecovery.check.replicas.MoveRepair;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.LeaderChoice;
+import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.ResultCode;
-import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.store.PlanFile;
 import dev.kafkarecovery.store.SnapshotFile;
@@ -39,17 +39,17 @@ import java.util.stream.Collectors;
 public final class FilePrompts {
   private static final String PLAN = "plan.json";
 
-  private final Desk desk;
+  private final ConsoleContext console;
   private final App app;
-  private final Incident incident;
+  private final ConsoleState incident;
   private final Path snapshotFolder;
   private boolean withReview;
   private int scope;
 
-  public FilePrompts(Desk desk, Path snapshotFolder) {
-    this.desk = desk;
-    app = desk.app();
-    incident = desk.incident();
+  public FilePrompts(ConsoleContext console, Path snapshotFolder) {
+    this.console = console;
+    app = console.app();
+    incident = console.incident();
     this.snapshotFolder = snapshotFolder;
   }
 
@@ -64,7 +64,7 @@ public final class FilePrompts {
     Set<TopicPartition> wanted = new HashSet<>(selected);
     List<TopicPartition> advised = new ArrayList<>();
     for (Decision decision : incident.decisions()) {
-      if (Situation.of(decision).allowsElection()
+      if (OfflineCase.of(decision).allowsElection()
           || wanted.contains(decision.id())
           || incident.override(decision).isPresent()) {
         advised.add(decision.id());
@@ -147,10 +147,11 @@ public final class FilePrompts {
   }
 
   private void writeReview(RecoveryPlan plan, Path planFile, Path file) {
-    Draft draft = Draft.elections(desk, plan);
+    Draft draft = Draft.elections(console, plan);
     Advice advice = incident.advice();
-    String cluster = desk.connection().name();
-    desk.jobs()
+    String cluster = console.connection().name();
+    console
+        .jobs()
         .start(
             () -> {
               TextFile.write(
@@ -166,7 +167,7 @@ public final class FilePrompts {
     return "Written: " + file.toAbsolutePath();
   }
 
-  void export(MoveWorkflow move) {
+  void export(MoveRepair move) {
     askFile(
         "Write a plan for kafka-reassign-partitions.sh",
         PromptScreen.NEW_FILE,
@@ -212,13 +213,13 @@ public final class FilePrompts {
           plan.declaredLost().stream()
               .filter(broker -> !incident.lostBrokers().contains(broker))
               .forEach(incident.choices()::toggleLost);
-          desk.connection().live().ifPresent(context -> context.log().witness().learn(plan));
+          console.connection().live().ifPresent(context -> context.log().lastSeen().learn(plan));
           List<TopicPartition> overruled = incident.choices().overruledBy(plan);
           List<TopicPartition> taken = incident.choices().agree(plan, LeaderChoice.Source.PLAN);
           select.accept(taken);
           List<Notice> stale = new ArrayList<>(PlanFileText.overruled(overruled).stream().toList());
           Map<Boolean, List<ElectionResult>> byUnread =
-              Draft.elections(desk, plan).proposal().unsent().stream()
+              Draft.elections(console, plan).proposal().unsent().stream()
                   .filter(one -> one.seen().isPresent())
                   .collect(
                       Collectors.partitioningBy(
@@ -235,7 +236,7 @@ public final class FilePrompts {
               .ifPresent(stale::add);
           stale.forEach(
               notice ->
-                  desk.event(
+                  console.event(
                       "%s. Partitions: %s."
                           .formatted(notice.headline(), Words.partitions(notice.partitions()))));
           return PlanFileText.imported(taken.size(), plan, file, stale);

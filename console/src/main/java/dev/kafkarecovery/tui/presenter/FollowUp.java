@@ -1,19 +1,19 @@
 package dev.kafkarecovery.tui.presenter;
 
 import dev.kafkarecovery.advice.Advice;
-import dev.kafkarecovery.check.Kind;
+import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.Repair;
 import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.groups.GroupCheck;
-import dev.kafkarecovery.check.groups.OffsetsWorkflow;
-import dev.kafkarecovery.check.replicas.MoveWorkflow;
+import dev.kafkarecovery.check.groups.OffsetsRepair;
+import dev.kafkarecovery.check.replicas.MoveRepair;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.journal.repairs.Rewind;
 import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * The second part of a change that was confirmed as a whole. It is proposed anew when its turn has
+ * The second part of a change that was confirmed as a whole. It is proposed again when its turn has
  * come, and sent only if that review covers it. Otherwise its step asks again.
  *
  * @param kind the finding that it repairs
@@ -22,14 +22,14 @@ import java.util.function.Predicate;
  * @param covered whether the review has shown all that this proposal changes
  */
 record FollowUp(
-    Kind<?> kind,
+    FindingKind<?> kind,
     RepairRequest request,
     Predicate<Advice> stands,
     Predicate<Advice> due,
     Predicate<Repair> covered) {
 
   /** Producers resume with it, so it waits for the rewinds, and for all that can hide one. */
-  static FollowUp restOf(MoveWorkflow move) {
+  static FollowUp restOf(MoveRepair move) {
     Set<Integer> down = move.findings().health().downBrokers();
     return new FollowUp(
         ReplicaCheck.BELOW_MIN_ISR,
@@ -44,14 +44,14 @@ record FollowUp(
                                 && down.containsAll(found.health().downBrokers()))
                     .orElse(true),
         advice -> advice.movesNext(move.request()),
-        later -> later instanceof MoveWorkflow rest && move.covers(rest));
+        later -> later instanceof MoveRepair rest && move.covers(rest));
   }
 
   /** Moves these groups past the restored records that they had read. */
   static FollowUp skip(Set<String> groups) {
     return new FollowUp(
         GroupCheck.WILL_REPEAT,
-        new OffsetsWorkflow.ResetRequest(Rewind.Cause.RESTORED, groups),
+        new OffsetsRepair.ResetRequest(Rewind.Cause.RESTORED, groups),
         advice -> true,
         advice -> true,
         later -> true);

@@ -45,8 +45,8 @@ public final class Operations {
     default void ended(Ending ending) {}
   }
 
-  private final Desk desk;
-  private final Checks checks;
+  private final ConsoleContext console;
+  private final CheckPresenter checks;
   private final ReportKeeper reports;
   private final List<Run<?>> running = new ArrayList<>();
 
@@ -58,8 +58,8 @@ public final class Operations {
   private boolean any;
   private volatile boolean stopped;
 
-  public Operations(Desk desk, Checks checks, ReportKeeper reports) {
-    this.desk = desk;
+  public Operations(ConsoleContext console, CheckPresenter checks, ReportKeeper reports) {
+    this.console = console;
     this.checks = checks;
     this.reports = reports;
   }
@@ -77,13 +77,13 @@ public final class Operations {
         stop ->
             () -> {
               Supplier<Screen> review = proposer.apply(stop).run();
-              return () -> desk.app().open(review.get());
+              return () -> console.app().open(review.get());
             });
   }
 
   /** The same where what follows need not be a screen. */
   void prepare(String waitingFor, Function<BooleanSupplier, Jobs.Task<Runnable>> proposer) {
-    App app = desk.app();
+    App app = console.app();
     AtomicBoolean cancelled = new AtomicBoolean();
     Screen waiting =
         new TextScreen(app, () -> "Review", width -> TextScreen.wrap(List.of(waitingFor), width)) {
@@ -109,7 +109,8 @@ public final class Operations {
           }
         };
     app.open(waiting);
-    desk.jobs()
+    console
+        .jobs()
         .start(
             proposer.apply(() -> cancelled.get() || stopped),
             replace,
@@ -127,14 +128,14 @@ public final class Operations {
   Screen consent(
       Review review,
       Operation<?, ?> operation,
-      Supplier<Optional<String>> obstacle,
+      Supplier<Optional<String>> blocker,
       List<Binding> options,
       Runnable agreed) {
-    Page page = new ReviewPage(review).page(desk.app());
-    return new ConsentScreen(desk.app(), page, operation.consent(), obstacle, options, agreed);
+    Page page = new ReviewPage(review).page(console.app());
+    return new ConsentScreen(console.app(), page, operation.consent(), blocker, options, agreed);
   }
 
-  /** The same without an obstacle or options. */
+  /** The same without a blocker or options. */
   public Screen consent(Review review, Operation<?, ?> operation, Runnable agreed) {
     return consent(review, operation, Optional::empty, List.of(), agreed);
   }
@@ -162,7 +163,7 @@ public final class Operations {
           @Override
           public void ended(Ending ending) {
             Stream.concat(ending.problems().stream(), ending.summary().stream())
-                .forEach(desk::event);
+                .forEach(console::event);
             if (ending.complete()) {
               finish(
                   StepRow.State.FINISHED,
@@ -170,7 +171,7 @@ public final class Operations {
                   String.join(" ", ending.summary()),
                   ending.summary());
             } else {
-              desk.app().say("Incomplete. " + ending.problems().stream().findFirst().orElse(""));
+              console.app().say("Incomplete. " + ending.problems().stream().findFirst().orElse(""));
             }
             afterwards.run();
           }
@@ -188,7 +189,7 @@ public final class Operations {
     failures.remove(key);
 
     // A pod can be changed before any broker has answered.
-    boolean connected = desk.connection().live().isPresent();
+    boolean connected = console.connection().live().isPresent();
     any |= connected;
     Jobs.Task<?> check = connected ? checks.afterChange() : () -> "";
     Runnable report = connected ? reports.afterChange() : () -> {};
@@ -202,11 +203,12 @@ public final class Operations {
           }
           presenter.ended(ending);
         };
-    desk.jobs()
+    console
+        .jobs()
         .start(
             () -> {
               Ending ending = apply(run, operation, presenter);
-              desk.jobs().post(() -> run.ending(ending));
+              console.jobs().post(() -> run.ending(ending));
               try {
                 if (!stopped) {
                   var unused = check.run();
@@ -218,7 +220,7 @@ public final class Operations {
             },
             ending -> end.run(),
             failure -> {
-              desk.event("The report was not written: " + RunText.cause(failure));
+              console.event("The report was not written: " + RunText.cause(failure));
               end.run();
             });
     return run;
@@ -230,7 +232,8 @@ public final class Operations {
       return presenter.ending(
           operation.applyAndLog(
               progress ->
-                  desk.jobs()
+                  console
+                      .jobs()
                       .post(
                           () -> {
                             run.progress(progress);
@@ -245,7 +248,7 @@ public final class Operations {
       return Ending.failed(RunText.brokenOff(e));
     } catch (Error e) {
       // The console ends, and must not wait for this run.
-      desk.jobs().post(() -> running.remove(run));
+      console.jobs().post(() -> running.remove(run));
       throw e;
     }
   }
@@ -271,13 +274,14 @@ public final class Operations {
 
   void offerStop(Run<?> run) {
     if (run.ending().isPresent()) {
-      desk.app().say("This step is being checked: wait for its result.");
+      console.app().say("This step is being checked: wait for its result.");
       return;
     }
-    desk.app()
+    console
+        .app()
         .open(
             new QuestionScreen(
-                desk.app(),
+                console.app(),
                 "This step is still running. STOP it after the requests in flight? You can continue later.",
                 run::cancel));
   }

@@ -4,21 +4,21 @@ import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.Kind;
 import dev.kafkarecovery.check.Repair;
 import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.groups.GroupCheck;
-import dev.kafkarecovery.check.groups.OffsetsWorkflow;
+import dev.kafkarecovery.check.groups.OffsetsRepair;
 import dev.kafkarecovery.check.groups.Uncertain;
-import dev.kafkarecovery.check.replicas.MinIsrWorkflow;
+import dev.kafkarecovery.check.replicas.MinIsrRepair;
+import dev.kafkarecovery.check.replicas.MoveRepair;
 import dev.kafkarecovery.check.replicas.MoveRequest;
-import dev.kafkarecovery.check.replicas.MoveWorkflow;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.check.transactions.TransactionCheck;
-import dev.kafkarecovery.check.transactions.TransactionsWorkflow;
+import dev.kafkarecovery.check.transactions.TransactionsRepair;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.RateText;
@@ -47,8 +47,8 @@ import java.util.stream.Stream;
  * @param agreed takes a repair once the operator has confirmed it
  */
 record RepairReviews(
-    Desk desk,
-    Checks checks,
+    ConsoleContext console,
+    CheckPresenter checks,
     Operations operations,
     FilePrompts files,
     BrokerDisks disks,
@@ -56,17 +56,17 @@ record RepairReviews(
 
   /** Takes what to apply now, and what follows it. */
   interface Agreed {
-    void accept(Kind<?> kind, RepairReview review, Optional<FollowUp> rest);
+    void accept(FindingKind<?> kind, RepairReview review, Optional<FollowUp> rest);
   }
 
   /** What {@code c} does on a step. The brokers that a command would name are declared first. */
   void begin(Finding<?> finding, RepairRequest request) {
-    Kind<?> kind = finding.kind();
+    FindingKind<?> kind = finding.kind();
     if (!(request instanceof MoveRequest move) || finding.is(TemporarySettings.IN_FORCE)) {
       open(kind, request, "");
       return;
     }
-    Incident incident = desk.incident();
+    ConsoleState incident = console.incident();
     // A live broker cannot be declared lost. The review names its failed log directory instead.
     Set<Integer> failedDisks = checks.findings().orElseThrow().offline().failedDirs().keySet();
     List<Integer> down = move.lost().stream().filter(id -> !failedDisks.contains(id)).toList();
@@ -79,8 +79,9 @@ record RepairReviews(
                         Stream.concat(incident.lostBrokers().stream(), failedDisks.stream())
                             .collect(Collectors.toSet())),
                 "");
-    if (operations.running(MoveWorkflow.class)) {
-      desk.app()
+    if (operations.running(MoveRepair.class)) {
+      console
+          .app()
           .say(
               "Replicas are being moved"
                   + (checks.notWritable() > 0
@@ -89,10 +90,11 @@ record RepairReviews(
     } else if (down.isEmpty() || !Collections.disjoint(down, incident.lostBrokers())) {
       review.run();
     } else {
-      desk.app()
+      console
+          .app()
           .open(
               new QuestionScreen(
-                  desk.app(),
+                  console.app(),
                   "Only replicas of lost brokers are moved. Declare %s lost, and review the move? If some may come back, answer no and choose with b."
                       .formatted(Words.brokers(down)),
                   () -> {
@@ -114,8 +116,9 @@ record RepairReviews(
   }
 
   /** Checks the cluster first. Blocks. */
-  Repair propose(Kind<?> kind, RepairRequest request, String only) throws InterruptedException {
-    Collector collector = desk.incident().collector();
+  Repair propose(FindingKind<?> kind, RepairRequest request, String only)
+      throws InterruptedException {
+    Collector collector = console.incident().collector();
     Findings found = request.narrowed(collector.check(Collector.Scope.of(request)), kind, only);
     return collector.propose(found, request, disks.partitions());
   }
@@ -125,20 +128,20 @@ record RepairReviews(
    *
    * @param only a group or a transactional ID; empty for all
    */
-  void open(Kind<?> kind, RepairRequest request, String only) {
+  void open(FindingKind<?> kind, RepairRequest request, String only) {
     operations.review("Reading the cluster ...", stop -> () -> prepare(kind, request, only));
   }
 
-  private Supplier<Screen> prepare(Kind<?> kind, RepairRequest request, String only)
+  private Supplier<Screen> prepare(FindingKind<?> kind, RepairRequest request, String only)
       throws InterruptedException {
     Repair repair = propose(kind, request, only);
     RepairReview review;
     Function<Advice, List<Step>> earlier;
     Runnable apply;
-    if (repair instanceof MoveWorkflow move
+    if (repair instanceof MoveRepair move
         && kind.equals(ReplicaCheck.INTERNAL_BELOW_MIN_ISR)
         && move.internalPart().isPresent()) {
-      MoveWorkflow internal = move.internalPart().orElseThrow();
+      MoveRepair internal = move.internalPart().orElseThrow();
       review = RepairReview.inTwoParts(move, internal);
       earlier = advice -> advice.before(Stage.INTERNAL_TOPICS);
       String action =
@@ -156,12 +159,12 @@ record RepairReviews(
       earlier = advice -> advice.before(request);
       apply = () -> agreed.accept(kind, review, Optional.empty());
     }
-    Review shown = review.on(desk.connection().name());
+    Review shown = review.on(console.connection().name());
     Optional<String> nothing =
         repair.planned() == 0 ? Optional.of("Nothing can be changed now.") : Optional.empty();
     return () ->
         operations.consent(
-            shown.warning(desk.incident().warnings(earlier)),
+            shown.warning(console.incident().warnings(earlier)),
             repair,
             () ->
                 operations.running(repair.getClass())
@@ -174,20 +177,21 @@ record RepairReviews(
   /**
    * Lowers the minimum ISR of all blocked topics, or for that finding only of the internal ones.
    */
-  RepairRequest lowerMinIsr(Kind<?> kind) {
+  RepairRequest lowerMinIsr(FindingKind<?> kind) {
     if (kind.equals(ReplicaCheck.INTERNAL_BELOW_MIN_ISR)) {
       return ReplicaCheck.lowerInternalMinIsr(
           checks.findings().orElseThrow().evidence(ReplicaCheck.INTERNAL_BELOW_MIN_ISR));
     }
-    return new MinIsrWorkflow.LowerRequest(Set.of());
+    return new MinIsrRepair.LowerRequest(Set.of());
   }
 
   /** The keys that change a request. */
-  private List<Binding> options(Kind<?> kind, RepairRequest request, String only, Repair repair) {
-    if (repair instanceof MoveWorkflow move) {
+  private List<Binding> options(
+      FindingKind<?> kind, RepairRequest request, String only, Repair repair) {
+    if (repair instanceof MoveRepair move) {
       return options(kind, move);
     }
-    if (request instanceof MinIsrWorkflow.LowerRequest) {
+    if (request instanceof MinIsrRepair.LowerRequest) {
       return List.of(
           only(
               ReviewKey.ONLY_TOPIC,
@@ -197,11 +201,11 @@ record RepairReviews(
                       kind,
                       name.isEmpty()
                           ? lowerMinIsr(kind)
-                          : new MinIsrWorkflow.LowerRequest(Set.of(name)),
+                          : new MinIsrRepair.LowerRequest(Set.of(name)),
                       "")));
     }
     if (kind.equals(GroupCheck.UNCERTAIN)
-        && request instanceof OffsetsWorkflow.RewindRequest offsets) {
+        && request instanceof OffsetsRepair.RewindRequest offsets) {
       boolean keep = offsets.uncertain() == Uncertain.KEEP;
       return List.of(
           instead(
@@ -210,12 +214,12 @@ record RepairReviews(
               () ->
                   open(
                       kind,
-                      new OffsetsWorkflow.RewindRequest(
+                      new OffsetsRepair.RewindRequest(
                           offsets.groups(), keep ? Uncertain.REWIND : Uncertain.KEEP),
                       only)),
           only(ReviewKey.ONLY_GROUP, "group", name -> open(kind, request, name)));
     }
-    if (request instanceof OffsetsWorkflow.ResetRequest reset) {
+    if (request instanceof OffsetsRepair.ResetRequest reset) {
       return List.of(
           only(
               ReviewKey.ONLY_GROUP,
@@ -223,7 +227,7 @@ record RepairReviews(
               name ->
                   open(
                       kind,
-                      new OffsetsWorkflow.ResetRequest(
+                      new OffsetsRepair.ResetRequest(
                           reset.cause(), name.isEmpty() ? Set.of() : Set.of(name)),
                       "")));
     }
@@ -235,7 +239,7 @@ record RepairReviews(
               name ->
                   open(
                       kind,
-                      name.isEmpty() ? request : new TransactionsWorkflow.Request(Set.of(name)),
+                      name.isEmpty() ? request : new TransactionsRepair.Request(Set.of(name)),
                       "")));
     }
     return kind.equals(TransactionCheck.OPEN)
@@ -243,7 +247,7 @@ record RepairReviews(
         : List.of();
   }
 
-  private List<Binding> options(Kind<?> kind, MoveWorkflow move) {
+  private List<Binding> options(FindingKind<?> kind, MoveRepair move) {
     MoveRequest request = move.request();
     List<Binding> options = new ArrayList<>();
     boolean lower = request.lowerReplicationFactor();
@@ -272,7 +276,7 @@ record RepairReviews(
     return key.bind(
         label,
         () -> {
-          desk.app().close(desk.app().top());
+          console.app().close(console.app().top());
           other.run();
         });
   }
@@ -292,7 +296,7 @@ record RepairReviews(
       String hint,
       Function<String, Optional<String>> mistake,
       Consumer<String> other) {
-    App app = desk.app();
+    App app = console.app();
     return key.bind(
         label,
         () -> {

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.tui.presenter;
 
-import dev.kafkarecovery.check.Kind;
+import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
@@ -26,11 +26,11 @@ public final class ReportKeeper {
    */
   private static final Duration AFTERMATH = Duration.ofMinutes(10);
 
-  private final Desk desk;
+  private final ConsoleContext console;
   private List<String> lines = List.of();
 
   private List<String> brief = List.of();
-  private List<Kind<?>> found = List.of();
+  private List<FindingKind<?>> found = List.of();
   private Optional<Instant> silentSince = Optional.empty();
 
   /** Not journalled until a partition is seen offline: it may have been the network. */
@@ -40,18 +40,23 @@ public final class ReportKeeper {
   private final Set<Integer> seenStarting = new HashSet<>();
   private volatile boolean written;
 
-  public ReportKeeper(Desk desk, Checks checks) {
-    this.desk = desk;
+  public ReportKeeper(ConsoleContext console, CheckPresenter checks) {
+    this.console = console;
     checks.onChecked(
-        () -> checked(checks.steps().stream().<Kind<?>>map(Checks.Step::kind).toList()));
+        () ->
+            checked(
+                checks.steps().stream()
+                    .<FindingKind<?>>map(CheckPresenter.FindingRow::kind)
+                    .toList()));
   }
 
   /** The report quotes the last check, which can change without an operation. */
-  private void checked(List<Kind<?>> kinds) {
+  private void checked(List<FindingKind<?>> kinds) {
     if (!kinds.equals(found)) {
-      RecoveryContext context = desk.context();
-      String name = desk.connection().name();
-      desk.jobs()
+      RecoveryContext context = console.context();
+      String name = console.connection().name();
+      console
+          .jobs()
           .start(
               () -> {
                 refresh(context, name);
@@ -84,7 +89,7 @@ public final class ReportKeeper {
   public void unanswered(Instant since, boolean refused) {
     silentSince = Optional.of(since);
     this.refused |= refused;
-    for (BrokerRecovery broker : desk.incident().recovery().values()) {
+    for (BrokerRecovery broker : console.incident().recovery().values()) {
       if (broker.comingBack()) {
         seenStarting.add(broker.broker());
       }
@@ -105,7 +110,7 @@ public final class ReportKeeper {
     silentSince = Optional.empty();
     refused = false;
     seenStarting.clear();
-    List<IncidentEvent> news = new ArrayList<>(desk.context().log().observe(snapshot));
+    List<IncidentEvent> news = new ArrayList<>(console.context().log().observe(snapshot));
     if (!news.isEmpty()) {
       silence.ifPresent(news::add);
       silence = Optional.empty();
@@ -120,24 +125,25 @@ public final class ReportKeeper {
    * @param afterwards runs once that is done
    * @return false if there was nothing new
    */
-  public boolean witness(
+  public boolean recordOutages(
       ClusterSnapshot snapshot, List<ElectionResult> returned, boolean first, Runnable afterwards) {
-    RecoveryContext context = desk.context();
-    String name = desk.connection().name();
+    RecoveryContext context = console.context();
+    String name = console.connection().name();
     List<IncidentEvent> outages = news(snapshot);
     if (!first && outages.isEmpty() && returned.isEmpty()) {
       return false;
     }
-    desk.jobs()
+    console
+        .jobs()
         .start(
             () -> {
               synchronized (this) {
                 try {
-                  context.witnessed(outages, returned, snapshot.takenAt());
+                  context.recordOutages(outages, returned, snapshot.takenAt());
                 } catch (FileException e) {
-                  desk.jobs().post(() -> desk.incident().event(ReportText.notRecorded(e)));
+                  console.jobs().post(() -> console.incident().event(ReportText.notRecorded(e)));
                 }
-                desk.jobs().post(afterwards);
+                console.jobs().post(afterwards);
                 if (returned.isEmpty() || context.readOnly().isPresent()) {
                   showOnly(context, name);
                 } else {
@@ -152,8 +158,8 @@ public final class ReportKeeper {
 
   /** Writes the report after an operation, for that operation's job. */
   Runnable afterChange() {
-    RecoveryContext context = desk.context();
-    String name = desk.connection().name();
+    RecoveryContext context = console.context();
+    String name = console.connection().name();
     return () -> write(context, name);
   }
 
@@ -196,7 +202,8 @@ public final class ReportKeeper {
   }
 
   private void show(List<String> summary, List<String> result) {
-    desk.jobs()
+    console
+        .jobs()
         .post(
             () -> {
               lines = summary;

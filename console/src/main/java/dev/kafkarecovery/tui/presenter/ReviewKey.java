@@ -1,6 +1,6 @@
 package dev.kafkarecovery.tui.presenter;
 
-import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.text.RestoreReview;
 import dev.kafkarecovery.tui.terminal.Key;
 import dev.kafkarecovery.tui.widget.Binding;
@@ -41,16 +41,16 @@ public record ReviewKey(char letter, String help) {
   static final ReviewKey GUESS = new ReviewKey('g', "correct the guess of what a topic is for");
 
   /** Restores the records of a doubtful class, or leaves them out. */
-  static ReviewKey of(Fate fate) {
+  static ReviewKey of(RecordStatus status) {
     return new ReviewKey(
-        Objects.requireNonNull(RestoreReview.KEYS.get(fate)),
-        "restore or leave out: " + RestoreReview.label(fate));
+        Objects.requireNonNull(RestoreReview.KEYS.get(status)),
+        "restore or leave out: " + RestoreReview.label(status));
   }
 
   /** The help for each key, under the name of its review. */
   public static Map<String, Map<Key, String>> byReview() {
     List<ReviewKey> restore = new ArrayList<>();
-    RestoreReview.KEYS.keySet().forEach(fate -> restore.add(of(fate)));
+    RestoreReview.KEYS.keySet().forEach(status -> restore.add(of(status)));
     restore.addAll(List.of(MOVE_GROUPS, TIMESTAMPS, TOPICS, WITHHELD, GUESS));
     Map<String, Map<Key, String>> keys = new LinkedHashMap<>();
     keys.put("Election review", helpOf(List.of(LOSSLESS, OFFSETS_FIRST, EXPORT)));

@@ -73,18 +73,18 @@ public record StepRow(
     return switch (step.action()) {
       case FINDING ->
           key.equals(step.finding().orElseThrow().kind().code())
-              || (key.equals(Repairs.MOVE) && step.movesReplicas());
+              || (key.equals(RepairPresenter.MOVE) && step.movesReplicas());
       case SAVE ->
-          key.equals(CollectStep.KEY) || key.equals(UnfinishedCheck.UNSAVED_RECORDS.code());
-      case COPY_SEGMENTS -> key.equals(SegmentStep.KEY);
-      case RESTORE_ORDER -> key.startsWith(OrderStep.KEY);
+          key.equals(SavePresenter.KEY) || key.equals(UnfinishedCheck.UNSAVED_RECORDS.code());
+      case COPY_SEGMENTS -> key.equals(SegmentPresenter.KEY);
+      case RESTORE_ORDER -> key.startsWith(OrderPresenter.KEY);
       default -> false;
     };
   }
 
   /** Whether it is about records that are not known to be saved. */
   public boolean saves() {
-    return List.of(CollectStep.KEY, SegmentStep.KEY, UnfinishedCheck.UNSAVED_RECORDS.code())
+    return List.of(SavePresenter.KEY, SegmentPresenter.KEY, UnfinishedCheck.UNSAVED_RECORDS.code())
         .contains(key);
   }
 }

@@ -25,14 +25,14 @@ public final class ConsentScreen extends Screen {
   /**
    * Asks for this consent.
    *
-   * @param obstacle why it cannot be applied now
+   * @param blocker why it cannot be applied now
    * @param options keys that change the proposal
    */
   public ConsentScreen(
       App app,
       Page page,
       Consent consent,
-      Supplier<Optional<String>> obstacle,
+      Supplier<Optional<String>> blocker,
       List<Binding> options,
       Runnable agreed) {
     this.app = app;
@@ -46,7 +46,7 @@ public final class ConsentScreen extends Screen {
                 "confirm the review",
                 () -> confirm(agreed))
             .changing()
-            .unless(obstacle);
+            .unless(blocker);
   }
 
   @Override

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.tui.review;
 
-import dev.kafkarecovery.operation.election.Proposal;
+import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.ElectionCost;
 import dev.kafkarecovery.plan.PlannedElection;
@@ -37,7 +37,7 @@ public final class ElectionPage implements Page {
   /** An election with what it is sorted by, so that a comparison follows no references. */
   private record Ranked(PlannedElection election, int group, long lost, long abandoned)
       implements Comparable<Ranked> {
-    static Ranked of(PlannedElection election, Proposal proposal) {
+    static Ranked of(PlannedElection election, ElectionProposal proposal) {
       DataLoss loss = election.loss();
       boolean replaced = proposal.replaced().containsKey(election.id());
       return new Ranked(
@@ -61,7 +61,7 @@ public final class ElectionPage implements Page {
   private final App app;
   private final KafkaTools tools;
   private final String cluster;
-  private final Function<Proposal, ProposalText> words;
+  private final Function<ElectionProposal, ProposalText> words;
   private final List<Notice> leading;
   private final boolean salvages;
 
@@ -71,7 +71,7 @@ public final class ElectionPage implements Page {
   private final boolean harmless;
   private final String prompt;
 
-  private Proposal proposal;
+  private ElectionProposal proposal;
   private ProposalText text;
   private List<Item> items;
   private List<String> decision;
@@ -93,8 +93,8 @@ public final class ElectionPage implements Page {
   public ElectionPage(
       App app,
       String cluster,
-      Proposal proposal,
-      Function<Proposal, ProposalText> words,
+      ElectionProposal proposal,
+      Function<ElectionProposal, ProposalText> words,
       KafkaTools tools,
       List<Notice> leading,
       boolean salvages) {
@@ -124,7 +124,7 @@ public final class ElectionPage implements Page {
    * Words the proposal, which takes long for a large one and may be done on any thread. The result
    * shows it. It is used again once the consumer groups and transactions are known.
    */
-  public Runnable worded(Proposal latest) {
+  public Runnable worded(ElectionProposal latest) {
     ProposalText said = words.apply(latest);
     List<Item> listed = items(said);
     List<String> whole = said.decision();

@@ -3,18 +3,18 @@ package dev.kafkarecovery.tui.screen;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.node.progress.LoadingRate;
-import dev.kafkarecovery.plan.BrokerOutlook;
 import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.text.MemoryText;
+import dev.kafkarecovery.plan.StartBenefit;
+import dev.kafkarecovery.text.JournalText;
 import dev.kafkarecovery.text.PodText;
 import dev.kafkarecovery.text.RecoveryText;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Role;
 import dev.kafkarecovery.tui.terminal.Text;
@@ -40,7 +40,7 @@ final class BrokersPane {
   private static final String WHY = "f shows why";
   private static final String NEEDS_SOURCE = "(progress needs a source: p)";
 
-  private final Incident incident;
+  private final ConsoleState incident;
   private final Predicate<Broker> needsSource;
   private final IntFunction<Optional<String>> diskNote;
   private final ClusterSnapshot snapshot;
@@ -48,7 +48,7 @@ final class BrokersPane {
   private final List<Broker> absent = new ArrayList<>();
 
   BrokersPane(
-      Incident incident,
+      ConsoleState incident,
       ClusterSnapshot snapshot,
       Predicate<Broker> needsSource,
       IntFunction<Optional<String>> diskNote) {
@@ -63,7 +63,7 @@ final class BrokersPane {
                 .thenComparing(this::timeLeft)
                 .thenComparing(
                     broker ->
-                        -incident.outlook(broker.id()).map(BrokerOutlook::bringsBack).orElse(0))
+                        -incident.benefit(broker.id()).map(StartBenefit::bringsBack).orElse(0))
                 .thenComparing(Broker::id))
         .forEach(absent::add);
   }
@@ -82,15 +82,17 @@ final class BrokersPane {
         .isPresent();
   }
 
-  private String outlook(Broker broker, boolean starting) {
-    return RecoveryText.outlook(
-        incident.outlook(broker.id()), incident.verdict(broker.id()), starting);
+  private String benefit(Broker broker, boolean starting) {
+    return RecoveryText.benefit(
+        incident.benefit(broker.id()), incident.verdict(broker.id()), starting);
   }
 
   private boolean silent(Broker broker) {
     return snapshot.gaps().stream()
         .anyMatch(
-            gap -> gap.kind() == Gap.Kind.BROKER_LOGS && gap.subject().equals("" + broker.id()));
+            gap ->
+                gap.kind() == MissingEvidence.Kind.BROKER_LOGS
+                    && gap.subject().equals("" + broker.id()));
   }
 
   /** Rows that it needs, frame included; 0 if all brokers serve. */
@@ -137,8 +139,10 @@ final class BrokersPane {
     List<Broker> awaited =
         absent.stream().filter(one -> !incident.lostBrokers().contains(one.id())).toList();
     String more = " (d: details)";
-    Optional<Gap> automatic =
-        snapshot.gaps().stream().filter(gap -> gap.kind() == Gap.Kind.UNCLEAN_ELECTION).findFirst();
+    Optional<MissingEvidence> automatic =
+        snapshot.gaps().stream()
+            .filter(gap -> gap.kind() == MissingEvidence.Kind.UNCLEAN_ELECTION)
+            .findFirst();
     if (automatic.isPresent()) {
       return Optional.of(
           (automatic.get().subject().isEmpty()
@@ -147,7 +151,7 @@ final class BrokersPane {
                       .formatted(automatic.get().subject()))
               + more);
     }
-    List<Gap> guessed = snapshot.gaps(Gap.Kind.GUESSED_LOG_DIRS);
+    List<MissingEvidence> guessed = snapshot.gaps(MissingEvidence.Kind.GUESSED_LOG_DIRS);
     if (!guessed.isEmpty()) {
       return Optional.of(guessed.get(0).subject() + ": its disk was guessed or remembered" + more);
     }
@@ -217,10 +221,10 @@ final class BrokersPane {
   }
 
   private boolean hintFits(Broker broker, int width) {
-    String outlook = outlook(broker, /* starting= */ false);
+    String benefit = benefit(broker, /* starting= */ false);
     return !warns(broker)
         && broker.uptime().isEmpty()
-        && ID_WIDTH + STATE_WIDTH + NEEDS_SOURCE.length() + Text.width(outlook) < width;
+        && ID_WIDTH + STATE_WIDTH + NEEDS_SOURCE.length() + Text.width(benefit) < width;
   }
 
   private void draw(Canvas canvas, int y, Broker broker) {
@@ -234,10 +238,10 @@ final class BrokersPane {
     Role role = coming ? Role.WAITING : Role.OFFLINE;
     canvas.put(0, y, Text.left("" + broker.id(), ID_WIDTH), Role.STRONG);
     int x = canvas.put(ID_WIDTH, y, Text.left(state, STATE_WIDTH), role);
-    String outlook = outlook(broker, coming);
+    String benefit = benefit(broker, coming);
     if (warns(broker)) {
-      canvas.putRight(canvas.width(), y, outlook, Role.LOSS);
-      if (x + Text.width(outlook) + WHY.length() + 2 <= canvas.width()) {
+      canvas.putRight(canvas.width(), y, benefit, Role.LOSS);
+      if (x + Text.width(benefit) + WHY.length() + 2 <= canvas.width()) {
         canvas.put(x, y, WHY, Role.NOTICE);
       }
       return;
@@ -245,9 +249,9 @@ final class BrokersPane {
     if (recovery.filter(BrokerRecovery::willNotStart).isPresent() && !coming && !lost) {
       String why = recovery.get().start().why();
       String right =
-          Text.width(why) + Text.width(outlook) + hint(broker.id()).length() + 6
+          Text.width(why) + Text.width(benefit) + hint(broker.id()).length() + 6
                   <= canvas.width() - x
-              ? outlook
+              ? benefit
               : "";
       int room = roomForCause(broker.id(), canvas.width()) - Text.width(right);
       canvas.put(
@@ -268,11 +272,11 @@ final class BrokersPane {
       String record =
           "for "
               + Words.duration(Duration.between(uptime.since(), snapshot.takenAt()))
-              + (uptime.drops() > 1 ? ", " + MemoryText.drops(uptime) : "");
-      if (x + Text.width(record) + Text.width(outlook) + 2 <= canvas.width()
-          && (broker.unreachable().isEmpty() || !outlook.isEmpty())) {
+              + (uptime.drops() > 1 ? ", " + JournalText.drops(uptime) : "");
+      if (x + Text.width(record) + Text.width(benefit) + 2 <= canvas.width()
+          && (broker.unreachable().isEmpty() || !benefit.isEmpty())) {
         canvas.put(x, y, record, Role.WAITING);
-        canvas.putRight(canvas.width(), y, outlook, Role.TEXT);
+        canvas.putRight(canvas.width(), y, benefit, Role.TEXT);
         return;
       }
     }
@@ -308,7 +312,7 @@ final class BrokersPane {
     if (lost && coming) {
       canvas.putRight(canvas.width(), y, "declared lost (b: undo)", Role.LOSS);
     } else if (!lost) {
-      canvas.putRight(canvas.width(), y, outlook, Role.TEXT);
+      canvas.putRight(canvas.width(), y, benefit, Role.TEXT);
     }
   }
 

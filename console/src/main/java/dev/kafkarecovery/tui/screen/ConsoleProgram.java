@@ -187,7 +187,7 @@ public final class ConsoleProgram {
     }
     if (setup.snapshot().isPresent()) {
       session.incident().collector().take(setup.snapshot().get());
-      see(new Watcher.Look(setup.snapshot().get().cluster(), Map.of()), display);
+      see(new Watcher.Refresh(setup.snapshot().get().cluster(), Map.of()), display);
     }
     setup
         .cluster()
@@ -202,7 +202,7 @@ public final class ConsoleProgram {
                         trouble -> app.post(() -> session.trouble(Optional.of(trouble))))));
   }
 
-  private void see(Watcher.Look look, LanternaDisplay display) {
+  private void see(Watcher.Refresh look, LanternaDisplay display) {
     display.theme(
         setup
             .settings()

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.tui.screen;
 
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.presenter.StepRow;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Role;
@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.List;
 
 /** The box in the spare room of a tall window, about the step or the partition under the cursor. */
-record DetailsPane(Incident incident, Instant now) {
+record DetailsPane(ConsoleState incident, Instant now) {
   /** The lines to keep free for it in a window of this height. */
   static int reserve(int height) {
     return height < 42 ? 0 : height / 7;

@@ -3,12 +3,12 @@ package dev.kafkarecovery.tui.screen;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.text.ConnectionText;
-import dev.kafkarecovery.text.GapText;
+import dev.kafkarecovery.text.MissingEvidenceText;
 import dev.kafkarecovery.text.QuorumText;
 import dev.kafkarecovery.text.RecoveryText;
 import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.StatusText;
-import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Role;
 import dev.kafkarecovery.tui.terminal.Text;
@@ -30,7 +30,7 @@ final class DiagnosisPane {
     if (snapshot.quorum().isEmpty() && !snapshot.bootstrapOnly()) {
       return drawControllers(canvas, snapshot);
     }
-    List<String> sentences = GapText.sentences(snapshot);
+    List<String> sentences = MissingEvidenceText.sentences(snapshot);
     List<TextScreen.Line> lines = TextScreen.wrap(sentences, canvas.width() - 4);
     int cause = sentences.isEmpty() ? 0 : Text.wrap(sentences.get(0), canvas.width() - 4).size();
     int rows =
@@ -65,11 +65,11 @@ final class DiagnosisPane {
   }
 
   private static List<String> details(Session session) {
-    Incident incident = session.incident();
+    ConsoleState incident = session.incident();
     List<String> lines = new ArrayList<>();
     session.failure().map(ConnectionText::details).ifPresent(lines::addAll);
     if (incident.snapshot().isPresent()) {
-      lines.addAll(GapText.sentences(incident.snapshot().get(), /* complete= */ true));
+      lines.addAll(MissingEvidenceText.sentences(incident.snapshot().get(), /* complete= */ true));
       incident
           .snapshot()
           .get()

@@ -3,20 +3,20 @@ package dev.kafkarecovery.tui.screen;
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.ClusterException;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.text.AdviceLine;
 import dev.kafkarecovery.text.ConnectionText;
 import dev.kafkarecovery.text.DecisionText;
-import dev.kafkarecovery.text.GapText;
+import dev.kafkarecovery.text.MissingEvidenceText;
 import dev.kafkarecovery.text.OutageText;
 import dev.kafkarecovery.text.PodText;
 import dev.kafkarecovery.text.RemedyScript;
 import dev.kafkarecovery.text.Sanitizer;
 import dev.kafkarecovery.text.ShellWord;
 import dev.kafkarecovery.text.StartText;
-import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Key;
 import dev.kafkarecovery.tui.terminal.Role;
@@ -174,7 +174,7 @@ record DownBrokersPane(App app, Session session) {
 
   private List<AdviceLine> lines() {
     StartText text = new StartText(advice(), session.options());
-    Incident incident = session.incident();
+    ConsoleState incident = session.incident();
     if (incident.snapshot().isEmpty()) {
       return text.withoutCluster();
     }
@@ -183,9 +183,9 @@ record DownBrokersPane(App app, Session session) {
         .recovery()
         .values()
         .forEach(broker -> lines.add(AdviceLine.of(StartText.line(broker))));
-    for (Gap gap : incident.snapshot().get().gaps()) {
-      if (gap.kind() == Gap.Kind.UNCLEAN_ELECTION && gap.subject().isEmpty()) {
-        lines.add(AdviceLine.of(GapText.sentence(gap)));
+    for (MissingEvidence gap : incident.snapshot().get().gaps()) {
+      if (gap.kind() == MissingEvidence.Kind.UNCLEAN_ELECTION && gap.subject().isEmpty()) {
+        lines.add(AdviceLine.of(MissingEvidenceText.sentence(gap)));
       }
     }
     lines.addAll(text.all());

@@ -11,7 +11,7 @@ import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.OverrideText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Key;
 import dev.kafkarecovery.tui.terminal.Role;
@@ -33,7 +33,7 @@ final class LeaderScreen extends Screen {
   private static final int WIDTH = 96;
 
   private final App app;
-  private final Incident incident;
+  private final ConsoleState incident;
   private final List<Decision> decisions;
   private final List<Integer> brokers;
 
@@ -46,7 +46,7 @@ final class LeaderScreen extends Screen {
   private int cursor;
   private int first;
 
-  LeaderScreen(App app, Incident incident, Collection<TopicPartition> partitions) {
+  LeaderScreen(App app, ConsoleState incident, Collection<TopicPartition> partitions) {
     this.app = app;
     this.incident = incident;
     decisions = partitions.stream().flatMap(id -> incident.decision(id).stream()).toList();
@@ -85,7 +85,7 @@ final class LeaderScreen extends Screen {
   }
 
   /** Why a broker cannot lead a partition now; empty if it can. */
-  private static String obstacle(PartitionState partition, int broker) {
+  private static String blocker(PartitionState partition, int broker) {
     return Preconditions.notElectable(broker, partition)
         .map(
             code ->
@@ -154,7 +154,7 @@ final class LeaderScreen extends Screen {
     boolean one = decisions.size() == 1;
     List<Decision> possible = possible(broker);
     if (possible.isEmpty()) {
-      return one ? obstacle(decisions.get(0).partition(), broker) : OverrideText.NOT_ELECTABLE;
+      return one ? blocker(decisions.get(0).partition(), broker) : OverrideText.NOT_ELECTABLE;
     }
     String loss =
         DecisionText.loss(

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.tui.screen;
 
 import dev.kafkarecovery.cluster.Broker;
-import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Key;
 import dev.kafkarecovery.tui.terminal.Role;
@@ -24,7 +24,7 @@ final class LostBrokersScreen extends Screen {
 
   private final App app;
   private final Session session;
-  private final Incident incident;
+  private final ConsoleState incident;
   private final List<Broker> brokers;
   private int cursor;
   private int first;

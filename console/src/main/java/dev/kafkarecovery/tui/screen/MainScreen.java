@@ -5,11 +5,11 @@ import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.Situation;
-import dev.kafkarecovery.text.GapText;
+import dev.kafkarecovery.plan.OfflineCase;
+import dev.kafkarecovery.text.MissingEvidenceText;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.presenter.ReviewKey;
 import dev.kafkarecovery.tui.presenter.StepRow;
 import dev.kafkarecovery.tui.terminal.Canvas;
@@ -35,7 +35,7 @@ final class MainScreen extends Screen {
 
   private final App app;
   private final Session session;
-  private final Incident incident;
+  private final ConsoleState incident;
   private final PartitionTable table;
   private Optional<LineInput> filter = Optional.empty();
   private int changesDrawn;
@@ -292,7 +292,7 @@ final class MainScreen extends Screen {
       return anyAllLost() ? "create empty replicas" : "elect";
     }
     List<Integer> beingRead = incident.advice().nodesTo(Action.AWAIT_VERDICT);
-    Predicate<Situation> early =
+    Predicate<OfflineCase> early =
         cause -> !cause.allowsElection() || !Collections.disjoint(cause.actOn(), beingRead);
     boolean advised = table.count(one -> one.electable() && early.test(one.cause())) == 0;
     return (app.readOnly() ? "review (" : advised ? "elect (" : "elect anyway (")
@@ -302,7 +302,7 @@ final class MainScreen extends Screen {
   }
 
   private boolean anyAllLost() {
-    return table.count(one -> one.cause().step() == Situation.Step.RECREATE) > 0;
+    return table.count(one -> one.cause().step() == OfflineCase.Recommendation.RECREATE) > 0;
   }
 
   /** The selected partitions, else those of the row or the step under the cursor. */
@@ -445,7 +445,7 @@ final class MainScreen extends Screen {
   private void report() {
     List<String> events = new ArrayList<>();
     session.trouble().ifPresent(events::add);
-    incident.snapshot().map(GapText::sentences).ifPresent(events::addAll);
+    incident.snapshot().map(MissingEvidenceText::sentences).ifPresent(events::addAll);
     events.addAll(incident.events());
     List<String> lines = new ArrayList<>(session.elections().report());
     if (lines.isEmpty()) {

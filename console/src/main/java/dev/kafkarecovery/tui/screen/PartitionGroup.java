@@ -2,7 +2,7 @@ package dev.kafkarecovery.tui.screen;
 
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.text.SituationText;
+import dev.kafkarecovery.text.OfflineCaseText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -24,7 +24,7 @@ final class PartitionGroup {
       }
       return profile.alarm()
           ? TO_CHECK
-          : new Key(SituationText.cause(profile.cause()), !profile.offline());
+          : new Key(OfflineCaseText.cause(profile.cause()), !profile.offline());
     }
 
     /** Whether the group shows all its rows unless it is closed. */
@@ -117,7 +117,7 @@ final class PartitionGroup {
     List<DataLoss> losses =
         new ArrayList<>(
             List.of(new DataLoss(OptionalLong.of(lost), 0, abandoned, 0, List.of(), List.of())));
-    parts().forEach(part -> losses.add(part.profile().doubt()));
+    parts().forEach(part -> losses.add(part.profile().uncertainty()));
     return DataLoss.sum(losses);
   }
 }

@@ -5,10 +5,10 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.Situation;
-import dev.kafkarecovery.text.SituationText;
-import dev.kafkarecovery.tui.presenter.Incident;
-import dev.kafkarecovery.tui.presenter.LedAgain;
+import dev.kafkarecovery.plan.OfflineCase;
+import dev.kafkarecovery.text.OfflineCaseText;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
+import dev.kafkarecovery.tui.presenter.RecoveredPartition;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -45,14 +45,14 @@ final class PartitionIndex {
   /**
    * What many partitions have in common, so that totals visit it once.
    *
-   * @param doubt the loss without its counts
+   * @param uncertainty the loss without its counts
    * @param stuck whether the designated leader cannot lead
    * @param alarm whether it got a leader in a way that the operator has to check
    */
   record Profile(
-      Situation cause,
+      OfflineCase cause,
       OptionalInt leader,
-      DataLoss doubt,
+      DataLoss uncertainty,
       boolean electable,
       boolean stuck,
       Failure failure,
@@ -97,13 +97,14 @@ final class PartitionIndex {
   private final Entry[] byName;
   private final String[] prefixes;
 
-  PartitionIndex(Incident incident) {
+  PartitionIndex(ConsoleState incident) {
     Map<List<Object>, Integer> profileIds = new HashMap<>();
     Map<String, Integer> topicIds = new HashMap<>();
     Map<Integer, String> numbers = new HashMap<>();
     byName =
         Stream.concat(
-                incident.decisions().stream(), incident.ledAgain().stream().map(LedAgain::decision))
+                incident.decisions().stream(),
+                incident.recovered().stream().map(RecoveredPartition::decision))
             .map(
                 decision -> {
                   DataLoss loss = incident.loss(decision);
@@ -128,12 +129,12 @@ final class PartitionIndex {
   }
 
   private int profile(
-      Incident incident, Decision decision, DataLoss loss, Map<List<Object>, Integer> ids) {
+      ConsoleState incident, Decision decision, DataLoss loss, Map<List<Object>, Integer> ids) {
     boolean led = decision.kind() == Decision.Kind.HAS_LEADER;
-    Situation cause = Situation.of(decision);
+    OfflineCase cause = OfflineCase.of(decision);
     OptionalInt leader = led ? decision.partition().leader() : incident.leader(decision);
     boolean electable = !led && incident.electable(decision);
-    boolean stuck = !led && !electable && incident.obstacle(decision).isPresent();
+    boolean stuck = !led && !electable && incident.blocker(decision).isPresent();
     Failure failure =
         led
             ? Failure.NONE
@@ -141,7 +142,8 @@ final class PartitionIndex {
                 .failure(decision.id())
                 .map(one -> incident.isPast(one, decision) ? Failure.PAST : Failure.PRESENT)
                 .orElse(Failure.NONE);
-    boolean alarm = led && incident.ledAgain(decision.id()).filter(LedAgain::alarm).isPresent();
+    boolean alarm =
+        led && incident.recovered(decision.id()).filter(RecoveredPartition::alarm).isPresent();
 
     // A list is hashed much faster than a record.
     return ids.computeIfAbsent(
@@ -261,9 +263,9 @@ final class PartitionIndex {
 
   private String words(int id) {
     Profile profile = profiles.get(id);
-    return (SituationText.cause(profile.cause())
+    return (OfflineCaseText.cause(profile.cause())
             + " "
-            + SituationText.nextStep(profile.cause(), Map.of())
+            + OfflineCaseText.nextStep(profile.cause(), Map.of())
             + (profile.offline() ? " offline" : "")
             + (profile.failure() == Failure.NONE ? "" : " failed")
             + (profile.stuck() ? " cannot lead" : ""))
@@ -279,7 +281,7 @@ final class PartitionIndex {
   /** Sorts numbers instead of objects. An unknown loss comes before the same counted one. */
   private Entry[] sorted(Order order) {
     long most = Long.MAX_VALUE >> PLACE_BITS;
-    BitSet doubtful = where(profiles.size(), i -> !profiles.get(i).doubt().none());
+    BitSet doubtful = where(profiles.size(), i -> !profiles.get(i).uncertainty().none());
     long[] keys = new long[byName.length];
     for (int place = 0; place < keys.length; place++) {
       Entry entry = byName[place];

@@ -10,8 +10,8 @@ import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.ReplicaText;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.tui.presenter.Incident;
-import dev.kafkarecovery.tui.presenter.LedAgain;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
+import dev.kafkarecovery.tui.presenter.RecoveredPartition;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Role;
 import dev.kafkarecovery.tui.terminal.Text;
@@ -30,10 +30,10 @@ final class PartitionPane {
 
   private record Row(List<String> cells, Role role, Role state) {}
 
-  private final Incident incident;
+  private final ConsoleState incident;
   private final Instant now;
 
-  PartitionPane(Incident incident, Instant now) {
+  PartitionPane(ConsoleState incident, Instant now) {
     this.incident = incident;
     this.now = now;
   }
@@ -55,7 +55,7 @@ final class PartitionPane {
     PartitionState partition = decision.partition();
     int y = drawTable(canvas, rows(decision, canvas));
     TopicPartition id = decision.id();
-    Optional<LedAgain> led = incident.ledAgain(id);
+    Optional<RecoveredPartition> led = incident.recovered(id);
     if (led.isPresent()) {
       return draw(
           canvas,

@@ -2,7 +2,7 @@ package dev.kafkarecovery.tui.screen;
 
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Key;
 import dev.kafkarecovery.tui.terminal.Role;
@@ -16,10 +16,10 @@ import java.util.Optional;
 /** All about one partition. */
 final class PartitionScreen extends Screen {
   private final App app;
-  private final Incident incident;
+  private final ConsoleState incident;
   private final TopicPartition id;
 
-  PartitionScreen(App app, Incident incident, TopicPartition id) {
+  PartitionScreen(App app, ConsoleState incident, TopicPartition id) {
     this.app = app;
     this.incident = incident;
     this.id = id;

@@ -2,8 +2,8 @@ package dev.kafkarecovery.tui.screen;
 
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.Situation;
-import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.plan.OfflineCase;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -31,7 +31,7 @@ final class PartitionTable {
     NONE
   }
 
-  private final Incident incident;
+  private final ConsoleState incident;
   private final Selection selection;
 
   /** The groups that the operator opened or closed. The others share the room that is left. */
@@ -50,7 +50,7 @@ final class PartitionTable {
   /** Kept while partitions stay offline, so that the columns stay where they are. */
   private PartitionIndex.Extent extent;
 
-  PartitionTable(Incident incident) {
+  PartitionTable(ConsoleState incident) {
     this.incident = incident;
     index = new PartitionIndex(incident);
     selection = new Selection(index);
@@ -193,7 +193,7 @@ final class PartitionTable {
             (PartitionGroup group) -> !group.key().equals(PartitionGroup.Key.FAILED))
         .thenComparing(group -> group.key().online())
         .thenComparing(group -> !group.key().alarming())
-        .thenComparing(group -> Situation.of(first.apply(group)).step())
+        .thenComparing(group -> OfflineCase.of(first.apply(group)).step())
         .thenComparing(
             group -> first.apply(group).timeLeft().asOptional().orElse(Duration.ofDays(1)))
         .thenComparing(group -> -group.entries().size())

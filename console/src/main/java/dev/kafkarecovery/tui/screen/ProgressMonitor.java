@@ -6,7 +6,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.progress.InvalidOptionException;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
-import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.widget.App;
 import dev.kafkarecovery.tui.widget.Binding;
 import dev.kafkarecovery.tui.widget.Jobs;
@@ -19,7 +19,7 @@ import java.util.TreeMap;
 /** Keeps the incident's log recovery up to date, also when the sources change. */
 final class ProgressMonitor {
   private final App app;
-  private final Incident incident;
+  private final ConsoleState incident;
   private final ProgressSources sources;
   private final Jobs jobs;
   private volatile Optional<RecoveryWatch> watch = Optional.empty();
@@ -30,7 +30,7 @@ final class ProgressMonitor {
   private boolean searching;
   private boolean searched;
 
-  ProgressMonitor(App app, Incident incident, ProgressSources sources, Jobs jobs) {
+  ProgressMonitor(App app, ConsoleState incident, ProgressSources sources, Jobs jobs) {
     this.app = app;
     this.incident = incident;
     this.sources = sources;

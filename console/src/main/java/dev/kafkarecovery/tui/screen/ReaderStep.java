@@ -1,11 +1,11 @@
 package dev.kafkarecovery.tui.screen;
 
 import dev.kafkarecovery.cluster.NodePod;
-import dev.kafkarecovery.operation.ReaderWorkflow;
+import dev.kafkarecovery.operation.ReaderOperation;
 import dev.kafkarecovery.text.ReaderText;
 import dev.kafkarecovery.text.RemedyScript;
 import dev.kafkarecovery.text.Review;
-import dev.kafkarecovery.tui.presenter.Desk;
+import dev.kafkarecovery.tui.presenter.ConsoleContext;
 import dev.kafkarecovery.tui.presenter.Operations;
 import dev.kafkarecovery.tui.review.ReviewPage;
 import dev.kafkarecovery.tui.widget.App;
@@ -30,24 +30,24 @@ public final class ReaderStep {
      *
      * @param readOnly why nothing may be changed; empty if it may
      */
-    ReaderWorkflow propose(Optional<String> readOnly);
+    ReaderOperation propose(Optional<String> readOnly);
   }
 
-  private final Desk desk;
+  private final ConsoleContext console;
   private final Operations operations;
   private final Optional<Proposer> proposer;
-  private final List<ReaderWorkflow> applied = new CopyOnWriteArrayList<>();
+  private final List<ReaderOperation> applied = new CopyOnWriteArrayList<>();
 
-  ReaderStep(Desk desk, Operations operations, Optional<Proposer> proposer) {
-    this.desk = desk;
+  ReaderStep(ConsoleContext console, Operations operations, Optional<Proposer> proposer) {
+    this.console = console;
     this.operations = operations;
     this.proposer = proposer;
   }
 
   /** Whether a broker that is down can only be read through a reader. */
   boolean needed() {
-    return !operations.running(ReaderWorkflow.class)
-        && desk.incident().recovery().values().stream()
+    return !operations.running(ReaderOperation.class)
+        && console.incident().recovery().values().stream()
             .flatMap(one -> one.start().pod().stream())
             .anyMatch(NodePod::needsReader);
   }
@@ -60,29 +60,29 @@ public final class ReaderStep {
   }
 
   private void review() {
-    Optional<String> readOnly = desk.connection().readOnly();
+    Optional<String> readOnly = console.connection().readOnly();
     operations.review(
         "Looking at the pods ...",
         stop ->
             () -> {
-              ReaderWorkflow workflow = proposer.orElseThrow().propose(readOnly);
-              return () -> screen(workflow, readOnly);
+              ReaderOperation operation = proposer.orElseThrow().propose(readOnly);
+              return () -> screen(operation, readOnly);
             });
   }
 
-  private Screen screen(ReaderWorkflow workflow, Optional<String> readOnly) {
-    App app = desk.app();
+  private Screen screen(ReaderOperation operation, Optional<String> readOnly) {
+    App app = console.app();
     Review review =
-        ReaderText.review(workflow, /* withCommands= */ readOnly.isPresent())
-            .on(desk.connection().name())
+        ReaderText.review(operation, /* withCommands= */ readOnly.isPresent())
+            .on(console.connection().name())
             .warning(readOnly.stream().map(why -> why + " Run these commands yourself.").toList());
-    if (readOnly.isEmpty() && !workflow.pods().isEmpty()) {
-      return operations.consent(review, workflow, () -> apply(workflow));
+    if (readOnly.isEmpty() && !operation.pods().isEmpty()) {
+      return operations.consent(review, operation, () -> apply(operation));
     }
     return new TextScreen(app, review::title, new ReviewPage(review)::lines) {
       @Override
       public List<Binding> bindings() {
-        List<String> commands = ReaderText.commands(workflow);
+        List<String> commands = ReaderText.commands(operation);
         List<Binding> bindings = new ArrayList<>(reading());
         if (!commands.isEmpty()) {
           bindings.add(
@@ -103,29 +103,29 @@ public final class ReaderStep {
     };
   }
 
-  private void apply(ReaderWorkflow workflow) {
-    applied.add(workflow);
-    desk.app().say("Adding the readers ...");
+  private void apply(ReaderOperation operation) {
+    applied.add(operation);
+    console.app().say("Adding the readers ...");
     var unused =
         operations.startStep(
             KEY,
             "Add readers",
-            workflow,
-            done -> sentences(workflow, done, /* failed= */ false),
-            done -> sentences(workflow, done, /* failed= */ true),
+            operation,
+            done -> sentences(operation, done, /* failed= */ false),
+            done -> sentences(operation, done, /* failed= */ true),
             () -> {});
   }
 
   private static List<String> sentences(
-      ReaderWorkflow workflow, ReaderWorkflow.Readers done, boolean failed) {
+      ReaderOperation operation, ReaderOperation.Readers done, boolean failed) {
     return done.results().stream()
         .filter(one -> one.problem().isEmpty() != failed)
-        .map(one -> ReaderText.result(workflow.action(), one))
+        .map(one -> ReaderText.result(operation.action(), one))
         .toList();
   }
 
   /** Blocks. From any thread. */
   void cleanUp() {
-    applied.forEach(ReaderWorkflow::cleanUp);
+    applied.forEach(ReaderOperation::cleanUp);
   }
 }

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.tui.screen;
 
 import dev.kafkarecovery.text.NetText;
-import dev.kafkarecovery.tui.presenter.Checks;
+import dev.kafkarecovery.tui.presenter.CheckPresenter;
 import dev.kafkarecovery.tui.terminal.Role;
 import dev.kafkarecovery.tui.terminal.Text;
 import dev.kafkarecovery.tui.widget.TextScreen.Line;
@@ -13,7 +13,7 @@ final class ResultLines {
   private ResultLines() {}
 
   /** A line for each term of the sum, with the numbers below each other. */
-  static List<Line> of(Checks.Result result, int width) {
+  static List<Line> of(CheckPresenter.Result result, int width) {
     NetText text = new NetText(result.net());
     List<NetText.Part> parts = text.parts();
     List<Line> lines = new ArrayList<>();

@@ -6,28 +6,28 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.operation.RecoveryContext;
-import dev.kafkarecovery.operation.election.OrderRestoreWorkflow;
+import dev.kafkarecovery.operation.election.OrderRestoreOperation;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.text.ConnectionText;
 import dev.kafkarecovery.text.DecisionText;
-import dev.kafkarecovery.text.GapText;
+import dev.kafkarecovery.text.MissingEvidenceText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.tui.presenter.Checks;
-import dev.kafkarecovery.tui.presenter.CollectStep;
+import dev.kafkarecovery.tui.presenter.CheckPresenter;
 import dev.kafkarecovery.tui.presenter.Connection;
-import dev.kafkarecovery.tui.presenter.Desk;
+import dev.kafkarecovery.tui.presenter.ConsoleContext;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.presenter.DiskPrompt;
-import dev.kafkarecovery.tui.presenter.Elections;
+import dev.kafkarecovery.tui.presenter.ElectionPresenter;
 import dev.kafkarecovery.tui.presenter.FilePrompts;
-import dev.kafkarecovery.tui.presenter.Incident;
-import dev.kafkarecovery.tui.presenter.Memory;
 import dev.kafkarecovery.tui.presenter.Operations;
-import dev.kafkarecovery.tui.presenter.OrderStep;
-import dev.kafkarecovery.tui.presenter.Repairs;
+import dev.kafkarecovery.tui.presenter.OrderPresenter;
+import dev.kafkarecovery.tui.presenter.RepairPresenter;
 import dev.kafkarecovery.tui.presenter.ReportKeeper;
-import dev.kafkarecovery.tui.presenter.RestoreStep;
+import dev.kafkarecovery.tui.presenter.RestorePresenter;
+import dev.kafkarecovery.tui.presenter.ResumePresenter;
+import dev.kafkarecovery.tui.presenter.SavePresenter;
 import dev.kafkarecovery.tui.presenter.StepRow;
 import dev.kafkarecovery.tui.widget.App;
 import dev.kafkarecovery.tui.widget.Jobs;
@@ -51,20 +51,20 @@ final class Session {
 
   private final App app;
   private final ConsoleProgram.Setup setup;
-  private final Incident incident;
+  private final ConsoleState incident;
   private final Jobs jobs;
   private final Connection connection;
-  private final Checks checks;
+  private final CheckPresenter checks;
   private final ReportKeeper reports;
-  private final Memory memory;
+  private final ResumePresenter memory;
   private final DiskPrompt disks;
   private final Operations operations;
   private final FilePrompts files;
-  private final Elections elections;
-  private final Repairs repairs;
-  private final CollectStep collect;
-  private final RestoreStep restore;
-  private final OrderStep orders;
+  private final ElectionPresenter elections;
+  private final RepairPresenter repairs;
+  private final SavePresenter collect;
+  private final RestorePresenter restore;
+  private final OrderPresenter orders;
   private final ProgressMonitor progress;
   private final QuorumSteps quorum;
   private final ReaderStep readers;
@@ -79,7 +79,7 @@ final class Session {
   Session(App app, ConsoleProgram.Setup setup, Executor threads) {
     this.app = app;
     this.setup = setup;
-    incident = new Incident(new Collector(setup.disks()));
+    incident = new ConsoleState(new Collector(setup.disks()));
     jobs = new Jobs(app, threads, this::failed);
     connection =
         new Connection(
@@ -89,21 +89,22 @@ final class Session {
                     ? setup.settings().profiles().apply(id).name()
                     : setup.name(),
             setup.readOnly());
-    Desk desk = new Desk(app, jobs, incident, connection, setup.kafkaTools());
-    checks = new Checks(desk);
-    reports = new ReportKeeper(desk, checks);
-    memory = new Memory(desk, setup.disks());
-    disks = new DiskPrompt(desk, setup.disks(), memory);
-    operations = new Operations(desk, checks, reports);
-    files = new FilePrompts(desk, setup.settings().snapshotFolder());
-    elections = new Elections(desk, operations, reports, files);
-    repairs = new Repairs(desk, checks, operations, files, setup.disks());
-    collect = new CollectStep(desk, checks, operations, setup.disks());
-    restore = new RestoreStep(desk, checks, operations, repairs, collect::open);
-    orders = new OrderStep(desk, operations);
+    ConsoleContext console =
+        new ConsoleContext(app, jobs, incident, connection, setup.kafkaTools());
+    checks = new CheckPresenter(console);
+    reports = new ReportKeeper(console, checks);
+    memory = new ResumePresenter(console, setup.disks());
+    disks = new DiskPrompt(console, setup.disks(), memory);
+    operations = new Operations(console, checks, reports);
+    files = new FilePrompts(console, setup.settings().snapshotFolder());
+    elections = new ElectionPresenter(console, operations, reports, files);
+    repairs = new RepairPresenter(console, checks, operations, files, setup.disks());
+    collect = new SavePresenter(console, checks, operations, setup.disks());
+    restore = new RestorePresenter(console, checks, operations, repairs, collect::open);
+    orders = new OrderPresenter(console, operations);
     progress = new ProgressMonitor(app, incident, setup.progress(), jobs);
     quorum = new QuorumSteps(app, this, setup.quorum());
-    readers = new ReaderStep(desk, operations, setup.readers());
+    readers = new ReaderStep(console, operations, setup.readers());
     setup.lostBrokers().forEach(incident.choices()::toggleLost);
     app.ownedBy(new App.Owner(() -> leave(130), operations::running, connection::readOnly));
   }
@@ -114,11 +115,11 @@ final class Session {
     app.say(sentence);
   }
 
-  Incident incident() {
+  ConsoleState incident() {
     return incident;
   }
 
-  Memory memory() {
+  ResumePresenter memory() {
     return memory;
   }
 
@@ -140,7 +141,7 @@ final class Session {
     return jobs;
   }
 
-  Checks checks() {
+  CheckPresenter checks() {
     return checks;
   }
 
@@ -148,7 +149,7 @@ final class Session {
     return operations;
   }
 
-  Elections elections() {
+  ElectionPresenter elections() {
     return elections;
   }
 
@@ -174,7 +175,7 @@ final class Session {
     return progress;
   }
 
-  Repairs repairs() {
+  RepairPresenter repairs() {
     return repairs;
   }
 
@@ -187,7 +188,7 @@ final class Session {
         .toList();
   }
 
-  CollectStep collect() {
+  SavePresenter collect() {
     return collect;
   }
 
@@ -196,7 +197,7 @@ final class Session {
   }
 
   /** Takes in a look at the cluster, and tells of the first leader that came back with a loss. */
-  void see(Watcher.Look look) {
+  void see(Watcher.Refresh look) {
     for (Broker broker : incident.snapshot().map(ClusterSnapshot::brokers).orElse(List.of())) {
       if (!broker.live() && look.snapshot().broker(broker.id()).filter(Broker::live).isPresent()) {
         operations.finish(
@@ -225,7 +226,7 @@ final class Session {
     if (first) {
       checks.connect();
     }
-    if (!reports.witness(look.snapshot(), returned, first, checks::refresh)
+    if (!reports.recordOutages(look.snapshot(), returned, first, checks::refresh)
         && !elections.running()) {
       checks.refresh();
     }
@@ -314,7 +315,7 @@ final class Session {
       return mode + (saved ? "no cluster" : "connecting");
     }
     ClusterSnapshot seen = incident.snapshot().get();
-    String unseen = GapText.unseenPartitions(seen);
+    String unseen = MissingEvidenceText.unseenPartitions(seen);
     if (live()) {
       return mode + (whole() ? "● live  %sZ".formatted(Words.time(now, now)) : "▲ " + unseen);
     }
@@ -348,7 +349,7 @@ final class Session {
             : operations.running()
                 ? Optional.of(
                     operations.running(Repair.class)
-                            || operations.running(OrderRestoreWorkflow.class)
+                            || operations.running(OrderRestoreOperation.class)
                         ? "A repair is running. If you quit, nothing new is sent. Kafka continues the copies under way. The remaining moves and temporary settings wait until you come back. Quit?"
                         : "Records are being saved or restored. If you quit, that stops, and you can continue later. Quit?")
                 : incident.choices().unsaved() && !memory.keeps()

@@ -7,15 +7,15 @@ import dev.kafkarecovery.advice.RecordsAtRisk;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.Stage;
-import dev.kafkarecovery.operation.salvage.CollectWorkflow;
+import dev.kafkarecovery.operation.salvage.SaveOperation;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.text.CostText;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.tui.presenter.Checks;
-import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.presenter.CheckPresenter;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.presenter.StepRow;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -108,7 +108,7 @@ final class StepList {
       addSaves(rows);
     }
     if (items.size() == current) {
-      doubt().ifPresent(row -> items.add(Item.of(row)));
+      uncertainty().ifPresent(row -> items.add(Item.of(row)));
     }
     last = items.size();
     List<String> checked =
@@ -160,7 +160,7 @@ final class StepList {
                   step.action(),
                   step.stage(),
                   step.nodes(),
-                  step.situation(),
+                  step.offlineCase(),
                   step.finding().map(Finding::kind))
               .toString();
       words.add(
@@ -174,11 +174,11 @@ final class StepList {
 
   /** The reasons for one partition of each cause. */
   private List<String> examples(Step step) {
-    Incident incident = session.incident();
+    ConsoleState incident = session.incident();
     List<String> lines = new ArrayList<>();
-    Set<Situation> told = new HashSet<>();
+    Set<OfflineCase> told = new HashSet<>();
     for (OfflineGroup group : step.groups()) {
-      if (told.add(group.situation())) {
+      if (told.add(group.offlineCase())) {
         Decision example = incident.decision(group.first().id()).orElse(group.first());
         lines.add(
             "For example %s: %s"
@@ -236,7 +236,7 @@ final class StepList {
   }
 
   /** What could hide a step. */
-  private Optional<StepRow> doubt() {
+  private Optional<StepRow> uncertainty() {
     Advice advice = session.incident().advice();
     if (session.saved()) {
       return unknown("Check the live cluster", "this is a saved snapshot");
@@ -252,7 +252,7 @@ final class StepList {
             || !session.incident().decisions().isEmpty()
             || session.operations().running()
             || advice.recovery().values().stream().anyMatch(node -> node.start().pending());
-    Optional<String> why = session.checks().doubt();
+    Optional<String> why = session.checks().uncertainty();
     return settling || why.isPresent()
         ? unknown("Check whether applications work", why.orElse("checking ..."))
         : Optional.empty();
@@ -281,10 +281,10 @@ final class StepList {
     return current == last;
   }
 
-  /** See {@link Checks#sum}. */
+  /** See {@link CheckPresenter#sum}. */
   String sum() {
     boolean changing =
-        session.operations().awaitsCheck() || session.operations().running(CollectWorkflow.class);
+        session.operations().awaitsCheck() || session.operations().running(SaveOperation.class);
     return changing ? "counting ..." : session.checks().sum(atRisk);
   }
 }

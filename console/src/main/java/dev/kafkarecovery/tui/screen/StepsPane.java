@@ -1,6 +1,6 @@
 package dev.kafkarecovery.tui.screen;
 
-import dev.kafkarecovery.tui.presenter.Checks;
+import dev.kafkarecovery.tui.presenter.CheckPresenter;
 import dev.kafkarecovery.tui.presenter.StepRow;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Role;
@@ -107,7 +107,8 @@ final class StepsPane {
             Math.min(cursor - (count > 1 && showsPrevious(cursor, height) ? 1 : 0), known - count));
     int end = Math.min(known, first + count);
     Canvas box = canvas.part(0, 0, canvas.width(), height + beside + 2);
-    boolean whole = list.done() && session.checks().result().map(Checks.Result::whole).orElse(true);
+    boolean whole =
+        list.done() && session.checks().result().map(CheckPresenter.Result::whole).orElse(true);
     Canvas inside =
         Frame.draw(
             box,

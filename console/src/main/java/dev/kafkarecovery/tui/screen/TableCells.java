@@ -6,7 +6,7 @@ import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.LeaderChoice;
-import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.OverrideText;
 import dev.kafkarecovery.text.ResultText;
@@ -14,7 +14,7 @@ import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.TextTable;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.terminal.Role;
 import dev.kafkarecovery.tui.terminal.Text;
 import java.util.ArrayList;
@@ -76,10 +76,10 @@ final class TableCells {
 
   private static final int WIDEST_NOTE = 36;
 
-  private final Incident incident;
+  private final ConsoleState incident;
   private final PartitionTable table;
 
-  TableCells(Incident incident, PartitionTable table) {
+  TableCells(ConsoleState incident, PartitionTable table) {
     this.incident = incident;
     this.table = table;
   }
@@ -142,7 +142,7 @@ final class TableCells {
         Cell.EMPTY,
         phrases,
         size(group.size() == 0 && group.entries().get(0).size < 0 ? -1 : group.size()),
-        group.count(one -> one.cause().step() != Situation.Step.RECREATE) == 0
+        group.count(one -> one.cause().step() != OfflineCase.Recommendation.RECREATE) == 0
             ? ALL_RECORDS
             : loss(group.count(one -> one.leader().isPresent()) == 0, loss));
   }
@@ -193,7 +193,7 @@ final class TableCells {
     }
     Optional<Cell> outcome =
         incident
-            .ledAgain(id)
+            .recovered(id)
             .map(
                 led ->
                     led.alarm()
@@ -207,7 +207,7 @@ final class TableCells {
     Optional<LeaderChoice.Named> named = incident.override(decision);
     Optional<ElectionResult> failure = incident.failure(decision.id());
     boolean past = failure.filter(one -> incident.isPast(one, decision)).isPresent();
-    Optional<ElectionResult> obstacle = incident.obstacle(decision);
+    Optional<ElectionResult> blocker = incident.blocker(decision);
     Cell mark = named.isPresent() ? new Cell("✎", Role.OVERRIDE) : Cell.EMPTY;
     List<Cell> phrases = new ArrayList<>();
     if (incident.isBeingElected(decision.id())) {
@@ -215,9 +215,9 @@ final class TableCells {
     } else if (failure.isPresent() && !past) {
       mark = FAILED;
       phrases.add(new Cell(ResultText.failure(failure.get()), Role.LOSS));
-    } else if (obstacle.isPresent()) {
+    } else if (blocker.isPresent()) {
       mark = FAILED;
-      phrases.add(new Cell(OverrideText.stuckRow(named.orElseThrow(), obstacle.get()), Role.LOSS));
+      phrases.add(new Cell(OverrideText.stuckRow(named.orElseThrow(), blocker.get()), Role.LOSS));
     }
     String note = incident.note(decision.id());
     Cell remark = Cell.EMPTY;

@@ -1,10 +1,10 @@
 package dev.kafkarecovery.tui.screen;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Role;
 import dev.kafkarecovery.tui.terminal.Text;
@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 /** Draws the table of the main screen: each partition's replicas, who would lead, and the loss. */
 final class TablePane {
 
-  private final Incident incident;
+  private final ConsoleState incident;
   private final PartitionTable table;
   private TableLayout columns = new TableLayout(List.of());
   private List<Object> measured = List.of();
@@ -28,7 +28,7 @@ final class TablePane {
   private int changesDrawn;
   private int firstRow;
 
-  TablePane(Incident incident, PartitionTable table) {
+  TablePane(ConsoleState incident, PartitionTable table) {
     this.incident = incident;
     this.table = table;
   }
@@ -144,7 +144,7 @@ final class TablePane {
 
   private boolean drawNothing(Canvas canvas, int y, boolean live) {
     boolean headless =
-        incident.snapshot().filter(seen -> seen.has(Gap.Kind.CONTROLLER)).isPresent();
+        incident.snapshot().filter(seen -> seen.has(MissingEvidence.Kind.CONTROLLER)).isPresent();
     boolean uncertain =
         headless
             || !live

@@ -2,7 +2,7 @@ package dev.kafkarecovery.tui.screen;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Ground;
 import dev.kafkarecovery.tui.terminal.Role;
@@ -14,7 +14,7 @@ final class TitleBar {
   private TitleBar() {}
 
   static void draw(Canvas canvas, Session session) {
-    Incident incident = session.incident();
+    ConsoleState incident = session.incident();
     canvas.ground(0, Ground.TITLE_BAR);
     String state = session.state();
     Optional<ClusterSnapshot> snapshot = incident.snapshot();

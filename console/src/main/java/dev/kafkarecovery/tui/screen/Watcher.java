@@ -8,7 +8,7 @@ import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
-import dev.kafkarecovery.tui.presenter.Memory;
+import dev.kafkarecovery.tui.presenter.ResumePresenter;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -26,11 +26,11 @@ final class Watcher implements Runnable {
    * @param led partitions that were offline the last time and have a leader now
    * @param resumed set at the first look at a cluster
    */
-  record Look(
+  record Refresh(
       ClusterSnapshot snapshot,
       Map<TopicPartition, PartitionState> led,
-      Optional<Memory.Resumed> resumed) {
-    Look(ClusterSnapshot snapshot, Map<TopicPartition, PartitionState> led) {
+      Optional<ResumePresenter.Resumed> resumed) {
+    Refresh(ClusterSnapshot snapshot, Map<TopicPartition, PartitionState> led) {
       this(snapshot, led, Optional.empty());
     }
   }
@@ -42,9 +42,9 @@ final class Watcher implements Runnable {
   private Optional<String> clusterId = Optional.empty();
 
   /** Until a look has carried it. */
-  private Optional<Memory.Resumed> resumed = Optional.empty();
+  private Optional<ResumePresenter.Resumed> resumed = Optional.empty();
 
-  private final Consumer<Look> seen;
+  private final Consumer<Refresh> seen;
   private final Consumer<ClusterException> failed;
   private Map<TopicPartition, PartitionState> offline = Map.of();
 
@@ -52,7 +52,7 @@ final class Watcher implements Runnable {
       Cluster cluster,
       ConsoleProgram.Setup setup,
       Function<String, RecoveryContext> contexts,
-      Consumer<Look> seen,
+      Consumer<Refresh> seen,
       Consumer<ClusterException> failed) {
     this.cluster = cluster;
     settings = setup.settings();
@@ -67,7 +67,7 @@ final class Watcher implements Runnable {
     try {
       while (!Thread.currentThread().isInterrupted()) {
         try {
-          look();
+          readCluster();
         } catch (ClusterException e) {
           failed.accept(e);
         }
@@ -78,24 +78,26 @@ final class Watcher implements Runnable {
     }
   }
 
-  private void look() throws InterruptedException {
+  private void readCluster() throws InterruptedException {
     ClusterSnapshot read = cluster.snapshot(Targets.ALL_OFFLINE, settings.logTimeLimit());
     RecoveryContext context = contexts.apply(read.clusterId());
     if (!clusterId.equals(Optional.of(read.clusterId()))) {
-      resumed = Optional.of(Memory.read(context, read, disks, settings.logTimeLimit()));
+      resumed = Optional.of(ResumePresenter.read(context, read, disks, settings.logTimeLimit()));
       clusterId = Optional.of(read.clusterId());
       if (!resumed.get().disks().isEmpty()) {
-        look();
+        readCluster();
         return;
       }
     }
-    ClusterSnapshot snapshot = known(context.log().witness().recall(read, Targets.ALL_OFFLINE));
+    ClusterSnapshot snapshot =
+        known(context.log().lastSeen().withLastSeen(read, Targets.ALL_OFFLINE));
     Map<TopicPartition, PartitionState> now =
         snapshot.partitions().stream()
             .collect(Collectors.toMap(PartitionState::id, partition -> partition));
     Set<TopicPartition> gone = new TreeSet<>(offline.keySet());
     gone.removeAll(now.keySet());
-    Look look = new Look(snapshot, Memory.led(cluster, gone, settings.logTimeLimit()), resumed);
+    Refresh look =
+        new Refresh(snapshot, ResumePresenter.led(cluster, gone, settings.logTimeLimit()), resumed);
     offline = now;
     resumed = Optional.empty();
     seen.accept(look);

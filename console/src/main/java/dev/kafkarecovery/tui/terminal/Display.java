@@ -18,7 +18,7 @@ public interface Display extends AutoCloseable {
   /** Gives the terminal to the shell, and takes it again once the shell lets this job go on. */
   void suspend();
 
-  /** Takes a terminal again that others may have changed. What is on it must be painted anew. */
+  /** Takes a terminal again that others may have changed. What is on it must be painted again. */
   void resume();
 
   /** Gives the terminal back as it was. May be called more than once, from any thread. */

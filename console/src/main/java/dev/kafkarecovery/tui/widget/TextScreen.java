@@ -28,7 +28,7 @@ public class TextScreen extends Screen {
   private int last;
 
   /**
-   * @param lines for a width; read anew for each frame
+   * @param lines for a width; read again for each frame
    */
   public TextScreen(App app, Supplier<String> title, IntFunction<List<Line>> lines) {
     this.app = app;

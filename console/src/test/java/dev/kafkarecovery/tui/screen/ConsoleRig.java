@@ -10,7 +10,7 @@ import dev.kafkarecovery.cluster.BrokerRecovery.State;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ErrorLog;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.common.Backoff;
@@ -89,7 +89,7 @@ class ConsoleRig implements Display {
   Optional<Path> salvage = Optional.empty();
 
   /** What a look at the cluster does not show. */
-  final List<Gap> gaps = new ArrayList<>();
+  final List<MissingEvidence> gaps = new ArrayList<>();
 
   final Path journal;
 
@@ -294,14 +294,14 @@ class ConsoleRig implements Display {
   }
 
   private void open() {
-    see(new Watcher.Look(cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO), Map.of()));
+    see(new Watcher.Refresh(cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO), Map.of()));
   }
 
-  private void see(Watcher.Look look) {
+  private void see(Watcher.Refresh look) {
     app.post(
         () -> {
           session.trouble(Optional.empty());
-          session.see(new Watcher.Look(large(look.snapshot()), look.led(), look.resumed()));
+          session.see(new Watcher.Refresh(large(look.snapshot()), look.led(), look.resumed()));
           takeRecovery();
         });
     Thread.currentThread().interrupt();
@@ -326,7 +326,7 @@ class ConsoleRig implements Display {
 
   /** The fake knows no racks, and no partitions but ours. */
   private ClusterSnapshot large(ClusterSnapshot seen) {
-    List<Gap> missing = new ArrayList<>(seen.gaps());
+    List<MissingEvidence> missing = new ArrayList<>(seen.gaps());
     missing.addAll(gaps);
     return new ClusterSnapshot(
         seen.clusterId(),

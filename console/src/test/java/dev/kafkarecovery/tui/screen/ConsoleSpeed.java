@@ -151,7 +151,7 @@ final class ConsoleSpeed extends ConsoleRig {
       brokers.add(new Broker(id, "host", 9092, "", state));
     }
     ClusterSnapshot seen = new ClusterSnapshot("bench", now, brokers, count, partitions, List.of());
-    return () -> session.see(new Watcher.Look(seen, Map.of()));
+    return () -> session.see(new Watcher.Refresh(seen, Map.of()));
   }
 
   @Override

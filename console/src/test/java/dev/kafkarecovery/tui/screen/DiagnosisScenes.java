@@ -2,8 +2,8 @@ package dev.kafkarecovery.tui.screen;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.MetadataLog;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Quorum;
 import dev.kafkarecovery.cluster.Quorum.Contact;
@@ -49,7 +49,7 @@ public final class DiagnosisScenes {
         List.of(live(1), unreachable(2), unreachable(3)),
         6,
         List.of(),
-        List.of(new Gap(Gap.Kind.CONTROLLER, "", "")),
+        List.of(new MissingEvidence(MissingEvidence.Kind.CONTROLLER, "", "")),
         Optional.of(new Quorum(Observed.known(voters), false, logs)));
   }
 
@@ -64,6 +64,7 @@ public final class DiagnosisScenes {
         List.of(unreachable(1)),
         6,
         List.of(),
-        List.of(new Gap(Gap.Kind.UNREACHABLE, "", "broker 1 at kafka-1:9092")));
+        List.of(
+            new MissingEvidence(MissingEvidence.Kind.UNREACHABLE, "", "broker 1 at kafka-1:9092")));
   }
 }

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Every screen as text. {@code -Dgolden.update=true} writes them anew; look at the difference
+ * Every screen as text. {@code -Dgolden.update=true} writes them again; look at the difference
  * before committing it.
  */
 class GoldenScreensTest {

@@ -7,7 +7,7 @@ import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.common.Backoff;
 import dev.kafkarecovery.common.Deadline;
-import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Role;
 import java.time.Duration;
@@ -118,7 +118,7 @@ public final class HeadlessConsole {
 
   /** Nothing is "Done" before them. Gives what is on the screen afterwards. */
   public String awaitFirstReadings() {
-    Incident incident = rig.session.incident();
+    ConsoleState incident = rig.session.incident();
     try {
       Deadline.after(Duration.ofSeconds(60))
           .poll(

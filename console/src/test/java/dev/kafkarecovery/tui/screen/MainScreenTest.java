@@ -7,13 +7,13 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.RecoveryPlanner;
-import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.plan.StartAdvice;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,10 +67,10 @@ final class MainScreenTest {
   void starting_the_in_sync_broker_comes_before_waiting_for_a_stale_one() {
     PartitionState partition =
         partition("orders.archive", 0).alive(1, "0:100").dead(3).onDisk(4, "0:170").isr(4).build();
-    Situation situation = whileThreeLoads(partition);
-    assertThat(situation.step()).isEqualTo(Situation.Step.START);
-    assertThat(situation.actOn()).containsExactly(4);
-    assertThat(situation.allowsElection()).isFalse();
+    OfflineCase offlineCase = whileThreeLoads(partition);
+    assertThat(offlineCase.step()).isEqualTo(OfflineCase.Recommendation.START);
+    assertThat(offlineCase.actOn()).containsExactly(4);
+    assertThat(offlineCase.allowsElection()).isFalse();
   }
 
   @Test
@@ -170,11 +170,12 @@ final class MainScreenTest {
             .with(Replica::asGuessed)
             .isr(4)
             .build();
-    Gap guessed = new Gap(Gap.Kind.GUESSED_LOG_DIRS, "4", "/old/logs");
+    MissingEvidence guessed =
+        new MissingEvidence(MissingEvidence.Kind.GUESSED_LOG_DIRS, "4", "/old/logs");
     ClusterSnapshot seen =
         new ClusterSnapshot(
             "id", console.now, List.of(Broker.unknown(4)), 1, List.of(partition), List.of(guessed));
-    console.session.see(new Watcher.Look(seen, Map.of()));
+    console.session.see(new Watcher.Refresh(seen, Map.of()));
     assertThat(console.step()).contains("Check whether broker 4");
     assertThat(console.press("ac").row("was guessed:")).contains("broker 4");
   }
@@ -183,17 +184,17 @@ final class MainScreenTest {
   void a_broker_that_is_loading_is_waited_for_once_the_in_sync_one_is_lost() {
     PartitionState partition =
         partition("orders", 0).alive(1, "0:100").dead(3).dead(4).isr(4).build();
-    Situation situation = whileThreeLoads(partition, 4);
-    assertThat(situation.step()).isEqualTo(Situation.Step.WAIT_FOR_MORE);
-    assertThat(situation.actOn()).containsExactly(3);
+    OfflineCase offlineCase = whileThreeLoads(partition, 4);
+    assertThat(offlineCase.step()).isEqualTo(OfflineCase.Recommendation.WAIT_FOR_MORE);
+    assertThat(offlineCase.actOn()).containsExactly(3);
   }
 
-  private static Situation whileThreeLoads(PartitionState partition, Integer... lost) {
+  private static OfflineCase whileThreeLoads(PartitionState partition, Integer... lost) {
     BrokerRecovery loading = broker(BrokerRecovery.State.RECOVERING);
 
     RecoveryPlanner planner =
-        new RecoveryPlanner(Set.of(lost), Map.of(3, loading), Map.of(4, StartAdvice.Step.START));
-    return Situation.of(planner.decide(partition));
+        new RecoveryPlanner(Set.of(lost), Map.of(3, loading), Map.of(4, StartAdvice.Need.START));
+    return OfflineCase.of(planner.decide(partition));
   }
 
   @Test

@@ -11,7 +11,7 @@ import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The table's rows and totals must agree with a plain search through all partitions. */
 final class PartitionTableTest {
-  private final Incident incident = new Incident(new Collector(new BrokerDisks(List.of())));
+  private final ConsoleState incident = new ConsoleState(new Collector(new BrokerDisks(List.of())));
   private final PartitionTable table = new PartitionTable(incident);
 
   @BeforeEach

@@ -2,9 +2,9 @@ package dev.kafkarecovery.tui.screen;
 
 import static dev.kafkarecovery.fake.Partitions.partition;
 
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.ClusterException;
-import dev.kafkarecovery.cluster.Dependents;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster.Call;
@@ -58,7 +58,7 @@ enum Scene {
       console -> {
         console.salvage = Optional.of(Path.of("/var/lib/salvage"));
         console.cluster.commit(
-            new Dependents(
+            new AffectedClients(
                 Map.of(
                     new TopicPartition("payments.ledger", 3), Map.of("ledger-audit", 8_790_377L)),
                 Map.of(),
@@ -107,8 +107,9 @@ enum Scene {
   ALL_LED(console -> console.look()),
   NO_CONTROLLER(
       console -> {
-        console.gaps.add(new Gap(Gap.Kind.CONTROLLER, "", "no response within 5 s"));
-        console.gaps.add(new Gap(Gap.Kind.HIDDEN_TOPICS, "", ""));
+        console.gaps.add(
+            new MissingEvidence(MissingEvidence.Kind.CONTROLLER, "", "no response within 5 s"));
+        console.gaps.add(new MissingEvidence(MissingEvidence.Kind.HIDDEN_TOPICS, "", ""));
         console.look();
       }),
   LED_AGAIN(

@@ -7,7 +7,7 @@ import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.cluster.BrokerRecovery;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.Advised;
@@ -73,7 +73,11 @@ final class StepListTest {
   @Test
   void the_rest_of_a_move_waits_while_the_check_is_incomplete() {
     ConsoleRig console = withConfirmedMove();
-    console.cluster.repairs().gaps.add(new Gap(Gap.Kind.HIDDEN_TOPICS, "", ""));
+    console
+        .cluster
+        .repairs()
+        .gaps
+        .add(new MissingEvidence(MissingEvidence.Kind.HIDDEN_TOPICS, "", ""));
 
     console.press("c", "y");
 
@@ -90,7 +94,7 @@ final class StepListTest {
     console.now = console.now.plusSeconds(20);
     assertThat(new StepList(console.session).done()).isFalse();
 
-    console.gaps.add(new Gap(Gap.Kind.HIDDEN_TOPICS, "", ""));
+    console.gaps.add(new MissingEvidence(MissingEvidence.Kind.HIDDEN_TOPICS, "", ""));
     console.look();
     assertThat(new StepList(console.session).done()).isFalse();
   }

@@ -1,16 +1,16 @@
 package dev.kafkarecovery.check.applications;
 
 import dev.kafkarecovery.check.Check;
-import dev.kafkarecovery.check.Evidence;
+import dev.kafkarecovery.check.CheckInput;
+import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.Kind;
 import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.NextStep.Mode;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.groups.GroupCheck;
-import dev.kafkarecovery.check.groups.OffsetsWorkflow;
+import dev.kafkarecovery.check.groups.OffsetsRepair;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.PartitionHealth;
@@ -43,25 +43,27 @@ import java.util.stream.Stream;
  * tool cannot see those steps, so each stays until the operator marks it as done.
  */
 public final class ApplicationCheck implements Check {
-  public static final Kind<Recognition> MUST_WAIT =
-      new Kind<>(
+  public static final FindingKind<Recognition> MUST_WAIT =
+      new FindingKind<>(
           "APPLICATIONS_MUST_WAIT",
           Severity.UNKNOWN,
           Stage.STOPPED_APPLICATIONS,
           Recognition::topic);
-  public static final Kind<TruncatedTopic> TRUNCATED =
-      new Kind<>(
+  public static final FindingKind<TruncatedTopic> TRUNCATED =
+      new FindingKind<>(
           "APPLICATION_TOPICS_TRUNCATED",
           Severity.UNKNOWN,
           Stage.APPLICATIONS,
           TruncatedTopic::subject);
-  public static final Kind<Position> POSITIONS =
-      new Kind<>("CONNECTOR_POSITIONS", Severity.UNKNOWN, Stage.APPLICATIONS, Position::subject);
-  public static final Kind<StreamsState> STREAMS =
-      new Kind<>("STREAMS_STATE", Severity.UNKNOWN, Stage.APPLICATIONS, StreamsState::subject);
+  public static final FindingKind<Position> POSITIONS =
+      new FindingKind<>(
+          "CONNECTOR_POSITIONS", Severity.UNKNOWN, Stage.APPLICATIONS, Position::subject);
+  public static final FindingKind<StreamsState> STREAMS =
+      new FindingKind<>(
+          "STREAMS_STATE", Severity.UNKNOWN, Stage.APPLICATIONS, StreamsState::subject);
 
   /** The findings that the operator marks as done. */
-  public static final List<Kind<?>> MARKED_AS_DONE = List.of(TRUNCATED, POSITIONS, STREAMS);
+  public static final List<FindingKind<?>> MARKED_AS_DONE = List.of(TRUNCATED, POSITIONS, STREAMS);
 
   /** The next steps of this family. */
   public enum Step implements NextStep.Action {
@@ -138,7 +140,7 @@ public final class ApplicationCheck implements Check {
   }
 
   @Override
-  public void run(Evidence evidence, FindingList found) throws InterruptedException {
+  public void run(CheckInput evidence, FindingList found) throws InterruptedException {
     Losses losses = new Losses(evidence);
     if (losses.topics().isEmpty() && losses.diverged(ClusterHealth.OFFSETS).isEmpty()) {
       return;
@@ -210,7 +212,7 @@ public final class ApplicationCheck implements Check {
         all -> skip(Step.SKIP_RESTORED, all.stream().map(Rewind::group).toList()));
   }
 
-  private void readTopics(Evidence evidence, Losses losses, FindingList found)
+  private void readTopics(CheckInput evidence, Losses losses, FindingList found)
       throws InterruptedException {
     Set<String> names = losses.topics();
     List<Object> now =
@@ -284,7 +286,7 @@ public final class ApplicationCheck implements Check {
 
   /** The own topics of each application that has lost records, input or commits. */
   private SortedMap<String, List<Recognition>> streamsApplications(
-      Evidence evidence, Losses losses) {
+      CheckInput evidence, Losses losses) {
     Set<String> affected = losses.topics();
     SortedMap<String, List<Recognition>> applications = new TreeMap<>();
     for (Recognition topic : topics.ofStreams()) {
@@ -303,7 +305,7 @@ public final class ApplicationCheck implements Check {
   }
 
   /** Its own topics and its input. */
-  private static Set<String> used(String application, List<Recognition> own, Evidence evidence) {
+  private static Set<String> used(String application, List<Recognition> own, CheckInput evidence) {
     Set<String> used = new HashSet<>();
     own.forEach(topic -> used.add(topic.topic()));
     for (ConsumerGroups.Group group : evidence.groups().groups()) {
@@ -317,7 +319,7 @@ public final class ApplicationCheck implements Check {
   private static boolean mustWait(
       String application,
       List<Recognition> own,
-      Evidence evidence,
+      CheckInput evidence,
       Losses losses,
       FindingList found) {
     boolean needsRewind =
@@ -342,10 +344,10 @@ public final class ApplicationCheck implements Check {
 
   private static NextStep skip(Step step, List<String> groups) {
     return NextStep.repair(
-        step, new OffsetsWorkflow.ResetRequest(Rewind.Cause.RESTORED, new TreeSet<>(groups)));
+        step, new OffsetsRepair.ResetRequest(Rewind.Cause.RESTORED, new TreeSet<>(groups)));
   }
 
-  private List<Position> positions(Evidence evidence, Losses losses) {
+  private List<Position> positions(CheckInput evidence, Losses losses) {
     Set<String> groups = new HashSet<>();
     evidence.groups().groups().forEach(group -> groups.add(group.name()));
     List<Position> positions = new ArrayList<>();

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.check.applications;
 
-import dev.kafkarecovery.check.Evidence;
+import dev.kafkarecovery.check.CheckInput;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.TopicClient;
@@ -75,7 +75,7 @@ record ApplicationTopics(
    * @throws TopicClient.Failure if the topics cannot be described
    */
   static ApplicationTopics read(
-      TopicClient client, Evidence evidence, Set<String> topics, Deadline deadline)
+      TopicClient client, CheckInput evidence, Set<String> topics, Deadline deadline)
       throws InterruptedException {
     ApplicationTopics found = empty();
     SalvageLedger ledger = evidence.incident().salvage();
@@ -124,7 +124,7 @@ record ApplicationTopics(
   }
 
   /** The topics that may hold the state of a group whose input or commits are affected. */
-  private static Set<String> namedAfterReaders(Evidence evidence, Set<String> affected) {
+  private static Set<String> namedAfterReaders(CheckInput evidence, Set<String> affected) {
     List<String> candidates =
         evidence.health().partitions().keySet().stream()
             .filter(id -> id.partition() == 0)
@@ -173,7 +173,7 @@ record ApplicationTopics(
   }
 
   private void addChanges(
-      Recognition guess, TopicRecognizer recognizer, TopicClient client, Evidence evidence)
+      Recognition guess, TopicRecognizer recognizer, TopicClient client, CheckInput evidence)
       throws InterruptedException {
     if (guess.kind().steps(/* missing= */ true).isEmpty()) {
       return;

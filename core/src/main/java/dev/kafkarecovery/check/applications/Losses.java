@@ -1,6 +1,6 @@
 package dev.kafkarecovery.check.applications;
 
-import dev.kafkarecovery.check.Evidence;
+import dev.kafkarecovery.check.CheckInput;
 import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -8,8 +8,8 @@ import dev.kafkarecovery.journal.IncidentReport;
 import dev.kafkarecovery.journal.NetResult;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.plan.Divergence;
-import dev.kafkarecovery.plan.ForeignElection;
-import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.plan.ExternalElection;
+import dev.kafkarecovery.salvage.RecordStatus;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -25,21 +25,21 @@ import org.jspecify.annotations.Nullable;
 /** Which topics have lost records, and what has become of those. */
 final class Losses {
   /** The topic has these records, or is right without them. */
-  private static final Set<Fate> SETTLED =
+  private static final Set<RecordStatus> SETTLED =
       Set.of(
-          Fate.RESTORED,
-          Fate.REMOVED_SINCE,
-          Fate.RESENT,
-          Fate.ABORTED,
-          Fate.ABANDONED,
-          Fate.NEWER_VALUE);
+          RecordStatus.RESTORED,
+          RecordStatus.REMOVED_SINCE,
+          RecordStatus.RESENT,
+          RecordStatus.ABORTED,
+          RecordStatus.ABANDONED,
+          RecordStatus.NEWER_VALUE);
 
-  private final Evidence evidence;
+  private final CheckInput evidence;
   private final SortedMap<String, List<PartitionHealth>> diverged = new TreeMap<>();
   private final Set<String> open = new TreeSet<>();
   private @Nullable Map<String, NetResult> results;
 
-  Losses(Evidence evidence) {
+  Losses(CheckInput evidence) {
     this.evidence = evidence;
     for (PartitionHealth partition : evidence.health().partitions().values()) {
       if (partition.offline()) {
@@ -80,7 +80,7 @@ final class Losses {
    * concerned.
    */
   boolean mayBeIncomplete() {
-    List<ForeignElection> found = evidence.incident().foreignElections();
+    List<ExternalElection> found = evidence.incident().externalElections();
     boolean listed =
         found.stream().anyMatch(one -> one.elected().isPresent())
             || ElectionTraces.anyCurrentMetadataLog(evidence.searched());
@@ -111,19 +111,21 @@ final class Losses {
    * Whether all that it lacks has equal records in the topic, as after a source sent them again.
    */
   boolean possiblyResent(String topic) {
-    return missing(topic) && accountedFor(topic, Set.of(Fate.POSSIBLY_RESENT));
+    return missing(topic) && accountedFor(topic, Set.of(RecordStatus.POSSIBLY_RESENT));
   }
 
   /** Whether naming the topic in a restore would bring all its lost records back. */
   boolean onlyWithheld(String topic) {
     return missing(topic)
-        && accountedFor(topic, Set.of(Fate.APPLICATION_STATE))
+        && accountedFor(topic, Set.of(RecordStatus.APPLICATION_STATE))
         && directory(topic).isPresent();
   }
 
   /** Whether any lost record was left out because its key has been written since. */
   boolean overtaken(String topic) {
-    return result(topic).filter(net -> net.salvaged().containsKey(Fate.NEWER_VALUE)).isPresent();
+    return result(topic)
+        .filter(net -> net.salvaged().containsKey(RecordStatus.NEWER_VALUE))
+        .isPresent();
   }
 
   Optional<Path> directory(String topic) {
@@ -145,7 +147,7 @@ final class Losses {
         .toList();
   }
 
-  private boolean accountedFor(String topic, Set<Fate> alsoAccepted) {
+  private boolean accountedFor(String topic, Set<RecordStatus> alsoAccepted) {
     if (diverged(topic).isEmpty()) {
       return true;
     }
@@ -154,7 +156,7 @@ final class Losses {
       return false;
     }
     return net.get().salvaged().keySet().stream()
-        .allMatch(fate -> SETTLED.contains(fate) || alsoAccepted.contains(fate));
+        .allMatch(status -> SETTLED.contains(status) || alsoAccepted.contains(status));
   }
 
   private Optional<NetResult> result(String topic) {

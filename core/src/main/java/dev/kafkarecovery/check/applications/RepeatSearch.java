@@ -1,6 +1,6 @@
 package dev.kafkarecovery.check.applications;
 
-import dev.kafkarecovery.check.Evidence;
+import dev.kafkarecovery.check.CheckInput;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.GroupCommit;
@@ -14,9 +14,9 @@ import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.journal.repairs.Rewind;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.plan.Divergence;
-import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.SalvageException;
-import dev.kafkarecovery.salvage.restore.Obstacle;
+import dev.kafkarecovery.salvage.StatusRange;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker;
 import dev.kafkarecovery.salvage.restore.RestoredRun;
 import dev.kafkarecovery.salvage.restore.RetryingClient;
 import java.util.ArrayList;
@@ -30,7 +30,7 @@ import java.util.TreeSet;
 
 /** Finds the stopped groups that stand right before restored records which they had read. */
 final class RepeatSearch {
-  private record Run(TopicPartition id, long commit, long readUpTo, List<FateRange> restored) {}
+  private record Run(TopicPartition id, long commit, long readUpTo, List<StatusRange> restored) {}
 
   /**
    * What a group would receive twice.
@@ -50,7 +50,7 @@ final class RepeatSearch {
   }
 
   /** By group; only those that have read a partition with restored records. */
-  Map<String, Repeats> run(Evidence evidence, Losses losses, FindingList found) {
+  Map<String, Repeats> run(CheckInput evidence, Losses losses, FindingList found) {
     Map<List<Object>, List<RepairChange.Reset>> resets = resets(evidence.history());
     Map<String, Repeats> repeats = new TreeMap<>();
     for (ConsumerGroups.Group group : evidence.groups().groups()) {
@@ -58,7 +58,7 @@ final class RepeatSearch {
       boolean unavoidable = false;
       for (TopicPartition id : new TreeSet<>(group.commits().keySet())) {
         Optional<PartitionHealth> partition = evidence.health().partition(id);
-        List<FateRange> restored = evidence.incident().salvage().restored(id, id.topic());
+        List<StatusRange> restored = evidence.incident().salvage().restored(id, id.topic());
         if (restored.isEmpty() || partition.filter(evidence.history()::diverged).isEmpty()) {
           continue;
         }
@@ -136,7 +136,7 @@ final class RepeatSearch {
       TopicPartition id,
       List<RepairChange.Reset> resets,
       List<Divergence> elections,
-      List<FateRange> restored,
+      List<StatusRange> restored,
       FindingList found) {
     long commit = group.commit(id).offset();
     // Among several lost histories, an offset does not tell which records the group had read.
@@ -164,7 +164,7 @@ final class RepeatSearch {
                 commit,
                 run.readUpTo(),
                 restored));
-      } catch (Obstacle.Met | SalvageException e) {
+      } catch (RestoreBlocker.BlockedException | SalvageException e) {
         found.limit(
             "Not checked: whether group %s can be moved past the restored records of %s."
                 .formatted(group.name(), id));

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.check.applications;
 
-import dev.kafkarecovery.check.Evidence;
+import dev.kafkarecovery.check.CheckInput;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.GroupCommit;
@@ -45,7 +45,7 @@ public record StreamsState(
       String name,
       List<Recognition> topics,
       Set<String> used,
-      Evidence evidence,
+      CheckInput evidence,
       Losses losses,
       Optional<RepeatSearch.Repeats> repeats) {
     Optional<ConsumerGroups.Group> group =
@@ -88,7 +88,7 @@ public record StreamsState(
   }
 
   /** Whether an election may have rolled back this group's commits. */
-  static boolean commitsLost(String group, Evidence evidence) {
+  static boolean commitsLost(String group, CheckInput evidence) {
     return evidence
         .health()
         .coordinator(ClusterHealth.OFFSETS, group)

@@ -1,10 +1,10 @@
 package dev.kafkarecovery.check.brokers;
 
 import dev.kafkarecovery.check.Check;
-import dev.kafkarecovery.check.Evidence;
+import dev.kafkarecovery.check.CheckInput;
 import dev.kafkarecovery.check.FaultSearch;
+import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
-import dev.kafkarecovery.check.Kind;
 import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.NextStep.Mode;
 import dev.kafkarecovery.check.Severity;
@@ -14,7 +14,7 @@ import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.ErrorLog;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
@@ -31,21 +31,23 @@ import java.util.TreeMap;
 /** Finds the faults of live brokers. */
 public final class BrokerCheck implements Check {
 
-  public static final Kind<Broker> SAME_ADDRESS =
-      new Kind<>("SAME_ADVERTISED_ADDRESS", Severity.BLOCKING, Stage.BROKERS, Broker::id);
-  public static final Kind<FailedLeader> LEADERS_NOT_SERVING =
-      new Kind<>(
+  public static final FindingKind<Broker> SAME_ADDRESS =
+      new FindingKind<>("SAME_ADVERTISED_ADDRESS", Severity.BLOCKING, Stage.BROKERS, Broker::id);
+  public static final FindingKind<FailedLeader> LEADERS_NOT_SERVING =
+      new FindingKind<>(
           "LEADERS_NOT_SERVING", Severity.BLOCKING, Stage.BROKERS, one -> one.partition().id());
-  public static final Kind<MissingTopic> INTERNAL_TOPIC_MISSING =
-      new Kind<>("INTERNAL_TOPIC_MISSING", Severity.BLOCKING, Stage.BROKERS, MissingTopic::name);
-  public static final Kind<UnavailableCoordinator> COORDINATOR_UNAVAILABLE =
-      new Kind<>(
+  public static final FindingKind<MissingTopic> INTERNAL_TOPIC_MISSING =
+      new FindingKind<>(
+          "INTERNAL_TOPIC_MISSING", Severity.BLOCKING, Stage.BROKERS, MissingTopic::name);
+  public static final FindingKind<UnavailableCoordinator> COORDINATOR_UNAVAILABLE =
+      new FindingKind<>(
           "COORDINATOR_UNAVAILABLE",
           Severity.BLOCKING,
           Stage.COORDINATORS,
           one -> one.partition().id());
-  public static final Kind<MissingTopic> TRANSACTIONS_CANNOT_START =
-      new Kind<>("TRANSACTIONS_CANNOT_START", Severity.NOTICE, Stage.NOTICES, MissingTopic::name);
+  public static final FindingKind<MissingTopic> TRANSACTIONS_CANNOT_START =
+      new FindingKind<>(
+          "TRANSACTIONS_CANNOT_START", Severity.NOTICE, Stage.NOTICES, MissingTopic::name);
 
   /** The next steps of this family. */
   public enum Step implements NextStep.Action {
@@ -92,9 +94,9 @@ public final class BrokerCheck implements Check {
   }
 
   @Override
-  public void run(Evidence evidence, FindingList found) throws InterruptedException {
+  public void run(CheckInput evidence, FindingList found) throws InterruptedException {
     ClusterHealth health = evidence.health();
-    boolean noController = health.cluster().has(Gap.Kind.CONTROLLER);
+    boolean noController = health.cluster().has(MissingEvidence.Kind.CONTROLLER);
 
     List<Broker> sameAddress = sharingAnAddress(health);
     found.add(SAME_ADDRESS, sameAddress, Step.FIX_ADDRESSES);
@@ -134,13 +136,14 @@ public final class BrokerCheck implements Check {
     Set<CoordinatorFault> faults = EnumSet.noneOf(CoordinatorFault.class);
     unavailable.forEach(one -> faults.add(one.fault()));
     if (faults.contains(CoordinatorFault.BEHIND)) {
-      return NextStep.repair(Step.REFRESH_COORDINATORS, new RefreshWorkflow.Request());
+      return NextStep.repair(Step.REFRESH_COORDINATORS, new CoordinatorRepair.Request());
     }
     boolean loading = faults.equals(Set.of(CoordinatorFault.LOADING));
     return NextStep.manual(loading ? Step.AWAIT_COORDINATORS : Step.FIX_COORDINATORS);
   }
 
-  private void addMissingTopics(Evidence evidence, FindingList found) throws InterruptedException {
+  private void addMissingTopics(CheckInput evidence, FindingList found)
+      throws InterruptedException {
     Set<String> absent = new HashSet<>(Set.of(ClusterHealth.OFFSETS, ClusterHealth.TRANSACTIONS));
     boolean mayHaveShareGroups =
         evidence.groups().groups().stream().anyMatch(ConsumerGroups.Group::share)

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.check.brokers;
 
+import dev.kafkarecovery.check.CheckInput;
 import dev.kafkarecovery.check.CorruptBatch;
-import dev.kafkarecovery.check.Evidence;
 import dev.kafkarecovery.check.FaultSearch;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -46,7 +46,7 @@ final class CoordinatorSearch {
     this.search = search;
   }
 
-  List<UnavailableCoordinator> find(Evidence evidence, FindingList findings)
+  List<UnavailableCoordinator> find(CheckInput evidence, FindingList findings)
       throws InterruptedException {
     ClusterHealth health = evidence.health();
     Map<PartitionHealth, CoordinatorFault> faults = faults(evidence);
@@ -92,7 +92,7 @@ final class CoordinatorSearch {
   }
 
   /** Without the partitions that an election or a move has to repair first. */
-  private static Map<PartitionHealth, CoordinatorFault> faults(Evidence evidence) {
+  private static Map<PartitionHealth, CoordinatorFault> faults(CheckInput evidence) {
     Map<TopicPartition, CoordinatorFault> reported = new TreeMap<>(evidence.groups().unavailable());
     reported.putAll(evidence.producers().unavailable());
     Set<Integer> loadingGroups = new HashSet<>();

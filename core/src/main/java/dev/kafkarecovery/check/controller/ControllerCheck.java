@@ -1,9 +1,9 @@
 package dev.kafkarecovery.check.controller;
 
 import dev.kafkarecovery.check.Check;
-import dev.kafkarecovery.check.Evidence;
+import dev.kafkarecovery.check.CheckInput;
+import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
-import dev.kafkarecovery.check.Kind;
 import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.NextStep.Mode;
 import dev.kafkarecovery.check.Severity;
@@ -12,7 +12,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.store.FileException;
@@ -24,18 +24,20 @@ import java.util.Set;
  * Finds the faults of the controllers, and journals when their quorum is lost and when it returns.
  */
 public final class ControllerCheck implements Check {
-  public static final Kind<ClusterSnapshot> NO_CONTROLLER =
-      new Kind<>("NO_CONTROLLER", Severity.UNKNOWN, Stage.CONTROLLER, ClusterSnapshot::clusterId);
-  public static final Kind<Broker> ZOOKEEPER_SUSPECTED =
-      new Kind<>("ZOOKEEPER_SUSPECTED", Severity.UNKNOWN, Stage.CONTROLLER, Broker::id);
-  public static final Kind<Integer> TOPICS_UNKNOWN =
-      new Kind<>("TOPICS_UNKNOWN", Severity.UNKNOWN, Stage.CONTROLLER, node -> node);
-  public static final Kind<Broker> REBUILD_UNFINISHED =
-      new Kind<>("REBUILD_UNFINISHED", Severity.PENDING, Stage.CONTROLLER, Broker::id);
-  public static final Kind<Controllers.Member> VOTERS_REPLACED =
-      new Kind<>("VOTERS_REPLACED", Severity.PENDING, Stage.SETTINGS, Controllers.Member::id);
-  public static final Kind<Controllers.Member> VOTERS_MISSING =
-      new Kind<>("VOTERS_MISSING", Severity.NOTICE, Stage.NOTICES, Controllers.Member::id);
+  public static final FindingKind<ClusterSnapshot> NO_CONTROLLER =
+      new FindingKind<>(
+          "NO_CONTROLLER", Severity.UNKNOWN, Stage.CONTROLLER, ClusterSnapshot::clusterId);
+  public static final FindingKind<Broker> ZOOKEEPER_SUSPECTED =
+      new FindingKind<>("ZOOKEEPER_SUSPECTED", Severity.UNKNOWN, Stage.CONTROLLER, Broker::id);
+  public static final FindingKind<Integer> TOPICS_UNKNOWN =
+      new FindingKind<>("TOPICS_UNKNOWN", Severity.UNKNOWN, Stage.CONTROLLER, node -> node);
+  public static final FindingKind<Broker> REBUILD_UNFINISHED =
+      new FindingKind<>("REBUILD_UNFINISHED", Severity.PENDING, Stage.CONTROLLER, Broker::id);
+  public static final FindingKind<Controllers.Member> VOTERS_REPLACED =
+      new FindingKind<>(
+          "VOTERS_REPLACED", Severity.PENDING, Stage.SETTINGS, Controllers.Member::id);
+  public static final FindingKind<Controllers.Member> VOTERS_MISSING =
+      new FindingKind<>("VOTERS_MISSING", Severity.NOTICE, Stage.NOTICES, Controllers.Member::id);
 
   /** The next steps of this family. */
   public enum Step implements NextStep.Action {
@@ -64,9 +66,9 @@ public final class ControllerCheck implements Check {
   }
 
   @Override
-  public void run(Evidence evidence, FindingList found) {
+  public void run(CheckInput evidence, FindingList found) {
     ClusterSnapshot cluster = evidence.health().cluster();
-    if (cluster.has(Gap.Kind.CONTROLLER)) {
+    if (cluster.has(MissingEvidence.Kind.CONTROLLER)) {
       found.add(NO_CONTROLLER, List.of(cluster), Step.RESTORE_CONTROLLER);
     } else {
       found.add(ZOOKEEPER_SUSPECTED, cluster.silentInZooKeeper(), Step.CHECK_ZOOKEEPER);
@@ -96,7 +98,7 @@ public final class ControllerCheck implements Check {
   }
 
   /** A wrong volume on a node that the cluster knows is a fault of that node alone. */
-  private static List<Integer> withUnknownTopics(Evidence evidence) {
+  private static List<Integer> withUnknownTopics(CheckInput evidence) {
     List<Integer> nodes = new ArrayList<>();
     for (BrokerRecovery node : evidence.offline().nodes().values()) {
       boolean unknown =

@@ -1,10 +1,10 @@
 package dev.kafkarecovery.check.elections;
 
 import dev.kafkarecovery.check.Check;
-import dev.kafkarecovery.check.Evidence;
+import dev.kafkarecovery.check.CheckInput;
+import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.Kind;
 import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.NextStep.Mode;
 import dev.kafkarecovery.check.Severity;
@@ -16,7 +16,7 @@ import dev.kafkarecovery.cluster.ElectionTraces.Source;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
-import dev.kafkarecovery.plan.ForeignElection;
+import dev.kafkarecovery.plan.ExternalElection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,14 +30,16 @@ import java.util.stream.Stream;
 /** Reports the elections that others made, and the partitions that were led again from nothing. */
 public final class ElectionCheck implements Check {
 
-  public static final Kind<OldLeader> OLD_LEADERS_UNREAD =
-      new Kind<>("OLD_LEADERS_UNREAD", Severity.PENDING, Stage.UNSAVED_RECORDS, OldLeader::broker);
-  public static final Kind<ForeignElection> UNCLEAN_ELECTIONS =
-      new Kind<>("UNCLEAN_ELECTIONS", Severity.NOTICE, Stage.NOTICES, ForeignElection::id);
-  public static final Kind<ForeignElection> COMMITTED_RECORDS_DROPPED =
-      new Kind<>("COMMITTED_RECORDS_DROPPED", Severity.NOTICE, Stage.NOTICES, ForeignElection::id);
-  public static final Kind<TopicPartition> COMMITS_DESTROYED =
-      new Kind<>("COMMITS_DESTROYED", Severity.NOTICE, Stage.NOTICES, id -> id);
+  public static final FindingKind<OldLeader> OLD_LEADERS_UNREAD =
+      new FindingKind<>(
+          "OLD_LEADERS_UNREAD", Severity.PENDING, Stage.UNSAVED_RECORDS, OldLeader::broker);
+  public static final FindingKind<ExternalElection> UNCLEAN_ELECTIONS =
+      new FindingKind<>("UNCLEAN_ELECTIONS", Severity.NOTICE, Stage.NOTICES, ExternalElection::id);
+  public static final FindingKind<ExternalElection> COMMITTED_RECORDS_DROPPED =
+      new FindingKind<>(
+          "COMMITTED_RECORDS_DROPPED", Severity.NOTICE, Stage.NOTICES, ExternalElection::id);
+  public static final FindingKind<TopicPartition> COMMITS_DESTROYED =
+      new FindingKind<>("COMMITS_DESTROYED", Severity.NOTICE, Stage.NOTICES, id -> id);
 
   /** The next steps of this family. */
   public enum Step implements NextStep.Action {
@@ -63,12 +65,12 @@ public final class ElectionCheck implements Check {
   public record OldLeader(int broker, List<TopicPartition> partitions) {}
 
   @Override
-  public void run(Evidence evidence, FindingList found) {
+  public void run(CheckInput evidence, FindingList found) {
     ClusterHealth health = evidence.health();
     Instant since = health.cluster().takenAt().minus(RepairHistory.EVIDENCE);
-    List<ForeignElection> recorded = new ArrayList<>();
-    List<ForeignElection> dropped = new ArrayList<>();
-    for (ForeignElection one : evidence.incident().foreignElections()) {
+    List<ExternalElection> recorded = new ArrayList<>();
+    List<ExternalElection> dropped = new ArrayList<>();
+    for (ExternalElection one : evidence.incident().externalElections()) {
       if (one.foundAt().isAfter(since)
           && health
               .partition(one.id())
@@ -115,7 +117,7 @@ public final class ElectionCheck implements Check {
   public static boolean unsearched(Findings findings) {
     boolean read = ElectionTraces.anyCurrentMetadataLog(findings.searched());
     boolean recorded =
-        findings.incident().foreignElections().stream().anyMatch(one -> one.elected().isPresent());
+        findings.incident().externalElections().stream().anyMatch(one -> one.elected().isPresent());
     return !read && !recorded && !findings.history().anyJournalled();
   }
 
@@ -127,21 +129,21 @@ public final class ElectionCheck implements Check {
   }
 
   /** The tails that a clean election may have left too, so that they are no finding. */
-  public static List<ForeignElection> unproven(Findings findings) {
+  public static List<ExternalElection> unproven(Findings findings) {
     Instant since = findings.health().cluster().takenAt().minus(Duration.ofDays(1));
-    return findings.history().foreign().all().stream()
+    return findings.history().external().all().stream()
         .filter(one -> !one.proven() && one.foundAt().isAfter(since))
         .toList();
   }
 
-  private static List<OldLeader> oldLeaders(List<ForeignElection> elections, Evidence evidence) {
+  private static List<OldLeader> oldLeaders(List<ExternalElection> elections, CheckInput evidence) {
     Set<Integer> settled = new HashSet<>(evidence.health().liveBrokers());
     settled.addAll(evidence.offline().lost());
     evidence.searched().stream()
         .filter(one -> one.source() == Source.DISK)
         .forEach(disk -> settled.add(disk.node()));
     Map<Integer, List<TopicPartition>> brokers = new TreeMap<>();
-    for (ForeignElection election : elections) {
+    for (ExternalElection election : elections) {
       List<Integer> unread = election.unread();
       election.elected().ifPresent(one -> unread.removeAll(one.rejoined()));
       election.tails().forEach(tail -> unread.remove(Integer.valueOf(tail.broker())));
@@ -161,7 +163,7 @@ public final class ElectionCheck implements Check {
   }
 
   /** The partitions of {@code __consumer_offsets} that an election left without any record. */
-  private static List<TopicPartition> destroyed(Evidence evidence, Instant since) {
+  private static List<TopicPartition> destroyed(CheckInput evidence, Instant since) {
     List<TopicPartition> ids = new ArrayList<>();
     for (PartitionHealth one : evidence.health().topic(ClusterHealth.OFFSETS)) {
       boolean emptied =

@@ -1,9 +1,9 @@
 package dev.kafkarecovery.check.elections;
 
 import dev.kafkarecovery.check.Check;
-import dev.kafkarecovery.check.Evidence;
+import dev.kafkarecovery.check.CheckInput;
+import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
-import dev.kafkarecovery.check.Kind;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -28,10 +28,10 @@ import java.util.TreeSet;
 
 /** Finds the records that live brokers lost without an election, and says where it cannot. */
 public final class StorageCheck implements Check {
-  public static final Kind<Stray> STRAY_LOGS =
-      new Kind<>("STRAY_LOGS", Severity.PENDING, Stage.UNSAVED_RECORDS, Stray::id);
-  public static final Kind<NewDisk> LED_FROM_NEW_DISK =
-      new Kind<>("LED_FROM_NEW_DISK", Severity.NOTICE, Stage.NOTICES, NewDisk::id);
+  public static final FindingKind<Stray> STRAY_LOGS =
+      new FindingKind<>("STRAY_LOGS", Severity.PENDING, Stage.UNSAVED_RECORDS, Stray::id);
+  public static final FindingKind<NewDisk> LED_FROM_NEW_DISK =
+      new FindingKind<>("LED_FROM_NEW_DISK", Severity.NOTICE, Stage.NOTICES, NewDisk::id);
 
   private final RecoveryContext context;
 
@@ -40,7 +40,7 @@ public final class StorageCheck implements Check {
   }
 
   @Override
-  public void run(Evidence evidence, FindingList found) throws InterruptedException {
+  public void run(CheckInput evidence, FindingList found) throws InterruptedException {
     StorageTraces storage = evidence.storage();
     addStrays(storage, evidence.health(), found);
     addNewDisks(storage, evidence.health(), found);

@@ -1,12 +1,12 @@
 package dev.kafkarecovery.check.groups;
 
 import dev.kafkarecovery.check.Check;
+import dev.kafkarecovery.check.CheckInput;
 import dev.kafkarecovery.check.CorruptBatch;
-import dev.kafkarecovery.check.Evidence;
 import dev.kafkarecovery.check.FaultSearch;
+import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.Kind;
 import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.NextStep.Mode;
 import dev.kafkarecovery.check.RepairRequest;
@@ -37,27 +37,27 @@ import java.util.TreeSet;
 
 /** Finds the groups that would skip records, cannot read on, or have lost commits. */
 public final class GroupCheck implements Check {
-  public static final Kind<Rewind> WILL_SKIP =
-      new Kind<>("GROUPS_WILL_SKIP", Severity.BLOCKING, Stage.REWINDS, Rewind::group);
-  public static final Kind<Rewind> UNCERTAIN =
-      new Kind<>("GROUPS_UNCERTAIN", Severity.UNKNOWN, Stage.REWINDS, Rewind::group);
-  public static final Kind<UncheckedGroup> UNCHECKED =
-      new Kind<>("GROUPS_UNCHECKED", Severity.UNKNOWN, Stage.REWINDS, UncheckedGroup::name);
-  public static final Kind<CorruptCommit> AT_CORRUPT_BATCH =
-      new Kind<>(
+  public static final FindingKind<Rewind> WILL_SKIP =
+      new FindingKind<>("GROUPS_WILL_SKIP", Severity.BLOCKING, Stage.REWINDS, Rewind::group);
+  public static final FindingKind<Rewind> UNCERTAIN =
+      new FindingKind<>("GROUPS_UNCERTAIN", Severity.UNKNOWN, Stage.REWINDS, Rewind::group);
+  public static final FindingKind<UncheckedGroup> UNCHECKED =
+      new FindingKind<>("GROUPS_UNCHECKED", Severity.UNKNOWN, Stage.REWINDS, UncheckedGroup::name);
+  public static final FindingKind<CorruptCommit> AT_CORRUPT_BATCH =
+      new FindingKind<>(
           "GROUPS_AT_CORRUPT_BATCH", Severity.BLOCKING, Stage.READS, one -> one.skip().group());
-  public static final Kind<LostCommits> ROLLED_BACK =
-      new Kind<>("GROUPS_SET_BACK", Severity.NOTICE, Stage.NOTICES, LostCommits::group);
-  public static final Kind<RepairResult> MOVED_ON =
-      new Kind<>("GROUPS_MOVED_ON", Severity.NOTICE, Stage.NOTICES, RepairResult::subject);
-  public static final Kind<Rewind> BEFORE_LOG_START =
-      new Kind<>("GROUPS_BEFORE_LOG_START", Severity.NOTICE, Stage.NOTICES, Rewind::group);
-  public static final Kind<Rewind> OLD_EPOCH =
-      new Kind<>("GROUPS_OLD_EPOCH", Severity.NOTICE, Stage.NOTICES, Rewind::group);
+  public static final FindingKind<LostCommits> ROLLED_BACK =
+      new FindingKind<>("GROUPS_SET_BACK", Severity.NOTICE, Stage.NOTICES, LostCommits::group);
+  public static final FindingKind<RepairResult> MOVED_ON =
+      new FindingKind<>("GROUPS_MOVED_ON", Severity.NOTICE, Stage.NOTICES, RepairResult::subject);
+  public static final FindingKind<Rewind> BEFORE_LOG_START =
+      new FindingKind<>("GROUPS_BEFORE_LOG_START", Severity.NOTICE, Stage.NOTICES, Rewind::group);
+  public static final FindingKind<Rewind> OLD_EPOCH =
+      new FindingKind<>("GROUPS_OLD_EPOCH", Severity.NOTICE, Stage.NOTICES, Rewind::group);
 
   /** Found by the check of applications, which knows whose state depends on it. */
-  public static final Kind<Rewind> WILL_REPEAT =
-      new Kind<>("GROUPS_WILL_REPEAT", Severity.NOTICE, Stage.NOTICES, Rewind::group);
+  public static final FindingKind<Rewind> WILL_REPEAT =
+      new FindingKind<>("GROUPS_WILL_REPEAT", Severity.NOTICE, Stage.NOTICES, Rewind::group);
 
   /** The next steps of this family. */
   public enum Step implements NextStep.Action {
@@ -142,7 +142,7 @@ public final class GroupCheck implements Check {
   }
 
   @Override
-  public void run(Evidence evidence, FindingList found) throws InterruptedException {
+  public void run(CheckInput evidence, FindingList found) throws InterruptedException {
     ClusterHealth health = evidence.health();
     ConsumerGroups groups = evidence.groups();
     Map<TopicPartition, LeaderLog> logs =
@@ -184,7 +184,7 @@ public final class GroupCheck implements Check {
   private static NextStep rewind(
       Step step, Uncertain choice, List<Rewind> rewinds, ClusterHealth health) {
     boolean commitsRefused = rewinds.stream().allMatch(one -> one.unwritable(health).isPresent());
-    return NextStep.repair(step, new OffsetsWorkflow.RewindRequest(Set.of(), choice))
+    return NextStep.repair(step, new OffsetsRepair.RewindRequest(Set.of(), choice))
         .after(Stage.INTERNAL_TOPICS, commitsRefused);
   }
 
@@ -199,11 +199,12 @@ public final class GroupCheck implements Check {
   private static NextStep reset(Step step, List<Rewind> resets) {
     Set<String> groups = new TreeSet<>();
     resets.forEach(one -> groups.add(one.group()));
-    return NextStep.repair(step, new OffsetsWorkflow.ResetRequest(resets.get(0).cause(), groups));
+    return NextStep.repair(step, new OffsetsRepair.ResetRequest(resets.get(0).cause(), groups));
   }
 
   /** They are a finding only after an election. */
-  private static void addUnchecked(Evidence evidence, LostCommitSearch search, FindingList found) {
+  private static void addUnchecked(
+      CheckInput evidence, LostCommitSearch search, FindingList found) {
     Map<String, String> types = new TreeMap<>(evidence.groups().unchecked());
     for (Group group : evidence.groups().groups()) {
       // A share group whose state an election has removed cannot fetch there.
@@ -215,7 +216,7 @@ public final class GroupCheck implements Check {
     if (evidence.history().anyElection()) {
       List<UncheckedGroup> groups = new ArrayList<>();
       types.forEach((name, type) -> groups.add(new UncheckedGroup(name, type)));
-      RepairRequest accept = new OffsetsWorkflow.RewindRequest(types.keySet(), Uncertain.KEEP);
+      RepairRequest accept = new OffsetsRepair.RewindRequest(types.keySet(), Uncertain.KEEP);
       found.add(UNCHECKED, groups, all -> NextStep.repair(Step.ACCEPT, accept));
     } else if (!types.isEmpty()) {
       found.limit(
@@ -225,7 +226,7 @@ public final class GroupCheck implements Check {
   }
 
   /** The rewinds that came too late, in this check or lately. */
-  private static List<RepairResult> movedOn(Evidence evidence, CommitAudit audit) {
+  private static List<RepairResult> movedOn(CheckInput evidence, CommitAudit audit) {
     Instant since = evidence.health().cluster().takenAt().minus(RepairHistory.EVIDENCE);
     List<RepairResult> results = new ArrayList<>();
     for (RepairHistory.Entry entry : evidence.history().results()) {

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.check.groups;
 
-import dev.kafkarecovery.check.Evidence;
+import dev.kafkarecovery.check.CheckInput;
 import dev.kafkarecovery.check.groups.LostCommits.State;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ConsumerGroups;
@@ -30,7 +30,7 @@ final class LostCommitSearch {
   private final RepairHistory history;
   private final SalvagedEvidence salvaged;
 
-  LostCommitSearch(Evidence evidence) {
+  LostCommitSearch(CheckInput evidence) {
     health = evidence.health();
     groups = evidence.groups();
     history = evidence.history();

@@ -3,7 +3,7 @@ package dev.kafkarecovery.check.quorum;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
-import dev.kafkarecovery.common.Ahead;
+import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.Host;
@@ -95,7 +95,7 @@ final class NodeReader {
     while (!before.equals(List.of(known, peers()))) {
       List<NodeConfig> peers = peers();
       before = List.of(Map.copyOf(known), peers);
-      Map<Integer, Ahead<Observed<NodeDisk>>> readings = new TreeMap<>();
+      Map<Integer, BackgroundTask<Observed<NodeDisk>>> readings = new TreeMap<>();
       for (Broker node : known.values()) {
         Observed<NodeDisk> last = read.get(node.id());
         boolean settled =
@@ -103,11 +103,11 @@ final class NodeReader {
                 && (last.isUnknown(Reason.NOT_RESPONDING)
                     || last.asOptional().flatMap(disk -> disk.layout().config()).isPresent());
         if (!settled) {
-          readings.put(node.id(), new Ahead<>("read-node", () -> read(node, peers)));
+          readings.put(node.id(), new BackgroundTask<>("read-node", () -> read(node, peers)));
         }
       }
       Deadline end = Deadline.after(LIMIT);
-      for (Map.Entry<Integer, Ahead<Observed<NodeDisk>>> one : readings.entrySet()) {
+      for (Map.Entry<Integer, BackgroundTask<Observed<NodeDisk>>> one : readings.entrySet()) {
         Observed<NodeDisk> disk =
             one.getValue()
                 .get(end.remaining())

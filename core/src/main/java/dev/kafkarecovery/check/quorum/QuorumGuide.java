@@ -13,7 +13,7 @@ import dev.kafkarecovery.cluster.Quorum;
 import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.common.Ahead;
+import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.host.ShellHost;
 import dev.kafkarecovery.journal.IncidentEvent;
@@ -78,7 +78,9 @@ public record QuorumGuide(
    * @param notJournalled takes the failure, if the journal cannot be written
    */
   public QuorumAdvice advise(
-      QuorumChoices choices, Ahead.Task<List<Broker>> named, Consumer<FileException> notJournalled)
+      QuorumChoices choices,
+      BackgroundTask.Task<List<Broker>> named,
+      Consumer<FileException> notJournalled)
       throws InterruptedException {
     Optional<ClusterHealth> health = health();
     Optional<ClusterSnapshot> cluster = health.map(ClusterHealth::cluster);

@@ -6,7 +6,7 @@ import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.node.RemedyConditions;
-import dev.kafkarecovery.node.causes.Evidence;
+import dev.kafkarecovery.node.causes.ProbeInput;
 import dev.kafkarecovery.node.disk.LogFolder;
 import dev.kafkarecovery.node.disk.MetaProperties;
 import dev.kafkarecovery.node.disk.MetadataFolder;
@@ -37,7 +37,7 @@ final class QuorumRemedies {
   private final Map<Integer, NodeDisk> disks;
   private final NodeDisk disk;
   private final NodeConfig config;
-  private final Evidence files;
+  private final ProbeInput files;
   private final long user;
   private final List<FileOperation> operations = new ArrayList<>();
 
@@ -54,9 +54,13 @@ final class QuorumRemedies {
     user = used || files.user() != 0 ? files.user() : evidence(source).user();
   }
 
-  private static Evidence evidence(NodeDisk disk) throws IOException {
-    return new Evidence(
-        disk, Optional.empty(), Set.of(), OptionalLong.empty(), Evidence.suffix(disk.host().now()));
+  private static ProbeInput evidence(NodeDisk disk) throws IOException {
+    return new ProbeInput(
+        disk,
+        Optional.empty(),
+        Set.of(),
+        OptionalLong.empty(),
+        ProbeInput.suffix(disk.host().now()));
   }
 
   /** Empty for a step that changes no file by a script. */
@@ -116,7 +120,7 @@ final class QuorumRemedies {
     NodeFiles.metadataDirectory(disk)
         .flatMap(StorageDirectory::metadataFiles)
         .ifPresent(folder -> operations.add(files.moveOut(folder.path())));
-    for (TopicPartition id : state.foreignLogs(disk.node())) {
+    for (TopicPartition id : state.logsOfOtherQuorums(disk.node())) {
       disk.logs(id).forEach(log -> operations.add(files.moveOut(log.path())));
     }
     for (StorageDirectory directory : disk.directories()) {

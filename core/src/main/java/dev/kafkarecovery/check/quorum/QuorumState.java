@@ -181,7 +181,7 @@ public record QuorumState(QuorumEvidence evidence, MetadataHistory history, Set<
    * Its logs of topics that the kept metadata never had, if its own metadata log is not kept
    * either.
    */
-  Set<TopicPartition> foreignLogs(int node) {
+  Set<TopicPartition> logsOfOtherQuorums(int node) {
     Map<TopicPartition, String> logs = new HashMap<>(evidence.of(node).orElseThrow().replicas());
     Set<String> known = topicIds();
     logs.values()
@@ -280,8 +280,8 @@ public record QuorumState(QuorumEvidence evidence, MetadataHistory history, Set<
   public List<Integer> keepDown() {
     List<Integer> nodes = new ArrayList<>();
     for (int node : evidence.read()) {
-      boolean foreign = !history.has(node) && evidence.log(node).isPresent();
-      if (!voters().containsKey(node) && !running(node) && (foreign || emptyBroker(node))) {
+      boolean external = !history.has(node) && evidence.log(node).isPresent();
+      if (!voters().containsKey(node) && !running(node) && (external || emptyBroker(node))) {
         nodes.add(node);
       }
     }

@@ -54,7 +54,7 @@ record VoterRebuild(QuorumState state, int node) {
     boolean prepared =
         !files.hasLogFolder()
             && files.hasDirectories()
-            && state.foreignLogs(node).isEmpty()
+            && state.logsOfOtherQuorums(node).isEmpty()
             && !state.startsWithoutBroker(node)
             && files.identities().stream().noneMatch(this::ofAnotherCluster);
     return state.saveFirst(node).orElse(QuorumStep.of(prepared ? Kind.COPY : Kind.PREPARE, node));

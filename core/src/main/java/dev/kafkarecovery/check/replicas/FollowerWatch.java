@@ -71,7 +71,7 @@ final class FollowerWatch {
         .orElse(Duration.ZERO);
   }
 
-  List<StalledFollower> look(ClusterHealth health, RepairHistory history, FindingList found)
+  List<StalledFollower> sample(ClusterHealth health, RepairHistory history, FindingList found)
       throws InterruptedException {
     samples = sample(health, lagging(health, history));
     Set<Link> advancing = new HashSet<>();

@@ -44,7 +44,7 @@ public record MoveRequest(
 
   @Override
   public Repair propose(RepairInput input) throws InterruptedException {
-    return MoveWorkflow.propose(input, this);
+    return MoveRepair.propose(input, this);
   }
 
   @Override

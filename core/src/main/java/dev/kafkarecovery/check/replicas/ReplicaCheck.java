@@ -1,11 +1,11 @@
 package dev.kafkarecovery.check.replicas;
 
 import dev.kafkarecovery.check.Check;
-import dev.kafkarecovery.check.Evidence;
+import dev.kafkarecovery.check.CheckInput;
 import dev.kafkarecovery.check.FaultSearch;
+import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.Kind;
 import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.NextStep.Mode;
 import dev.kafkarecovery.check.RepairRequest;
@@ -32,28 +32,30 @@ import java.util.stream.Collectors;
 
 /** Finds the partitions that lack a leader, in-sync replicas or a current high watermark. */
 public final class ReplicaCheck implements Check {
-  public static final Kind<Affected> OFFLINE =
-      new Kind<>("OFFLINE", Severity.BLOCKING, Stage.ELECTIONS, Affected::id);
-  public static final Kind<Affected> INTERNAL_BELOW_MIN_ISR =
-      new Kind<>("INTERNAL_BELOW_MIN_ISR", Severity.BLOCKING, Stage.INTERNAL_TOPICS, Affected::id);
-  public static final Kind<Affected> BELOW_MIN_ISR =
-      new Kind<>("BELOW_MIN_ISR", Severity.BLOCKING, Stage.WRITES, Affected::id);
-  public static final Kind<Affected> HIGH_WATERMARK_BEHIND =
-      new Kind<>("HIGH_WATERMARK_BEHIND", Severity.BLOCKING, Stage.WRITES, Affected::id);
-  public static final Kind<Affected> REPLICAS_SWAPPED =
-      new Kind<>("REPLICAS_SWAPPED", Severity.PENDING, Stage.ASSIGNMENTS, Affected::id);
-  public static final Kind<Affected> REPLICAS_OFFLINE =
-      new Kind<>("REPLICAS_OFFLINE", Severity.PENDING, Stage.OFFLINE_REPLICAS, Affected::id);
-  public static final Kind<Affected> REPLICAS_OUT_OF_SYNC =
-      new Kind<>("REPLICAS_OUT_OF_SYNC", Severity.PENDING, Stage.FOLLOWERS, Affected::id);
-  public static final Kind<TieredReplicas.Affected> DELETES_BEFORE_UPLOAD =
-      new Kind<>(
+  public static final FindingKind<Affected> OFFLINE =
+      new FindingKind<>("OFFLINE", Severity.BLOCKING, Stage.ELECTIONS, Affected::id);
+  public static final FindingKind<Affected> INTERNAL_BELOW_MIN_ISR =
+      new FindingKind<>(
+          "INTERNAL_BELOW_MIN_ISR", Severity.BLOCKING, Stage.INTERNAL_TOPICS, Affected::id);
+  public static final FindingKind<Affected> BELOW_MIN_ISR =
+      new FindingKind<>("BELOW_MIN_ISR", Severity.BLOCKING, Stage.WRITES, Affected::id);
+  public static final FindingKind<Affected> HIGH_WATERMARK_BEHIND =
+      new FindingKind<>("HIGH_WATERMARK_BEHIND", Severity.BLOCKING, Stage.WRITES, Affected::id);
+  public static final FindingKind<Affected> REPLICAS_SWAPPED =
+      new FindingKind<>("REPLICAS_SWAPPED", Severity.PENDING, Stage.ASSIGNMENTS, Affected::id);
+  public static final FindingKind<Affected> REPLICAS_OFFLINE =
+      new FindingKind<>("REPLICAS_OFFLINE", Severity.PENDING, Stage.OFFLINE_REPLICAS, Affected::id);
+  public static final FindingKind<Affected> REPLICAS_OUT_OF_SYNC =
+      new FindingKind<>("REPLICAS_OUT_OF_SYNC", Severity.PENDING, Stage.FOLLOWERS, Affected::id);
+  public static final FindingKind<TieredReplicas.Affected> DELETES_BEFORE_UPLOAD =
+      new FindingKind<>(
           "FOLLOWERS_DELETE_BEFORE_UPLOAD",
           Severity.PENDING,
           Stage.FOLLOWERS,
           TieredReplicas.Affected::id);
-  public static final Kind<StalledFollower> REASSIGNMENTS_STALLED =
-      new Kind<>("REASSIGNMENTS_STALLED", Severity.NOTICE, Stage.NOTICES, StalledFollower::id);
+  public static final FindingKind<StalledFollower> REASSIGNMENTS_STALLED =
+      new FindingKind<>(
+          "REASSIGNMENTS_STALLED", Severity.NOTICE, Stage.NOTICES, StalledFollower::id);
 
   /** The next steps of this family. */
   public enum Step implements NextStep.Action {
@@ -112,7 +114,7 @@ public final class ReplicaCheck implements Check {
   /** The stalled followers, without the replicas that reassignments add. */
   public static Set<StalledFollower> stalledFollowers(Findings findings) {
     Set<StalledFollower> stalled = new LinkedHashSet<>();
-    for (Kind<Affected> kind :
+    for (FindingKind<Affected> kind :
         List.of(INTERNAL_BELOW_MIN_ISR, BELOW_MIN_ISR, REPLICAS_OUT_OF_SYNC)) {
       findings.evidence(kind).forEach(one -> stalled.addAll(one.stalled()));
     }
@@ -124,16 +126,16 @@ public final class ReplicaCheck implements Check {
   public static RepairRequest lowerInternalMinIsr(List<Affected> partitions) {
     Set<String> topics = new TreeSet<>();
     partitions.forEach(one -> topics.add(one.id().topic()));
-    return new MinIsrWorkflow.LowerRequest(topics);
+    return new MinIsrRepair.LowerRequest(topics);
   }
 
   @Override
-  public void run(Evidence evidence, FindingList found) throws InterruptedException {
+  public void run(CheckInput evidence, FindingList found) throws InterruptedException {
     ClusterHealth health = evidence.health();
     RepairHistory history = evidence.history();
     found.journal(history.endedMoves(health));
     found.journal(history.endedRecreations(health));
-    List<StalledFollower> stalled = followers.look(health, history, found);
+    List<StalledFollower> stalled = followers.sample(health, history, found);
     Map<TopicPartition, List<StalledFollower>> byPartition =
         stalled.stream().collect(Collectors.groupingBy(StalledFollower::id));
     List<Affected> all = new ArrayList<>();
@@ -158,7 +160,7 @@ public final class ReplicaCheck implements Check {
     found.add(
         REPLICAS_SWAPPED,
         where(all, one -> isSwapped(one, history)),
-        any -> NextStep.repair(Step.SWAP_BACK, new MinIsrWorkflow.AdvanceRequest(Set.of())));
+        any -> NextStep.repair(Step.SWAP_BACK, new MinIsrRepair.AdvanceRequest(Set.of())));
     found.add(
         REPLICAS_OFFLINE,
         where(all, one -> !one.offline() && !one.down().isEmpty()),

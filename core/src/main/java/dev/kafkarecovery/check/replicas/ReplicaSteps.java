@@ -38,7 +38,7 @@ final class ReplicaSteps {
 
   NextStep belowMinIsr(List<Affected> affected) {
     return belowMinIsr(
-        affected, new MinIsrWorkflow.LowerRequest(Set.of()), /* internalOnly= */ false);
+        affected, new MinIsrRepair.LowerRequest(Set.of()), /* internalOnly= */ false);
   }
 
   private NextStep belowMinIsr(List<Affected> affected, RepairRequest lower, boolean internalOnly) {
@@ -78,7 +78,7 @@ final class ReplicaSteps {
       }
     }
     if (!failed.isEmpty()) {
-      return NextStep.repair(Step.RECREATE, new RecreateWorkflow.Request(failed))
+      return NextStep.repair(Step.RECREATE, new RecreateRepair.Request(failed))
           .after(Stage.OFFLINE_REPLICAS, !anyRecreatableNow);
     }
     if (anyStalled) {
@@ -94,7 +94,7 @@ final class ReplicaSteps {
     }
     for (Affected one : affected) {
       if (one.partition().watermarkStuck() && !history.failed(new RepairChange.Advance(one.id()))) {
-        return NextStep.repair(Step.ADVANCE, new MinIsrWorkflow.AdvanceRequest(Set.of()));
+        return NextStep.repair(Step.ADVANCE, new MinIsrRepair.AdvanceRequest(Set.of()));
       }
     }
     return allLive(affected)

@@ -1,12 +1,12 @@
 package dev.kafkarecovery.check.replicas;
 
-import dev.kafkarecovery.check.Kind;
+import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.RepairRun;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterHealth;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.SettingKey;
@@ -35,8 +35,8 @@ import java.util.stream.Stream;
 
 /** Changes settings after journalling their previous values, and restores them. */
 public final class TemporarySettings {
-  public static final Kind<Setting> IN_FORCE =
-      new Kind<>("TEMPORARY_SETTINGS", Severity.PENDING, Stage.SETTINGS, Setting::key);
+  public static final FindingKind<Setting> IN_FORCE =
+      new FindingKind<>("TEMPORARY_SETTINGS", Severity.PENDING, Stage.SETTINGS, Setting::key);
 
   private TemporarySettings() {}
 
@@ -97,7 +97,7 @@ public final class TemporarySettings {
 
   /** Why a topic's minimum ISR must not be changed now, in either direction. */
   static Optional<String> erasesElr(String topic, ClusterHealth health) {
-    if (health.cluster().has(Gap.Kind.CONTROLLER)) {
+    if (health.cluster().has(MissingEvidence.Kind.CONTROLLER)) {
       return Optional.of("no controller responds, so the topic may have offline partitions");
     }
     return health.topic(topic).stream()
@@ -120,12 +120,12 @@ public final class TemporarySettings {
   }
 
   /** Why each of these settings has to stay for now. */
-  static Map<SettingKey, String> obstacles(
+  static Map<SettingKey, String> blockers(
       Collection<Setting> settings, ClusterHealth health, RepairHistory history) {
     boolean copying =
         !health.reassignmentsKnown()
             || !health.where(one -> !one.offline() && copying(one, history)).isEmpty();
-    Map<SettingKey, String> obstacles = new HashMap<>();
+    Map<SettingKey, String> blockers = new HashMap<>();
     for (Setting setting : settings) {
       SettingKey key = setting.key();
       if (key.isMinIsr()) {
@@ -143,14 +143,14 @@ public final class TemporarySettings {
                             one ->
                                 "%s has too few in-sync replicas yet: move replicas, or wait for them"
                                     .formatted(one.id())))
-            .ifPresent(why -> obstacles.put(key, why));
+            .ifPresent(why -> blockers.put(key, why));
       } else if (!reachable(key, health)) {
-        obstacles.put(key, "the broker is down: run this again when it is back");
+        blockers.put(key, "the broker is down: run this again when it is back");
       } else if (copying) {
-        obstacles.put(key, "replicas are still being copied: run the move again to follow it");
+        blockers.put(key, "replicas are still being copied: run the move again to follow it");
       }
     }
-    return obstacles;
+    return blockers;
   }
 
   static RepairResult setting(SettingKey key, String value) {
@@ -227,13 +227,13 @@ public final class TemporarySettings {
     }
     ClusterHealth health = run.cluster().health(run.limit());
     settings = settings.stream().filter(one -> reachable(one.key(), health)).toList();
-    Map<SettingKey, String> obstacles = obstacles(settings, health, history);
+    Map<SettingKey, String> blockers = blockers(settings, health, history);
     var present =
         run.cluster()
             .settings(
                 settings.stream()
                     .map(Setting::key)
-                    .filter(key -> !obstacles.containsKey(key))
+                    .filter(key -> !blockers.containsKey(key))
                     .collect(Collectors.toSet()),
                 run.limit());
     Map<SettingKey, Optional<String>> values = new HashMap<>();
@@ -247,8 +247,7 @@ public final class TemporarySettings {
               why ->
                   staying.put(
                       setting,
-                      obstacles.getOrDefault(
-                          key, "its present value is unknown: " + why.detail())));
+                      blockers.getOrDefault(key, "its present value is unknown: " + why.detail())));
       read.asOptional()
           .ifPresent(
               now -> {

@@ -1,9 +1,9 @@
 package dev.kafkarecovery.check.transactions;
 
 import dev.kafkarecovery.check.Check;
-import dev.kafkarecovery.check.Evidence;
+import dev.kafkarecovery.check.CheckInput;
+import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
-import dev.kafkarecovery.check.Kind;
 import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.NextStep.Mode;
 import dev.kafkarecovery.check.Severity;
@@ -23,22 +23,24 @@ import java.util.TreeSet;
 
 /** Finds the transactions that block consumers, and the transactional IDs that block producers. */
 public final class TransactionCheck implements Check {
-  public static final Kind<BlockingTransaction> HANGING =
-      new Kind<>(
+  public static final FindingKind<BlockingTransaction> HANGING =
+      new FindingKind<>(
           "HANGING_TRANSACTIONS", Severity.BLOCKING, Stage.TRANSACTIONS, BlockingTransaction::name);
-  public static final Kind<BlockingTransaction> OPEN =
-      new Kind<>(
+  public static final FindingKind<BlockingTransaction> OPEN =
+      new FindingKind<>(
           "OPEN_TRANSACTIONS", Severity.BLOCKING, Stage.TRANSACTIONS, BlockingTransaction::name);
-  public static final Kind<RolledBackId> EPOCHS_ROLLED_BACK =
-      new Kind<>(
+  public static final FindingKind<RolledBackId> EPOCHS_ROLLED_BACK =
+      new FindingKind<>(
           "PRODUCER_EPOCHS_SET_BACK",
           Severity.BLOCKING,
           Stage.TRANSACTIONS,
           one -> one.epochs().name());
-  public static final Kind<StuckId> STUCK_IDS =
-      new Kind<>("STUCK_TRANSACTIONAL_IDS", Severity.BLOCKING, Stage.TRANSACTIONS, StuckId::name);
-  public static final Kind<BlockingTransaction> LONG_RUNNING =
-      new Kind<>("LONG_TRANSACTIONS", Severity.NOTICE, Stage.NOTICES, BlockingTransaction::name);
+  public static final FindingKind<StuckId> STUCK_IDS =
+      new FindingKind<>(
+          "STUCK_TRANSACTIONAL_IDS", Severity.BLOCKING, Stage.TRANSACTIONS, StuckId::name);
+  public static final FindingKind<BlockingTransaction> LONG_RUNNING =
+      new FindingKind<>(
+          "LONG_TRANSACTIONS", Severity.NOTICE, Stage.NOTICES, BlockingTransaction::name);
 
   /** The next steps of this family. */
   public enum Step implements NextStep.Action {
@@ -67,9 +69,9 @@ public final class TransactionCheck implements Check {
   /**
    * A transactional ID whose coordinator is behind its partitions.
    *
-   * @param obstacle why fencing has to wait: it would fail, or leave the ID stuck
+   * @param blocker why fencing has to wait: it would fail, or leave the ID stuck
    */
-  public record RolledBackId(ProducerEpochs epochs, Optional<String> obstacle) {}
+  public record RolledBackId(ProducerEpochs epochs, Optional<String> blocker) {}
 
   /**
    * A transactional ID whose coordinator cannot end its transaction.
@@ -79,7 +81,7 @@ public final class TransactionCheck implements Check {
   public record StuckId(String name, boolean freedByRetry) {}
 
   @Override
-  public void run(Evidence evidence, FindingList found) {
+  public void run(CheckInput evidence, FindingList found) {
     ClusterHealth health = evidence.health();
     addUnread(evidence, found);
     List<BlockingTransaction> hanging = new ArrayList<>();
@@ -102,7 +104,7 @@ public final class TransactionCheck implements Check {
       if (!one.rolledBack()) {
         freedByRetry.add(one.name());
       } else if (!one.coordinator().stuck() && !evidence.history().abandoned(one.name())) {
-        rolledBack.add(new RolledBackId(one, obstacle(one, hanging, health)));
+        rolledBack.add(new RolledBackId(one, blocker(one, hanging, health)));
       }
     }
     found.add(EPOCHS_ROLLED_BACK, rolledBack, all -> raiseEpochs(all, hanging));
@@ -116,11 +118,11 @@ public final class TransactionCheck implements Check {
     found.add(
         LONG_RUNNING,
         longRunning,
-        all -> NextStep.repair(Step.FENCE, new TransactionsWorkflow.Request(names(all))));
+        all -> NextStep.repair(Step.FENCE, new TransactionsRepair.Request(names(all))));
   }
 
   /** An unread partition is unknown only if it may have an open transaction. */
-  private static void addUnread(Evidence evidence, FindingList found) {
+  private static void addUnread(CheckInput evidence, FindingList found) {
     Map<TopicPartition, String> causes = evidence.producers().unread();
     List<TopicPartition> suspect = new ArrayList<>();
     List<TopicPartition> stable = new ArrayList<>();
@@ -147,17 +149,17 @@ public final class TransactionCheck implements Check {
   private static NextStep end(Step step, List<BlockingTransaction> open, ClusterHealth health) {
     Set<String> fence = names(open.stream().filter(BlockingTransaction::mayBeLive).toList());
     boolean markersRefused = open.stream().allMatch(one -> one.unwritable(health).isPresent());
-    return NextStep.repair(step, new TransactionsWorkflow.Request(fence))
+    return NextStep.repair(step, new TransactionsRepair.Request(fence))
         .after(Stage.WRITES, markersRefused);
   }
 
   private static NextStep raiseEpochs(List<RolledBackId> ids, List<BlockingTransaction> hanging) {
-    boolean blocked = ids.stream().allMatch(one -> one.obstacle().isPresent());
-    return NextStep.repair(Step.RAISE_EPOCHS, new EpochWorkflow.Request())
+    boolean blocked = ids.stream().allMatch(one -> one.blocker().isPresent());
+    return NextStep.repair(Step.RAISE_EPOCHS, new ProducerEpochRepair.Request())
         .after(hanging.isEmpty() ? Stage.WRITES : Stage.TRANSACTIONS, blocked);
   }
 
-  private static Optional<String> obstacle(
+  private static Optional<String> blocker(
       ProducerEpochs producer, List<BlockingTransaction> hanging, ClusterHealth health) {
     boolean hangs =
         hanging.stream().anyMatch(one -> one.open().producerId() == producer.producerId());
@@ -180,6 +182,6 @@ public final class TransactionCheck implements Check {
     stuck.stream().filter(one -> !one.freedByRetry()).forEach(one -> lost.add(one.name()));
     return lost.isEmpty()
         ? NextStep.manual(Step.RELOAD_COORDINATORS)
-        : NextStep.repair(Step.ABANDON, new AbandonWorkflow.Request(lost));
+        : NextStep.repair(Step.ABANDON, new AbandonRepair.Request(lost));
   }
 }

@@ -1,10 +1,10 @@
 package dev.kafkarecovery.check.unfinished;
 
 import dev.kafkarecovery.check.Check;
-import dev.kafkarecovery.check.Evidence;
+import dev.kafkarecovery.check.CheckInput;
+import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.Kind;
 import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.NextStep.Mode;
 import dev.kafkarecovery.check.Severity;
@@ -16,7 +16,7 @@ import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck.Affected;
-import dev.kafkarecovery.check.replicas.SettingsWorkflow;
+import dev.kafkarecovery.check.replicas.SettingsRepair;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.LogTail;
@@ -36,10 +36,11 @@ import java.util.stream.Stream;
  * Finds the records and settings that a recovery has left behind. It runs after the other checks.
  */
 public record UnfinishedCheck(RecoveryContext context) implements Check {
-  public static final Kind<LogTail> UNSAVED_RECORDS =
-      new Kind<>("UNSAVED_RECORDS", Severity.PENDING, Stage.UNSAVED_RECORDS, LogTail::subject);
-  public static final Kind<Unrestored> NOT_RESTORED =
-      new Kind<>(
+  public static final FindingKind<LogTail> UNSAVED_RECORDS =
+      new FindingKind<>(
+          "UNSAVED_RECORDS", Severity.PENDING, Stage.UNSAVED_RECORDS, LogTail::subject);
+  public static final FindingKind<Unrestored> NOT_RESTORED =
+      new FindingKind<>(
           "NOT_RESTORED",
           Severity.PENDING,
           Stage.RESTORE,
@@ -72,7 +73,7 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
   }
 
   /** What of a finding the operator can dismiss. */
-  public static Optional<Unfinished> dismissible(Kind<?> kind, Findings findings) {
+  public static Optional<Unfinished> dismissible(FindingKind<?> kind, Findings findings) {
     if (kind.equals(NOT_RESTORED)) {
       return Optional.of(Unfinished.RECORDS);
     }
@@ -91,7 +92,7 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
   }
 
   @Override
-  public void run(Evidence evidence, FindingList found) throws InterruptedException {
+  public void run(CheckInput evidence, FindingList found) throws InterruptedException {
     ClusterHealth health = evidence.health();
     found.add(UNSAVED_RECORDS, evidence.offline().unsaved().open(), all -> save(all, health));
 
@@ -107,13 +108,12 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
     boolean allStarted =
         health.liveBrokers().containsAll(tails.stream().map(LogTail::broker).toList());
     return allStarted
-        ? NextStep.repair(
-            Step.ACCEPT_LOSS, new DismissWorkflow.Request(Unfinished.UNSAVED, Set.of()))
+        ? NextStep.repair(Step.ACCEPT_LOSS, new DismissRepair.Request(Unfinished.UNSAVED, Set.of()))
         : NextStep.manual(Step.COLLECT);
   }
 
   private static NextStep restoreRecords(
-      List<Unrestored> unrestored, Evidence evidence, FindingList found) {
+      List<Unrestored> unrestored, CheckInput evidence, FindingList found) {
     Set<TopicPartition> ids = new HashSet<>();
     unrestored.forEach(one -> ids.addAll(one.partitions()));
     boolean offline =
@@ -150,8 +150,7 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
       return NextStep.repair(Step.RESTORE_SETTINGS, MoveRequest.CONTINUE)
           .after(Stage.OFFLINE_REPLICAS, replicasOffline);
     }
-    NextStep restore =
-        NextStep.repair(Step.RESTORE_SETTINGS, new SettingsWorkflow.Request(Set.of()));
+    NextStep restore = NextStep.repair(Step.RESTORE_SETTINGS, new SettingsRepair.Request(Set.of()));
     if (replicasOffline) {
       return restore.after(Stage.OFFLINE_REPLICAS, replicasOffline);
     }
@@ -159,7 +158,7 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
       Set<String> topics = new TreeSet<>();
       lowered.forEach(one -> topics.add(one.key().name()));
       return NextStep.repair(
-          Step.KEEP_SETTINGS, new DismissWorkflow.Request(Unfinished.SETTINGS, topics));
+          Step.KEEP_SETTINGS, new DismissRepair.Request(Unfinished.SETTINGS, topics));
     }
     List<Affected> lagging = found.evidence(ReplicaCheck.REPLICAS_OUT_OF_SYNC);
     return restore.after(

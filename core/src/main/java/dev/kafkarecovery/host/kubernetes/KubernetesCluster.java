@@ -37,13 +37,14 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
   private static final String LOG_LINES = "--tail=100000";
   private static final Pattern NAME = Pattern.compile("[a-z\\d](?:[a-z\\d.-]{0,251}[a-z\\d])?");
 
-  private record Look(Map<Integer, PodSpec> specs, Map<Integer, NodePod> pods, Deadline current) {}
+  private record PodListing(
+      Map<Integer, PodSpec> specs, Map<Integer, NodePod> pods, Deadline current) {}
 
   private final Kubectl kubectl;
   private final String namespace;
   private final Distribution distribution;
   private final Map<Integer, ShellHost> hosts = new ConcurrentHashMap<>();
-  private volatile Look look;
+  private volatile PodListing look;
   private volatile String failure = "";
   private volatile List<NodePod> paused = List.of();
   private volatile boolean mayBePaused = true;
@@ -127,7 +128,7 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
     try {
       while (true) {
         Thread.sleep((allReady(look.pods().values()) ? CALM_INTERVAL : INTERVAL).toMillis());
-        lookAgain();
+        readAgain();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -150,7 +151,7 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
         });
   }
 
-  private Look read(List<PodSpec> all) {
+  private PodListing read(List<PodSpec> all) {
     Map<Integer, PodSpec> specs = new TreeMap<>();
     for (PodSpec pod : all) {
       OptionalInt node = distribution.node(pod);
@@ -200,7 +201,7 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
                   distribution.operator(pod),
                   held > (status.held() ? 1 : 0)));
         });
-    return new Look(specs, pods, Deadline.after(CURRENT));
+    return new PodListing(specs, pods, Deadline.after(CURRENT));
   }
 
   /** They only add detail, so a Role without them will do. */
@@ -214,12 +215,12 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
   }
 
   @Override
-  public List<NodePod> pausedInVain() {
+  public List<NodePod> operatorStillPaused() {
     return allReady(look.pods().values()) ? paused : List.of();
   }
 
   /** Blocks. Looks at the pods and their operator now, as far as it can. */
-  public void lookAgain() {
+  public void readAgain() {
     try {
       refresh();
     } catch (HostException | IllegalArgumentException e) {
@@ -283,7 +284,7 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
 
   @Override
   public Optional<NodePod> of(int node) {
-    Look last = look;
+    PodListing last = look;
     return last.current().passed() ? Optional.empty() : Optional.ofNullable(last.pods().get(node));
   }
 
@@ -358,7 +359,7 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
 
   @Override
   public ShellCommand forward(String host, int port) {
-    Look last = look;
+    PodListing last = look;
     String target = "service/" + host.split("\\.", 2)[0];
     for (Map.Entry<Integer, PodSpec> one : last.specs().entrySet()) {
       if (one.getValue().hasAddress(host)) {

@@ -87,7 +87,7 @@ public record PodStatus(PodSpec pod, List<JsonNode> events, Instant now) {
       return NodePod.State.HELD;
     }
     boolean released = state.at("/waiting/message").asText().contains(NodePod.HELD);
-    return !released && !lastEnd().isMissingNode() && obstacle().isEmpty()
+    return !released && !lastEnd().isMissingNode() && blocker().isEmpty()
         ? NodePod.State.RESTARTING
         : NodePod.State.WAITING;
   }
@@ -99,7 +99,7 @@ public record PodStatus(PodSpec pod, List<JsonNode> events, Instant now) {
 
   NodePod.History history() {
     JsonNode end = lastEnd();
-    String ownObstacle = held() || container().at("/state").has("running") ? "" : cut(obstacle());
+    String ownBlocker = held() || container().at("/state").has("running") ? "" : cut(blocker());
     return new NodePod.History(
         container().path("restartCount").asInt(),
         end.has("exitCode") ? OptionalInt.of(end.path("exitCode").asInt()) : OptionalInt.empty(),
@@ -109,7 +109,7 @@ public record PodStatus(PodSpec pod, List<JsonNode> events, Instant now) {
                 began -> time(end.path("finishedAt")).map(ended -> Duration.between(began, ended))),
         state() == NodePod.State.RESTARTING ? restartIn() : Optional.empty(),
         probe(),
-        stranded() ? STRANDED : ownObstacle);
+        stranded() ? STRANDED : ownBlocker);
   }
 
   /** The pause doubles with each restart. Kubernetes names it only while it waits. */
@@ -151,7 +151,7 @@ public record PodStatus(PodSpec pod, List<JsonNode> events, Instant now) {
     return "";
   }
 
-  private String obstacle() {
+  private String blocker() {
     if (is("PodScheduled", "False")) {
       return condition("PodScheduled").path("message").asText();
     }

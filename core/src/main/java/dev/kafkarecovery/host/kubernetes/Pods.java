@@ -18,7 +18,7 @@ public interface Pods {
   /**
    * As last seen: a pod for each resource whose operator is paused, although every pod is ready.
    */
-  List<NodePod> pausedInVain();
+  List<NodePod> operatorStillPaused();
 
   /** All nodes that have a pod. */
   Set<Integer> nodes();

@@ -7,7 +7,7 @@ import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Divergence;
-import dev.kafkarecovery.plan.ForeignElection;
+import dev.kafkarecovery.plan.ExternalElection;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -21,7 +21,7 @@ import java.util.Set;
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "diverged", value = RepairEvent.Diverged.class),
-  @JsonSubTypes.Type(name = "foreign", value = RepairEvent.Foreign.class),
+  @JsonSubTypes.Type(name = "foreign", value = RepairEvent.ExternalElectionsFound.class),
   @JsonSubTypes.Type(name = "searched", value = RepairEvent.SourcesSearched.class),
   @JsonSubTypes.Type(name = "commit-seen", value = RepairEvent.CommitSeen.class),
   @JsonSubTypes.Type(name = "commit-closed", value = RepairEvent.CommitClosed.class),
@@ -64,7 +64,8 @@ public sealed interface RepairEvent {
   record Diverged(Divergence divergence) implements RepairEvent {}
 
   /** All elections of a partition that others made, oldest first. Replaces an earlier list. */
-  record Foreign(TopicPartition id, List<ForeignElection> elections) implements RepairEvent {}
+  record ExternalElectionsFound(TopicPartition id, List<ExternalElection> elections)
+      implements RepairEvent {}
 
   /** Where a run that found such elections had looked. */
   record SourcesSearched(List<ElectionTraces.Searched> sources) implements RepairEvent {}

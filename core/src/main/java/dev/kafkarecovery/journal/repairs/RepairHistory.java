@@ -70,7 +70,7 @@ public final class RepairHistory {
   private record CommitKey(String group, TopicPartition id) {}
 
   private final Map<TopicPartition, List<Election>> elections = new HashMap<>();
-  private final ForeignLedger foreign = new ForeignLedger();
+  private final ExternalElectionLedger external = new ExternalElectionLedger();
   private final Map<CommitKey, CommitSeen> commits = new LinkedHashMap<>();
   private final Map<CommitKey, GroupCommit> kept = new HashMap<>();
   private final Set<String> abandoned = new HashSet<>();
@@ -99,8 +99,8 @@ public final class RepairHistory {
       storedGroups.remove(one.divergence().id());
       known.removeIf(old -> old.divergence().epoch() >= one.divergence().epoch());
       known.add(new Election(one.divergence(), at, new ArrayList<>(), Origin.JOURNALLED));
-    } else if (event instanceof RepairEvent.Foreign one) {
-      foreign.replace(one);
+    } else if (event instanceof RepairEvent.ExternalElectionsFound one) {
+      external.replace(one);
     } else if (event instanceof CommitSeen one) {
       // The first sighting of a commit knows of the earliest election that concerns it.
       commits.merge(
@@ -239,7 +239,7 @@ public final class RepairHistory {
   public void forgetElections(Instant until) {
     elections.values().forEach(all -> all.removeIf(one -> !one.at().isAfter(until)));
     elections.values().removeIf(List::isEmpty);
-    foreign.forget(until);
+    external.forget(until);
   }
 
   /** Those of the journalled runs, oldest first. */
@@ -247,17 +247,17 @@ public final class RepairHistory {
     return elections.getOrDefault(id, List.of());
   }
 
-  public ForeignLedger foreign() {
-    return foreign;
+  public ExternalElectionLedger external() {
+    return external;
   }
 
   /** Whoever made them, oldest first. */
   public List<Election> elections(TopicPartition id) {
-    return foreign.merged(id, journalled(id), /* unproven= */ false);
+    return external.merged(id, journalled(id), /* unproven= */ false);
   }
 
   private List<Election> withUnproven(TopicPartition id) {
-    return foreign.merged(id, journalled(id), /* unproven= */ true);
+    return external.merged(id, journalled(id), /* unproven= */ true);
   }
 
   /** The elections of this partition, if its topic was not recreated since. */
@@ -294,7 +294,7 @@ public final class RepairHistory {
   /** The partitions in which an election has cut a log that was not read. */
   public Set<TopicPartition> withUnreadLogs() {
     Set<TopicPartition> ids = new HashSet<>(elections.keySet());
-    foreign.proven().forEach(one -> ids.add(one.id()));
+    external.proven().forEach(one -> ids.add(one.id()));
     ids.removeIf(
         id ->
             elections(id).stream()
@@ -306,7 +306,7 @@ public final class RepairHistory {
   public Optional<Instant> lastElection() {
     Stream<Instant> journalled =
         elections.values().stream().flatMap(List::stream).map(Election::at);
-    Stream<Instant> others = foreign.proven().stream().flatMap(one -> one.at().stream());
+    Stream<Instant> others = external.proven().stream().flatMap(one -> one.at().stream());
     return Stream.concat(journalled, others).max(Comparator.naturalOrder());
   }
 
@@ -447,7 +447,7 @@ public final class RepairHistory {
   }
 
   public boolean anyElection() {
-    return anyJournalled() || foreign.any();
+    return anyJournalled() || external.any();
   }
 
   public boolean anyJournalled() {

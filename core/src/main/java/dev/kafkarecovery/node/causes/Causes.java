@@ -108,7 +108,7 @@ public final class Causes {
                   WrongNodeId.CAUSE,
                   MissingMetaProperties.CAUSE,
                   RepeatedDirectoryId.CAUSE,
-                  ForeignFolder.CAUSE,
+                  UnexpectedFolder.CAUSE,
                   MisnamedFile.CAUSE,
                   DuplicatePartition.CAUSE,
                   CorruptEpochs.CAUSE,

@@ -20,7 +20,7 @@ record CorruptCheckpoint(Path path) implements DiskFault {
           .warning(Warnings.KEEP_LOGS)
           .onDisk(CorruptCheckpoint::find, "Sets the file aside.");
 
-  private static List<DiskFault> find(Evidence evidence) {
+  private static List<DiskFault> find(ProbeInput evidence) {
     List<DiskFault> faults = new ArrayList<>();
     for (StorageDirectory directory : evidence.directories()) {
       for (String name : directory.corruptCheckpoints()) {
@@ -31,7 +31,7 @@ record CorruptCheckpoint(Path path) implements DiskFault {
   }
 
   @Override
-  public Fix fix(Evidence evidence) {
+  public Fix fix(ProbeInput evidence) {
     String cost =
         switch (String.valueOf(path.getFileName())) {
           case "recovery-point-offset-checkpoint" ->

@@ -24,7 +24,7 @@ record CorruptEpochs(LogFolder folder) implements DiskFault {
               CorruptEpochs::find,
               "Sets the file aside with the offset indexes, unless the log may begin in tiered storage.");
 
-  private static List<DiskFault> find(Evidence evidence) {
+  private static List<DiskFault> find(ProbeInput evidence) {
     List<DiskFault> faults = new ArrayList<>();
     for (StorageDirectory directory : evidence.directories()) {
       for (LogFolder folder : directory.folders()) {
@@ -46,7 +46,7 @@ record CorruptEpochs(LogFolder folder) implements DiskFault {
    * partition, and would fail the log directory. The checkpoint goes last, and so never alone.
    */
   @Override
-  public Fix fix(Evidence evidence) {
+  public Fix fix(ProbeInput evidence) {
     if (mayBeTiered(evidence)) {
       return Fix.unclear(
           "This log may begin in tiered storage. A file that Kafka rebuilds lacks those epochs, and a leader without them deletes the remote segments. Restore the file from a backup or from another replica with the same log, or elect another replica and move this folder out of the log directory.");
@@ -65,7 +65,7 @@ record CorruptEpochs(LogFolder folder) implements DiskFault {
         "The start scans each partition whose epochs are rebuilt.");
   }
 
-  private boolean mayBeTiered(Evidence evidence) {
+  private boolean mayBeTiered(ProbeInput evidence) {
     if (folder.partition().isEmpty()
         || folder.segments().isEmpty()
         || folder.segments().firstKey() == 0) {

@@ -23,7 +23,7 @@ record CorruptQuorumState(Path path) implements DiskFault {
   /** With more, a second voter may be down, as a candidate for whom this one has voted. */
   private static final int MOST_VOTERS = 3;
 
-  private static List<DiskFault> find(Evidence evidence) {
+  private static List<DiskFault> find(ProbeInput evidence) {
     List<DiskFault> faults = new ArrayList<>();
     for (StorageDirectory directory : evidence.directories()) {
       if (directory.metadata().filter(MetadataFolder::corruptQuorumState).isPresent()) {
@@ -35,7 +35,7 @@ record CorruptQuorumState(Path path) implements DiskFault {
   }
 
   @Override
-  public Fix fix(Evidence evidence) {
+  public Fix fix(ProbeInput evidence) {
     boolean plainBroker = !evidence.voter().orElse(true);
     boolean othersAgree =
         evidence.controllers().filter(known -> known.voters().size() <= MOST_VOTERS).isPresent();

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.node.causes;
 
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.node.causes.Cause.Trait;
 import dev.kafkarecovery.node.disk.LogFolder;
 import dev.kafkarecovery.node.disk.MetadataFolder;
@@ -35,7 +35,7 @@ record DamagedMetadataLog(Path path, Optional<String> damage) implements DiskFau
               DamagedMetadataLog::find,
               "Moves it out, if the node is known not to be a voter and a controller responds.");
 
-  private static List<DiskFault> find(Evidence evidence) {
+  private static List<DiskFault> find(ProbeInput evidence) {
     List<DiskFault> faults = new ArrayList<>();
     for (StorageDirectory directory : evidence.directories()) {
       if (directory.metadataFiles().isEmpty()) {
@@ -59,7 +59,7 @@ record DamagedMetadataLog(Path path, Optional<String> damage) implements DiskFau
   }
 
   @Override
-  public Fix fix(Evidence evidence) {
+  public Fix fix(ProbeInput evidence) {
     if (evidence.voter().isEmpty()) {
       return Fix.unclear(
           "It is not known whether this node is a controller: see process.roles in its configuration. Only on a plain broker can the folder be moved out of its directory.");
@@ -68,7 +68,10 @@ record DamagedMetadataLog(Path path, Optional<String> damage) implements DiskFau
       return Fix.unclear(
           "This node is a controller. kafka-recovery quorum gives the steps that replace its log with the newest copy (docs/incident/lost-quorum.md).");
     }
-    if (evidence.cluster().filter(view -> !view.snapshot().has(Gap.Kind.CONTROLLER)).isEmpty()) {
+    if (evidence
+        .cluster()
+        .filter(view -> !view.snapshot().has(MissingEvidence.Kind.CONTROLLER))
+        .isEmpty()) {
       return Fix.unclear(
           "No controller is known to respond, so this copy may be needed to rebuild the quorum. Bring the controllers back first.");
     }

@@ -12,5 +12,5 @@ public interface DiskFault {
     return "";
   }
 
-  Fix fix(Evidence evidence) throws IOException;
+  Fix fix(ProbeInput evidence) throws IOException;
 }

@@ -25,9 +25,9 @@ record DuplicatePartition(LogFolder first, LogFolder second) implements DiskFaul
               DuplicatePartition::find,
               "Moves the older copy out, unless it has records that no other log has.");
 
-  private static List<DiskFault> find(Evidence evidence) {
+  private static List<DiskFault> find(ProbeInput evidence) {
     List<DiskFault> faults = new ArrayList<>();
-    if (evidence.directories().size() < 2 || !evidence.disk().layout().doubt().isEmpty()) {
+    if (evidence.directories().size() < 2 || !evidence.disk().layout().uncertainty().isEmpty()) {
       return faults;
     }
     Map<TopicPartition, LogFolder> seen = new HashMap<>();
@@ -65,7 +65,7 @@ record DuplicatePartition(LogFolder first, LogFolder second) implements DiskFaul
   }
 
   @Override
-  public Fix fix(Evidence evidence) {
+  public Fix fix(ProbeInput evidence) {
     if (!evidence.disk().layout().configured() && !evidence.logged().contains(CAUSE)) {
       return Fix.unclear(
           "One of the two directories may be a backup that the broker does not use. Name only those in its log.dirs, and add --broker-log.");
@@ -81,7 +81,7 @@ record DuplicatePartition(LogFolder first, LogFolder second) implements DiskFaul
         Warnings.LEAVES_VOLUME);
   }
 
-  private Optional<LogFolder> older(Evidence evidence) {
+  private Optional<LogFolder> older(ProbeInput evidence) {
     if (!first.topicId().equals(second.topicId())) {
       boolean bothKnown = first.topicId().isPresent() && second.topicId().isPresent();
       boolean firstCurrent =

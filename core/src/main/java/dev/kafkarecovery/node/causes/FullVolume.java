@@ -39,7 +39,7 @@ record FullVolume(StorageDirectory directory) implements DiskFault {
 
   private record Movable(Path path, long bytes, String reason, boolean replica) {}
 
-  private static List<DiskFault> find(Evidence evidence) {
+  private static List<DiskFault> find(ProbeInput evidence) {
     List<DiskFault> faults = new ArrayList<>();
     for (StorageDirectory directory : evidence.directories()) {
       Host.Space space = directory.space();
@@ -51,7 +51,7 @@ record FullVolume(StorageDirectory directory) implements DiskFault {
   }
 
   /** A start that ran out of room has shown that a little is not enough. */
-  private static long needed(Evidence evidence, Host.Space space) {
+  private static long needed(ProbeInput evidence, Host.Space space) {
     return evidence.logged().contains(CAUSE)
         ? ample(space)
         : Math.min(LEAST_ROOM, space.totalBytes() / 50);
@@ -76,7 +76,7 @@ record FullVolume(StorageDirectory directory) implements DiskFault {
   }
 
   @Override
-  public Fix fix(Evidence evidence) throws IOException {
+  public Fix fix(ProbeInput evidence) throws IOException {
     Host.Space space = directory.space();
     List<FileOperation> operations = new ArrayList<>();
     List<String> advice = new ArrayList<>();
@@ -108,10 +108,10 @@ record FullVolume(StorageDirectory directory) implements DiskFault {
   }
 
   /** What costs nothing first, and of each kind the largest first. */
-  private List<Movable> movable(Evidence evidence) throws IOException {
+  private List<Movable> movable(ProbeInput evidence) throws IOException {
     List<Movable> all = new ArrayList<>();
-    for (String name : directory.foreignFiles()) {
-      addForeign(evidence, directory.path().resolve(name), directory.entries().get(name), all);
+    for (String name : directory.unexpectedFiles()) {
+      addUnexpected(evidence, directory.path().resolve(name), directory.entries().get(name), all);
     }
     for (LogFolder folder : directory.folders()) {
       if (folder.name().endsWith("-delete")) {
@@ -126,8 +126,8 @@ record FullVolume(StorageDirectory directory) implements DiskFault {
                 "the leader has all its records",
                 /* replica= */ true));
       } else {
-        for (String name : folder.foreign()) {
-          addForeign(evidence, folder.path().resolve(name), folder.files().get(name), all);
+        for (String name : folder.unexpected()) {
+          addUnexpected(evidence, folder.path().resolve(name), folder.files().get(name), all);
         }
       }
     }
@@ -135,8 +135,8 @@ record FullVolume(StorageDirectory directory) implements DiskFault {
     return all;
   }
 
-  private static void addForeign(
-      Evidence evidence, Path file, Host.@Nullable Stat stat, List<Movable> all)
+  private static void addUnexpected(
+      ProbeInput evidence, Path file, Host.@Nullable Stat stat, List<Movable> all)
       throws IOException {
     // Smaller files free nothing worth a command.
     if (stat != null && stat.size() >= 4096 && evidence.disk().recordsIn(file).isEmpty()) {
@@ -145,7 +145,7 @@ record FullVolume(StorageDirectory directory) implements DiskFault {
   }
 
   /** An eligible leader replica must keep its log: Kafka elects it without looking. */
-  private static boolean leaderHasAll(Evidence evidence, LogFolder folder) {
+  private static boolean leaderHasAll(ProbeInput evidence, LogFolder folder) {
     Optional<PartitionState> partition =
         evidence.cluster().flatMap(view -> view.partitionOf(folder));
     if (partition.isEmpty() || partition.get().inSync(evidence.node()) || !folder.hasRecords()) {

@@ -20,7 +20,7 @@ record MisnamedFile(LogFolder folder, String name) implements DiskFault {
               MisnamedFile::find,
               "Gives the file an ending that Kafka ignores, unless it has records that the log lacks.");
 
-  private static List<DiskFault> find(Evidence evidence) {
+  private static List<DiskFault> find(ProbeInput evidence) {
     List<DiskFault> faults = new ArrayList<>();
     for (StorageDirectory directory : evidence.directories()) {
       for (LogFolder folder : directory.folders()) {
@@ -41,7 +41,7 @@ record MisnamedFile(LogFolder folder, String name) implements DiskFault {
   }
 
   @Override
-  public Fix fix(Evidence evidence) throws IOException {
+  public Fix fix(ProbeInput evidence) throws IOException {
     Optional<NodeDisk.Offsets> records =
         name.endsWith(".log") ? evidence.disk().recordsIn(path()) : Optional.empty();
     if (records.isPresent() && !logHas(records.get())) {

@@ -28,7 +28,7 @@ record MissingMetaProperties(StorageDirectory directory) implements DiskFault {
               MissingMetaProperties::find,
               "Writes the file, if the data in that directory proves the cluster and the node. The directory ID comes from the metadata log. With ZooKeeper, Kafka writes the file itself.");
 
-  private static List<DiskFault> find(Evidence evidence) {
+  private static List<DiskFault> find(ProbeInput evidence) {
     List<DiskFault> faults = new ArrayList<>();
     if (evidence.zooKeeper().orElse(false)) {
       return faults;
@@ -48,7 +48,7 @@ record MissingMetaProperties(StorageDirectory directory) implements DiskFault {
   }
 
   @Override
-  public Fix fix(Evidence evidence) throws IOException {
+  public Fix fix(ProbeInput evidence) throws IOException {
     Ownership data = new Ownership(evidence, directory);
     MetaProperties left = directory.meta();
     Optional<String> clusterId = data.clusterId();

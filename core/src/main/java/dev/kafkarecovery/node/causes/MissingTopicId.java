@@ -32,7 +32,7 @@ public record MissingTopicId(LogFolder folder) implements DiskFault {
               MissingTopicId::find,
               "Writes the file, if the node's metadata log, the topic's other folders or a live replica prove the ID.");
 
-  private static List<DiskFault> find(Evidence evidence) {
+  private static List<DiskFault> find(ProbeInput evidence) {
     List<DiskFault> faults = new ArrayList<>();
     for (StorageDirectory directory : evidence.directories()) {
       // Before Kafka 2.8 no log has the file, and with ZooKeeper that can last.
@@ -71,7 +71,7 @@ public record MissingTopicId(LogFolder folder) implements DiskFault {
   }
 
   @Override
-  public Fix fix(Evidence evidence) throws IOException {
+  public Fix fix(ProbeInput evidence) throws IOException {
     if (folder.partition().isEmpty()) {
       return Fix.of(
           evidence.moveOut(folder.path()),
@@ -89,7 +89,7 @@ public record MissingTopicId(LogFolder folder) implements DiskFault {
         "");
   }
 
-  private Optional<String> provenId(Evidence evidence, TopicPartition id) {
+  private Optional<String> provenId(ProbeInput evidence, TopicPartition id) {
     Optional<String> own =
         evidence
             .records()
@@ -110,7 +110,7 @@ public record MissingTopicId(LogFolder folder) implements DiskFault {
   }
 
   /** The ID on which the topic's other folders in the same directory agree. */
-  private Optional<String> ofSiblings(Evidence evidence, TopicPartition id) {
+  private Optional<String> ofSiblings(ProbeInput evidence, TopicPartition id) {
     Set<String> ids = new HashSet<>();
     evidence
         .disk()

@@ -22,7 +22,7 @@ import java.util.TreeSet;
  * What the data in one directory proves about the cluster, the node and the directory that it
  * belongs to. The node's other directories prove nothing: any one volume can be a stranger's.
  */
-record Ownership(Evidence evidence, StorageDirectory directory) {
+record Ownership(ProbeInput evidence, StorageDirectory directory) {
   /**
    * The cluster's ID, if the directory's logs and its metadata log have the cluster's topic IDs.
    */

@@ -38,7 +38,7 @@ record Permissions(Path path, long user, Path denied, int count, List<FileOperat
 
   private static final class Finder implements Probe {
     @Override
-    public List<DiskFault> find(Evidence evidence) {
+    public List<DiskFault> find(ProbeInput evidence) {
       List<DiskFault> faults = new ArrayList<>();
       long user = evidence.user();
       for (StorageDirectory directory : evidence.directories()) {
@@ -55,7 +55,7 @@ record Permissions(Path path, long user, Path denied, int count, List<FileOperat
     }
 
     @Override
-    public boolean conclusive(Evidence evidence) {
+    public boolean conclusive(ProbeInput evidence) {
       return evidence.user() != 0;
     }
   }
@@ -71,12 +71,12 @@ record Permissions(Path path, long user, Path denied, int count, List<FileOperat
 
     Optional<DiskFault> in(StorageDirectory directory) {
       check(directory.path(), "", directory.stat(), /* owned= */ false);
-      Set<String> foreign = Set.copyOf(directory.foreignFiles());
+      Set<String> unexpected = Set.copyOf(directory.unexpectedFiles());
       directory
           .entries()
           .forEach(
               (name, stat) -> {
-                if (!stat.directory() && !foreign.contains(name)) {
+                if (!stat.directory() && !unexpected.contains(name)) {
                   check(directory.path(), name, stat, /* owned= */ false);
                 }
               });
@@ -103,7 +103,7 @@ record Permissions(Path path, long user, Path denied, int count, List<FileOperat
           .files()
           .forEach(
               (name, stat) -> {
-                if (!stat.directory() && !folder.foreign().contains(name)) {
+                if (!stat.directory() && !folder.unexpected().contains(name)) {
                   check(folder.path(), name, stat, whole);
                 }
               });
@@ -151,7 +151,7 @@ record Permissions(Path path, long user, Path denied, int count, List<FileOperat
   }
 
   @Override
-  public Fix fix(Evidence evidence) {
+  public Fix fix(ProbeInput evidence) {
     return new Fix(
         operations,
         List.of(

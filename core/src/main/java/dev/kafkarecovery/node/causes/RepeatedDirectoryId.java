@@ -22,9 +22,9 @@ record RepeatedDirectoryId(StorageDirectory copy, StorageDirectory original) imp
               RepeatedDirectoryId::find,
               "Gives the copy the ID that the metadata log has for its replicas, or none.");
 
-  private static List<DiskFault> find(Evidence evidence) {
+  private static List<DiskFault> find(ProbeInput evidence) {
     List<DiskFault> faults = new ArrayList<>();
-    if (evidence.directories().size() < 2 || !evidence.disk().layout().doubt().isEmpty()) {
+    if (evidence.directories().size() < 2 || !evidence.disk().layout().uncertainty().isEmpty()) {
       return faults;
     }
     Map<String, StorageDirectory> byId = new HashMap<>();
@@ -42,7 +42,7 @@ record RepeatedDirectoryId(StorageDirectory copy, StorageDirectory original) imp
   }
 
   /** How well a directory is shown to own its ID. */
-  private static int claim(Evidence evidence, StorageDirectory directory) {
+  private static int claim(ProbeInput evidence, StorageDirectory directory) {
     Optional<String> id = Optional.of(directory.meta().directoryId());
     if (directory.metadataFiles().isPresent() && evidence.voterDirectoryId().isPresent()) {
       return id.equals(evidence.voterDirectoryId()) ? Integer.MAX_VALUE : -1;
@@ -65,7 +65,7 @@ record RepeatedDirectoryId(StorageDirectory copy, StorageDirectory original) imp
   }
 
   @Override
-  public Fix fix(Evidence evidence) throws IOException {
+  public Fix fix(ProbeInput evidence) throws IOException {
     if (!evidence.disk().layout().configured() && !evidence.logged().contains(CAUSE)) {
       return Fix.unclear(
           "One of the two directories may be a backup that the broker does not use. Name only those in its log.dirs, and add --broker-log.");

@@ -31,7 +31,7 @@ record WrongClusterId(StorageDirectory directory) implements DiskFault {
 
   private static final class Finder implements Probe {
     @Override
-    public List<DiskFault> find(Evidence evidence) {
+    public List<DiskFault> find(ProbeInput evidence) {
       Set<String> ids = new HashSet<>();
       evidence.directories().forEach(directory -> ids.add(directory.meta().clusterId()));
       ids.remove("");
@@ -48,7 +48,7 @@ record WrongClusterId(StorageDirectory directory) implements DiskFault {
     }
 
     @Override
-    public boolean conclusive(Evidence evidence) {
+    public boolean conclusive(ProbeInput evidence) {
       return evidence.cluster().isPresent();
     }
   }
@@ -64,7 +64,7 @@ record WrongClusterId(StorageDirectory directory) implements DiskFault {
   }
 
   @Override
-  public Fix fix(Evidence evidence) throws IOException {
+  public Fix fix(ProbeInput evidence) throws IOException {
     Ownership data = new Ownership(evidence, directory);
     Optional<String> right = data.clusterId();
     if (right.isEmpty()) {

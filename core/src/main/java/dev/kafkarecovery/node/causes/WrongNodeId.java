@@ -26,7 +26,7 @@ record WrongNodeId(StorageDirectory directory, int stored) implements DiskFault 
 
   private static final class Finder implements Probe {
     @Override
-    public List<DiskFault> find(Evidence evidence) {
+    public List<DiskFault> find(ProbeInput evidence) {
       List<DiskFault> faults = new ArrayList<>();
       for (StorageDirectory directory : evidence.directories()) {
         int stored = directory.meta().nodeId().orElse(evidence.node());
@@ -44,7 +44,7 @@ record WrongNodeId(StorageDirectory directory, int stored) implements DiskFault 
     }
 
     @Override
-    public boolean conclusive(Evidence evidence) {
+    public boolean conclusive(ProbeInput evidence) {
       return evidence.disk().layout().config().flatMap(NodeConfig::nodeId).isPresent();
     }
   }
@@ -61,7 +61,7 @@ record WrongNodeId(StorageDirectory directory, int stored) implements DiskFault 
     }
 
     @Override
-    public Fix fix(Evidence evidence) {
+    public Fix fix(ProbeInput evidence) {
       boolean otherBroker =
           evidence.cluster().flatMap(view -> view.snapshot().broker(configured)).isPresent();
       if (otherBroker || evidence.cluster().isEmpty()) {
@@ -87,7 +87,7 @@ record WrongNodeId(StorageDirectory directory, int stored) implements DiskFault 
   }
 
   @Override
-  public Fix fix(Evidence evidence) throws IOException {
+  public Fix fix(ProbeInput evidence) throws IOException {
     Ownership data = new Ownership(evidence, directory);
     MetaProperties meta = directory.meta();
     boolean assignedToNode = data.directoryId().equals(Optional.of(meta.directoryId()));
@@ -108,7 +108,7 @@ record WrongNodeId(StorageDirectory directory, int stored) implements DiskFault 
         "");
   }
 
-  private boolean isBroker(Evidence evidence) {
+  private boolean isBroker(ProbeInput evidence) {
     return evidence.cluster().flatMap(view -> view.snapshot().broker(stored)).isPresent()
         || evidence.controllers().filter(known -> known.voters().containsKey(stored)).isPresent();
   }

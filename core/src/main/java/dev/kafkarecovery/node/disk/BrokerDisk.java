@@ -189,7 +189,7 @@ record BrokerDisk(
         + directory.path().toAbsolutePath().normalize();
   }
 
-  /** Opens it anew, unless its broker runs. */
+  /** Opens it again, unless its broker runs. */
   BrokerDisk reopened() {
     try {
       if (locked(directory)) {

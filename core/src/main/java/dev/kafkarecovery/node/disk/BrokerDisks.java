@@ -3,9 +3,9 @@ package dev.kafkarecovery.node.disk;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.DiskContents;
-import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.MetadataLog;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
@@ -601,10 +601,10 @@ public final class BrokerDisks {
           .forEach(disk -> finder.forget(disk.broker()));
       drop(any -> true);
     }
-    Predicate<BrokerDisk> foreign =
+    Predicate<BrokerDisk> unexpected =
         disk -> !belongs(disk, id) && diagnosed.contains(disk.directory().path());
-    withMetadata.values().removeIf(foreign);
-    byBroker.values().removeIf(disks -> disks.all.disks().stream().anyMatch(foreign));
+    withMetadata.values().removeIf(unexpected);
+    byBroker.values().removeIf(disks -> disks.all.disks().stream().anyMatch(unexpected));
     all().forEach(disk -> check(disk, id));
   }
 
@@ -653,7 +653,7 @@ public final class BrokerDisks {
       List<PartitionState> partitions,
       Set<Integer> live,
       DiskHints hints,
-      List<Gap> gaps,
+      List<MissingEvidence> gaps,
       Duration timeLimit)
       throws InterruptedException {
     Deadline end = Deadline.after(timeLimit);
@@ -682,8 +682,8 @@ public final class BrokerDisks {
             gap(broker, Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse("")));
         stopped.remove(broker);
       }
-      gaps.addAll(gaps(Gap.Kind.LOG_DIRS, broker, one.getValue().all.damage()));
-      gaps.addAll(gaps(Gap.Kind.LOG_FILE, broker, one.getValue().all.ignored()));
+      gaps.addAll(gaps(MissingEvidence.Kind.LOG_DIRS, broker, one.getValue().all.damage()));
+      gaps.addAll(gaps(MissingEvidence.Kind.LOG_FILE, broker, one.getValue().all.ignored()));
       if (!acceptGuessed(broker, one.getValue(), partitions, gaps)) {
         stopped.remove(broker);
       }
@@ -696,7 +696,7 @@ public final class BrokerDisks {
 
   /** False if a directory is outdated. The evidence ends with an election, so it is kept. */
   private boolean acceptGuessed(
-      int broker, Disks disks, List<PartitionState> partitions, List<Gap> gaps) {
+      int broker, Disks disks, List<PartitionState> partitions, List<MissingEvidence> gaps) {
     for (BrokerDisk disk : disks.all.disks()) {
       guessed.computeIfPresent(
           disk.key(),
@@ -708,7 +708,7 @@ public final class BrokerDisks {
     List<BrokerDisk> outdated = disksWith(LastUse.OUTDATED, disks);
     if (!outdated.isEmpty()) {
       String advice = ". Name its log.dirs with --log-dirs %d=DIR".formatted(broker);
-      gaps.add(gap(broker, LastUse.doubt(outdated.get(0)) + advice));
+      gaps.add(gap(broker, LastUse.uncertainty(outdated.get(0)) + advice));
       return false;
     }
     boolean decidesLoss =
@@ -721,7 +721,7 @@ public final class BrokerDisks {
           disksWith(LastUse.UNKNOWN, disks).stream()
               .map(disk -> disk.directory().path().toString())
               .collect(Collectors.joining(", "));
-      gaps.add(new Gap(Gap.Kind.GUESSED_LOG_DIRS, "" + broker, paths));
+      gaps.add(new MissingEvidence(MissingEvidence.Kind.GUESSED_LOG_DIRS, "" + broker, paths));
     }
     return true;
   }
@@ -730,19 +730,20 @@ public final class BrokerDisks {
     return disks.all.disks().stream().filter(disk -> guessed.get(disk.key()) == use).toList();
   }
 
-  private static Gap gap(int broker, String detail) {
-    return new Gap(Gap.Kind.LOG_DIRS, "" + broker, detail);
+  private static MissingEvidence gap(int broker, String detail) {
+    return new MissingEvidence(MissingEvidence.Kind.LOG_DIRS, "" + broker, detail);
   }
 
   /** The first few of these faults, and how many more there are. */
-  private static List<Gap> gaps(Gap.Kind kind, int broker, Stream<String> faults) {
+  private static List<MissingEvidence> gaps(
+      MissingEvidence.Kind kind, int broker, Stream<String> faults) {
     List<String> all = faults.distinct().sorted().toList();
     Stream<String> more =
         all.size() > DAMAGES_SHOWN
             ? Stream.of("%d more files are affected".formatted(all.size() - DAMAGES_SHOWN))
             : Stream.empty();
     return Stream.concat(all.stream().limit(DAMAGES_SHOWN), more)
-        .map(fault -> new Gap(kind, "" + broker, fault))
+        .map(fault -> new MissingEvidence(kind, "" + broker, fault))
         .toList();
   }
 

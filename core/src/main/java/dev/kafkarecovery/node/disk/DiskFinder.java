@@ -160,7 +160,7 @@ final class DiskFinder {
     return liveDirectories.isEmpty();
   }
 
-  /** The next search starts anew, as after the broker has served. */
+  /** The next search starts again, as after the broker has served. */
   void forget(int broker) {
     searches.remove(broker);
   }
@@ -295,7 +295,7 @@ final class DiskFinder {
       }
       // What the operator named is read, also if it is a copy or does not exist.
       boolean asNamed =
-          site.named() && (!layout.doubt().isEmpty() || layout.directories().isEmpty());
+          site.named() && (!layout.uncertainty().isEmpty() || layout.directories().isEmpty());
       return asNamed ? site.directories() : layout.directories();
     } catch (IOException e) {
       return site.directories();

@@ -40,7 +40,7 @@ enum LastUse {
   }
 
   /** Why an {@link #OUTDATED} directory does not count. */
-  static String doubt(BrokerDisk disk) {
+  static String uncertainty(BrokerDisk disk) {
     return "%s was guessed or remembered, and may be an old copy: it lacks the broker's last leader epoch"
         .formatted(disk.directory().path());
   }

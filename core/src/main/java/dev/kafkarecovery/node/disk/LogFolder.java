@@ -31,7 +31,7 @@ public record LogFolder(Path path, Host.Stat stat, Map<String, Host.Stat> files,
     private final Optional<TopicPartition> partition;
     private final Optional<DiskLog> log;
     private final List<String> misnamed = new ArrayList<>();
-    private final List<String> foreign = new ArrayList<>();
+    private final List<String> unexpected = new ArrayList<>();
     private final NavigableMap<Long, Long> segments = new TreeMap<>();
     private boolean indexed = true;
     private volatile Optional<String> topicId = Optional.empty();
@@ -49,7 +49,7 @@ public record LogFolder(Path path, Host.Stat stat, Map<String, Host.Stat> files,
               segments.merge(KafkaFiles.offset(name), stat.size(), Math::max);
               indexed &= files.containsKey(name.substring(0, 20) + ".index");
             } else if (!stat.directory() && !KafkaFiles.ofLog(name)) {
-              (KafkaFiles.misnamed(name) ? misnamed : foreign).add(name);
+              (KafkaFiles.misnamed(name) ? misnamed : unexpected).add(name);
             }
           });
     }
@@ -133,8 +133,8 @@ public record LogFolder(Path path, Host.Stat stat, Map<String, Host.Stat> files,
   }
 
   /** Files that Kafka neither wrote nor reads. */
-  public List<String> foreign() {
-    return content.foreign;
+  public List<String> unexpected() {
+    return content.unexpected;
   }
 
   /** Why its side files could not be read; empty if they were. */

@@ -256,7 +256,7 @@ public record NodeDisk(
     return stopped().disks().stream()
         .filter(disk -> LastUse.of(disk, described) == LastUse.OUTDATED)
         .findFirst()
-        .map(LastUse::doubt);
+        .map(LastUse::uncertainty);
   }
 
   private PartitionState describe(

@@ -18,7 +18,7 @@ import java.util.Set;
  * counts twice.
  *
  * @param missing directories that are named or configured, and do not exist
- * @param doubt why the node may use other directories than these; empty if it is known not to
+ * @param uncertainty why the node may use other directories than these; empty if it is known not to
  * @param complete its configuration or its log shows that it has no other log directory
  * @param configured and that it uses each of these
  * @param named the operator named them
@@ -26,7 +26,7 @@ import java.util.Set;
 public record NodeLayout(
     List<Path> directories,
     List<Path> missing,
-    String doubt,
+    String uncertainty,
     boolean complete,
     boolean configured,
     boolean named,
@@ -45,20 +45,21 @@ public record NodeLayout(
     Optional<NodeConfig> config = config(site, node, given);
     if (config.isPresent()) {
       Located used = Located.of(site.host(), config.get().directories());
-      String doubt = "";
+      String uncertainty = "";
       if (site.named() && !used.missing().containsAll(given.missing())) {
-        doubt = "%s was named, and does not exist".formatted(given.missing().get(0));
+        uncertainty = "%s was named, and does not exist".formatted(given.missing().get(0));
       } else if (site.named() && !used.covers(given)) {
-        doubt = "%s does not list every directory that was named".formatted(config.get().file());
+        uncertainty =
+            "%s does not list every directory that was named".formatted(config.get().file());
       } else if (!site.named() && !used.covers(loaded)) {
-        doubt = "its log names other directories than " + config.get().file();
+        uncertainty = "its log names other directories than " + config.get().file();
       }
       return new NodeLayout(
           used.paths(),
           used.missing(),
-          doubt,
-          doubt.isEmpty(),
-          doubt.isEmpty(),
+          uncertainty,
+          uncertainty.isEmpty(),
+          uncertainty.isEmpty(),
           site.named(),
           config);
     }
@@ -74,16 +75,16 @@ public record NodeLayout(
           /* named= */ false,
           Optional.empty());
     }
-    String doubt = "";
+    String uncertainty = "";
     if (!site.named()) {
-      doubt = "they were found by their node ID alone, which a copy has too";
+      uncertainty = "they were found by their node ID alone, which a copy has too";
     } else if (confirmed && !given.covers(loaded) && !given.disjoint(loaded)) {
-      doubt = "its log names more directories than were given";
+      uncertainty = "its log names more directories than were given";
     }
     return new NodeLayout(
         given.paths(),
         given.missing(),
-        doubt,
+        uncertainty,
         confirmed && given.covers(loaded),
         /* configured= */ false,
         site.named(),

@@ -240,14 +240,14 @@ final class Segment implements AutoCloseable {
     ByteBuffer header = bytes(position, SMALLEST_BATCH);
     int length = BODY + header.getInt(LENGTH);
     if (!plausible(header, 0, position)
-        || (length > LARGE_BATCH && !soundLargeBatch(header, position, length))) {
+        || (length > LARGE_BATCH && !intactLargeBatch(header, position, length))) {
       return null;
     }
     RecordBatch batch = parse(bytes(position, length));
     return batch == null ? null : new ValidBatch(position, batch);
   }
 
-  private boolean soundLargeBatch(ByteBuffer header, int position, int length) throws IOException {
+  private boolean intactLargeBatch(ByteBuffer header, int position, int length) throws IOException {
     boolean legacy = header.get(MAGIC) < RecordBatch.MAGIC_VALUE_V2;
     Checksum checksum = legacy ? new CRC32() : new CRC32C();
     int covered = legacy ? MAGIC : V2_ATTRIBUTES;

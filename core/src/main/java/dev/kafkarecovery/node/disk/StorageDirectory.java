@@ -41,7 +41,7 @@ public final class StorageDirectory {
   private final DirectoryCheckpoints checkpoints;
   private final Map<String, LogFolder> folders = new TreeMap<>();
   private final Map<TopicPartition, LogFolder> logs = new HashMap<>();
-  private final List<String> foreignFolders = new ArrayList<>();
+  private final List<String> unexpectedFolders = new ArrayList<>();
   private final Set<String> unread = new TreeSet<>();
   private final Optional<MetadataFolder> metadata;
 
@@ -117,7 +117,7 @@ public final class StorageDirectory {
       }
       LogFolder before = known.get(name);
       if (before == null && !KafkaFiles.folder(name)) {
-        foreignFolders.add(name);
+        unexpectedFolders.add(name);
         continue;
       }
       try {
@@ -253,12 +253,12 @@ public final class StorageDirectory {
   }
 
   /** The names of the folders at which Kafka stops. */
-  public List<String> foreignFolders() {
-    return foreignFolders;
+  public List<String> unexpectedFolders() {
+    return unexpectedFolders;
   }
 
   /** The names of the files at its top that Kafka neither wrote nor reads. */
-  public List<String> foreignFiles() {
+  public List<String> unexpectedFiles() {
     List<String> names = new ArrayList<>();
     entries.forEach(
         (name, file) -> {

@@ -4,7 +4,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
-import dev.kafkarecovery.common.Ahead;
+import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.node.disk.BrokerDisks;
@@ -44,7 +44,7 @@ public final class LiveBrokerLogs implements ErrorLog {
   /** On a thread of its own, since a file or a shell can hang. */
   private Observed<List<Entry>> readInTime(Broker broker) throws InterruptedException {
     try {
-      return new Ahead<>("live-broker-log", () -> read(broker))
+      return new BackgroundTask<>("live-broker-log", () -> read(broker))
           .get(TIME_LIMIT)
           .orElse(Observed.unknown(Reason.NOT_RESPONDING, "its log could not be read in time"));
     } catch (RuntimeException e) {

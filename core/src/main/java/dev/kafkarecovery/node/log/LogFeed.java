@@ -14,7 +14,7 @@ public interface LogFeed extends AutoCloseable {
    */
   record Reading(NodeLogs logs, Duration silence) {
     /** The other containers' lines are no sign of life from this one. */
-    Duration silenceOf(BrokerLog log) {
+    Duration silenceOf(ServerLog log) {
       double newest = logs.lastTime().map(LogTime::second).orElse(0.0);
       double own = log.lastTime().map(LogTime::second).orElse(newest);
       return silence.plusSeconds((long) (newest - own));

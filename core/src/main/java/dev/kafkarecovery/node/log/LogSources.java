@@ -102,7 +102,7 @@ public record LogSources(PerBroker files, PerBroker commands) {
   }
 
   /** Reads a node's log up to now, and evaluates it. Blocks for as long as its source hangs. */
-  <T> Observed<T> readOnce(Broker broker, BrokerDisks disks, Function<BrokerLog, T> result)
+  <T> Observed<T> readOnce(Broker broker, BrokerDisks disks, Function<ServerLog, T> result)
       throws InterruptedException {
     try {
       Optional<LogFeed> feed = command(broker, disks);

@@ -34,13 +34,13 @@ public final class LogVerdict {
   private static final int MOST_NOTED = 3;
 
   private final int broker;
-  private final BrokerLog log;
+  private final ServerLog log;
   private final List<BrokerRun> runs;
   private final Duration silence;
   private final Optional<DiskCheck> disk;
   private final List<String> notes = new ArrayList<>();
 
-  private LogVerdict(int broker, BrokerLog log, Duration sinceLastLine, Optional<DiskCheck> disk) {
+  private LogVerdict(int broker, ServerLog log, Duration sinceLastLine, Optional<DiskCheck> disk) {
     this.log = log;
     this.broker = broker;
     this.disk = disk;
@@ -68,11 +68,11 @@ public final class LogVerdict {
    */
   public static BrokerRecovery of(
       int broker, LogFeed.Reading reading, Optional<DiskCheck> disk, boolean alone) {
-    Observed<BrokerLog> own = reading.logs().of(broker);
+    Observed<ServerLog> own = reading.logs().of(broker);
     if (own.why().isPresent()) {
       return unknown(broker, Reason.FAILED, own.why().get().detail());
     }
-    BrokerLog log = own.asOptional().orElseThrow();
+    ServerLog log = own.asOptional().orElseThrow();
     Set<Integer> nodes = log.nodes();
     if (!nodes.isEmpty() && !nodes.contains(broker)) {
       return unknown(
@@ -145,7 +145,7 @@ public final class LogVerdict {
     List<StartFault> faults = run.faults();
     if (!faults.isEmpty()) {
       return lockHeld() && !alone && !run.failedOn(Causes.LOCK)
-          ? inDoubt(
+          ? uncertain(
               "its log ends with a failure (%s), but a process holds its lock"
                   .formatted(faults.get(0).clause()))
           : down("", faults);
@@ -175,7 +175,7 @@ public final class LogVerdict {
       note("Its previous start failed", runs.get(runs.size() - 2).faults());
     }
     if (silent()) {
-      return inDoubt(
+      return uncertain(
           "its start has logged nothing for about %s%s: it may be busy, hang, or have been killed"
               .formatted(ago(), trouble.isEmpty() ? "" : ", after errors"));
     }
@@ -250,7 +250,7 @@ public final class LogVerdict {
   /** It got SIGTERM, or has shut down. */
   private BrokerRecovery stopped(BrokerRun run) {
     if (lockHeld()) {
-      return inDoubt("its log ends with a shutdown, but a process holds its lock");
+      return uncertain("its log ends with a shutdown, but a process holds its lock");
     }
     if (run.interrupted() && run.terminated()) {
       List<BrokerRun> ended = interrupted();
@@ -316,7 +316,7 @@ public final class LogVerdict {
   }
 
   /** A start may be going on. See {@link BrokerRecovery#silent}. */
-  private BrokerRecovery inDoubt(String detail) {
+  private BrokerRecovery uncertain(String detail) {
     return notStarting(Reason.RECOVERING, detail, List.of());
   }
 

@@ -33,7 +33,7 @@ public final class NodeLogs {
           "(?i)zookeeper|connect|schema|exporter|proxy|init|setup|manager|producer|consumer|client|topic|tool|(?<![a-z])(?:zk|ui|rest)(?![a-z])");
 
   /** By container. Lines without a prefix are under the empty name. */
-  private final Map<String, BrokerLog> logs = new LinkedHashMap<>();
+  private final Map<String, ServerLog> logs = new LinkedHashMap<>();
 
   private LogText text = new LogText(this::take);
   private double arrival;
@@ -49,13 +49,13 @@ public final class NodeLogs {
   void add(ByteBuffer bytes, double second) {
     arrival = second;
     text.add(bytes);
-    logs.values().forEach(BrokerLog::noteTime);
+    logs.values().forEach(ServerLog::noteTime);
   }
 
   /** Lets the last line count although it has no newline. */
   void flush() {
     text.flush();
-    logs.values().forEach(BrokerLog::noteTime);
+    logs.values().forEach(ServerLog::noteTime);
   }
 
   /** What follows is another file, which may have another encoding. */
@@ -81,7 +81,7 @@ public final class NodeLogs {
       }
     }
     if (logs.containsKey(name) || logs.size() < MOST_CONTAINERS) {
-      logs.computeIfAbsent(name, any -> new BrokerLog()).take(rest, arrival);
+      logs.computeIfAbsent(name, any -> new ServerLog()).take(rest, arrival);
     }
   }
 
@@ -96,8 +96,8 @@ public final class NodeLogs {
   }
 
   /** Those of Kafka nodes, by container. If none is recognized, the only log. */
-  private Map<String, BrokerLog> ofNodes() {
-    Map<String, BrokerLog> nodes = new LinkedHashMap<>();
+  private Map<String, ServerLog> ofNodes() {
+    Map<String, ServerLog> nodes = new LinkedHashMap<>();
     logs.forEach(
         (name, log) -> {
           boolean likely = NODE_NAME.matcher(name).find() || log.whole() || log.gaveUp();
@@ -119,7 +119,7 @@ public final class NodeLogs {
   /** The IDs of the nodes, with {@link LogSources#UNNAMED} if a log that matters names none. */
   Set<Integer> nodes() {
     Set<Integer> nodes = new TreeSet<>();
-    for (BrokerLog log : ofNodes().values()) {
+    for (ServerLog log : ofNodes().values()) {
       nodes.addAll(log.probableNodes());
     }
     if (nodes.isEmpty() || unnamedFailure().isPresent()) {
@@ -128,7 +128,7 @@ public final class NodeLogs {
     return nodes;
   }
 
-  private Optional<BrokerLog> unnamedFailure() {
+  private Optional<ServerLog> unnamedFailure() {
     return unnamedFailures().stream().findFirst().map(logs::get);
   }
 
@@ -147,16 +147,16 @@ public final class NodeLogs {
 
   /** Whether a start of each node was seen. */
   boolean whole() {
-    return !logs.isEmpty() && ofNodes().values().stream().allMatch(BrokerLog::whole);
+    return !logs.isEmpty() && ofNodes().values().stream().allMatch(ServerLog::whole);
   }
 
   /** Whether a program has logged a line at level INFO, as no failing command does. */
   boolean logged() {
-    return logs.values().stream().anyMatch(BrokerLog::logged);
+    return logs.values().stream().anyMatch(ServerLog::logged);
   }
 
   boolean recognized() {
-    return logs.values().stream().anyMatch(BrokerLog::recognized);
+    return logs.values().stream().anyMatch(ServerLog::recognized);
   }
 
   /** The time of the newest line. */
@@ -167,13 +167,13 @@ public final class NodeLogs {
   }
 
   /** Unknown if there are several logs, and not exactly one is this node's. */
-  public Observed<BrokerLog> of(int node) {
-    Map<String, BrokerLog> nodes = ofNodes();
-    BrokerLog first = nodes.values().stream().findFirst().orElseGet(BrokerLog::new);
+  public Observed<ServerLog> of(int node) {
+    Map<String, ServerLog> nodes = ofNodes();
+    ServerLog first = nodes.values().stream().findFirst().orElseGet(ServerLog::new);
     if (node == LogSources.UNNAMED) {
       return Observed.known(unnamedFailure().orElse(first));
     }
-    List<BrokerLog> own =
+    List<ServerLog> own =
         nodes.values().stream().filter(log -> log.probableNodes().contains(node)).toList();
     if (nodes.size() <= 1 || own.size() == 1) {
       return Observed.known(own.isEmpty() ? first : own.get(0));

@@ -30,7 +30,7 @@ import java.util.TreeMap;
  * or long after it was killed, wherever that is safe.
  */
 public final class AssignmentOrder {
-  private static final Backoff LOOKS = Backoff.every(100);
+  private static final Backoff READS = Backoff.every(100);
 
   private final Cluster cluster;
   private final ExecutionSettings settings;
@@ -80,11 +80,11 @@ public final class AssignmentOrder {
 
   /** What would become of each change, by what the cluster shows now. Sends nothing. */
   public List<OrderResult> preview() throws InterruptedException {
-    return look(changes.keySet(), Set.of(), Set.of());
+    return readBack(changes.keySet(), Set.of(), Set.of());
   }
 
   /** Reads the assignments last, so that a request can follow at once. */
-  private List<OrderResult> look(
+  private List<OrderResult> readBack(
       Collection<TopicPartition> ids, Set<TopicPartition> led, Set<TopicPartition> sent)
       throws InterruptedException {
     Set<TopicPartition> asked = Set.copyOf(ids);
@@ -131,7 +131,7 @@ public final class AssignmentOrder {
         .ticker()
         .after(settings.verifyTimeout())
         .poll(
-            LOOKS,
+            READS,
             () -> {
               try {
                 for (List<TopicPartition> chunk : Chunks.of(changes.keySet(), settings.chunk())) {
@@ -150,7 +150,7 @@ public final class AssignmentOrder {
       List<TopicPartition> ids, Set<TopicPartition> led, Set<TopicPartition> sent)
       throws InterruptedException {
     Map<TopicPartition, OrderChange> ready = new TreeMap<>();
-    for (OrderResult seen : look(ids, led, sent)) {
+    for (OrderResult seen : readBack(ids, led, sent)) {
       TopicPartition id = seen.id();
       if (sent.contains(id)) {
         if (seen.code() == Code.UNCHANGED) {

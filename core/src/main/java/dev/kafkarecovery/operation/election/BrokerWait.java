@@ -71,7 +71,7 @@ public record BrokerWait(
    */
   void run(
       RecoveryContext context,
-      Proposal proposal,
+      ElectionProposal proposal,
       ExecutionListener listener,
       BooleanSupplier stop,
       Consumer<Set<TopicPartition>> release)
@@ -79,7 +79,7 @@ public record BrokerWait(
     if (partitions.isEmpty()) {
       return;
     }
-    listener.onStep(ExecutionListener.Step.WAITING);
+    listener.onStep(ExecutionListener.Phase.WAITING);
     Set<TopicPartition> waiting = new TreeSet<>(partitions);
     Map<TopicPartition, Integer> hopeless = new HashMap<>();
     Deadline deadline = context.ticker().after(limit);
@@ -88,7 +88,7 @@ public record BrokerWait(
       Map<Integer, BrokerRecovery> known = recovery.get();
       RecoveryPlanner planner = new RecoveryPlanner(proposal.plan().declaredLost(), known);
       Set<TopicPartition> released = new TreeSet<>();
-      for (PartitionState state : look(context, waiting)) {
+      for (PartitionState state : poll(context, waiting)) {
         if (!state.offline()) {
           listener.onResult(
               ElectionResult.returned(
@@ -102,18 +102,19 @@ public record BrokerWait(
       }
       waiting.removeAll(released);
       release.accept(released);
-      listener.onStep(ExecutionListener.Step.WAITING);
+      listener.onStep(ExecutionListener.Phase.WAITING);
     }
     release.accept(waiting);
   }
 
-  private static List<PartitionState> look(RecoveryContext context, Set<TopicPartition> waiting)
+  private static List<PartitionState> poll(RecoveryContext context, Set<TopicPartition> waiting)
       throws InterruptedException {
     try {
       return context
           .log()
-          .witness()
-          .recall(context.cluster().snapshot(Targets.of(waiting), context.settings().readTimeout()))
+          .lastSeen()
+          .withLastSeen(
+              context.cluster().snapshot(Targets.of(waiting), context.settings().readTimeout()))
           .partitions();
     } catch (ClusterException e) {
       // Brokers come and go here: the next check may be answered.

@@ -22,7 +22,7 @@ import java.util.function.BiConsumer;
 final class DryRun {
   private DryRun() {}
 
-  static List<ElectionResult> of(Proposal proposal, RecoveryContext context)
+  static List<ElectionResult> of(ElectionProposal proposal, RecoveryContext context)
       throws InterruptedException {
     Map<TopicPartition, String> unsavable = context.rehearse(proposal.removals());
     boolean denied =

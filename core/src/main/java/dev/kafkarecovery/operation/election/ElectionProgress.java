@@ -9,7 +9,7 @@ public sealed interface ElectionProgress {
   record Begun(Path journal) implements ElectionProgress {}
 
   /** A step begins. */
-  record Reached(ExecutionListener.Step step) implements ElectionProgress {}
+  record Reached(ExecutionListener.Phase step) implements ElectionProgress {}
 
   /** One partition has its result. */
   record Decided(ElectionResult result) implements ElectionProgress {}

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.operation.election;
 
-import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentEvent;
@@ -9,7 +9,7 @@ import dev.kafkarecovery.operation.Change;
 import dev.kafkarecovery.operation.NotStartedException;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.SalvageTarget;
-import dev.kafkarecovery.operation.election.ExecutionListener.Step;
+import dev.kafkarecovery.operation.election.ExecutionListener.Phase;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionResult;
@@ -44,7 +44,7 @@ final class ElectionRun implements AutoCloseable {
   private final List<OrderResult> orders = new ArrayList<>();
   private final Set<Note> notes = new LinkedHashSet<>();
 
-  private Dependents clients = Dependents.UNKNOWN;
+  private AffectedClients clients = AffectedClients.UNKNOWN;
 
   /** The partitions whose groups and transactions were asked for. */
   private Set<TopicPartition> asked = Set.of();
@@ -88,8 +88,8 @@ final class ElectionRun implements AutoCloseable {
   }
 
   /** Records what the operator agreed to. */
-  void decide(Proposal proposal) {
-    clients = proposal.clients().orElse(Dependents.UNKNOWN);
+  void decide(ElectionProposal proposal) {
+    clients = proposal.clients().orElse(AffectedClients.UNKNOWN);
     asked =
         proposal.plan().elections().stream()
             .filter(one -> !one.losesNothing())
@@ -157,7 +157,7 @@ final class ElectionRun implements AutoCloseable {
     progress.accept(new ElectionProgress.Begun(change.file()));
     return new ExecutionListener() {
       @Override
-      public void onStep(Step step) {
+      public void onStep(Phase step) {
         progress.accept(new ElectionProgress.Reached(step));
       }
 
@@ -168,7 +168,7 @@ final class ElectionRun implements AutoCloseable {
             IncidentEvent.Settled.of(
                 result,
                 context.log().now(),
-                asked.contains(result.id()) ? clients : Dependents.UNKNOWN));
+                asked.contains(result.id()) ? clients : AffectedClients.UNKNOWN));
         IncidentEvent.Settled.divergence(result)
             .ifPresent(event -> add(new IncidentEvent.Repairs(event)));
         progress.accept(new ElectionProgress.Decided(result));
@@ -200,9 +200,9 @@ final class ElectionRun implements AutoCloseable {
     }
   }
 
-  Applied finish() {
+  ElectionOutcome finish() {
     checkpoint();
-    return new Applied(
+    return new ElectionOutcome(
         new RecoveryReport(
             List.copyOf(results.values()),
             orders,

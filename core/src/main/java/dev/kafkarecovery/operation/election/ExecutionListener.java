@@ -5,7 +5,7 @@ import dev.kafkarecovery.plan.ElectionResult;
 /** Told how a run goes, on the thread that runs it. */
 public interface ExecutionListener {
   /** The steps of an election. */
-  enum Step {
+  enum Phase {
     CHECKING,
     SAVING_RECORDS,
     ELECTING,
@@ -17,13 +17,13 @@ public interface ExecutionListener {
   ExecutionListener NONE =
       new ExecutionListener() {
         @Override
-        public void onStep(Step step) {}
+        public void onStep(Phase step) {}
 
         @Override
         public void onResult(ElectionResult result) {}
       };
 
-  void onStep(Step step);
+  void onStep(Phase step);
 
   void onResult(ElectionResult result);
 }

@@ -13,7 +13,7 @@ import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.common.Ticker;
 import dev.kafkarecovery.journal.file.Journal;
 import dev.kafkarecovery.operation.ExecutionSettings;
-import dev.kafkarecovery.operation.election.ExecutionListener.Step;
+import dev.kafkarecovery.operation.election.ExecutionListener.Phase;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.OrderResult;
@@ -220,7 +220,7 @@ public final class PlanExecutor {
       }
       List<PlannedElection> retry = new ArrayList<>();
       try {
-        listener.onStep(Step.CHECKING);
+        listener.onStep(Phase.CHECKING);
         snapshots.refresh(ids(open), ids(attempt == 0 ? coming : open));
         List<ReadyElection> ready = order(save(check(open)), retry, last);
         // Setting the orders may take long, as where the broker that took the request is silent.
@@ -294,7 +294,7 @@ public final class PlanExecutor {
   private List<ReadyElection> save(List<ReadyElection> ready) throws InterruptedException {
     List<ReadyElection> open = ready;
     for (int round = 0; saver.isPresent() && !open.isEmpty(); round++) {
-      listener.onStep(Step.SAVING_RECORDS);
+      listener.onStep(Phase.SAVING_RECORDS);
       Saved saved =
           saver
               .get()
@@ -351,10 +351,10 @@ public final class PlanExecutor {
       partitions.put(one.id(), one.partition());
     }
     Set<TopicPartition> earlier = sent.ids();
-    listener.onStep(Step.ELECTING);
+    listener.onStep(Phase.ELECTING);
     Map<TopicPartition, Answer> answers =
         requests.elect(elections, ids -> sent.add(ids, elections, partitions));
-    listener.onStep(Step.VERIFYING);
+    listener.onStep(Phase.VERIFYING);
     for (ReadyElection one : ready) {
       Answer answer = answers.getOrDefault(one.id(), SentElections.NO_ANSWER);
       sent.answered(one.id(), answer);

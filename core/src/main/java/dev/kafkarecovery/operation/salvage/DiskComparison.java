@@ -17,8 +17,8 @@ import dev.kafkarecovery.journal.SavedRanges;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.NodeLayout;
 import dev.kafkarecovery.operation.RecoveryContext;
-import dev.kafkarecovery.operation.salvage.CollectProposal.Tail;
-import dev.kafkarecovery.operation.salvage.CollectProposal.Unreadable;
+import dev.kafkarecovery.operation.salvage.SaveProposal.Tail;
+import dev.kafkarecovery.operation.salvage.SaveProposal.Unreadable;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecordSaver.Removal;
 import dev.kafkarecovery.plan.RecoveryPlanner;
@@ -49,7 +49,7 @@ import org.jspecify.annotations.Nullable;
 /** Proposes what to collect from the disks of stopped brokers, for the tool and the console. */
 public final class DiskComparison {
   /** How long brokers and disks may take to describe their logs. */
-  public static final Duration LOOK = Duration.ofSeconds(30);
+  public static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
   private record Reading(TopicPartition id, int leaderEpoch, Replica replica) {}
 
@@ -70,7 +70,7 @@ public final class DiskComparison {
    * What the leaders lack of these brokers' logs, and all that their start verdicts ask to save.
    * Adds their other configured directories to the disks.
    */
-  public synchronized CollectProposal propose(BrokerDisks disks, Set<Integer> brokers)
+  public synchronized SaveProposal propose(BrokerDisks disks, Set<Integer> brokers)
       throws InterruptedException {
     Map<Integer, String> unlisted = addConfiguredDirectories(disks, brokers);
     Set<TopicPartition> partitions = new HashSet<>();
@@ -82,7 +82,7 @@ public final class DiskComparison {
                 partitions.addAll(disk.folders().keySet());
               }
             });
-    ClusterSnapshot snapshot = context.cluster().snapshot(Targets.of(partitions), LOOK);
+    ClusterSnapshot snapshot = context.cluster().snapshot(Targets.of(partitions), READ_TIMEOUT);
     return withDifferences(compare(verify(snapshot), brokers, unlisted));
   }
 
@@ -93,7 +93,7 @@ public final class DiskComparison {
    */
   private Map<Integer, String> addConfiguredDirectories(BrokerDisks disks, Set<Integer> brokers)
       throws InterruptedException {
-    ClusterSnapshot snapshot = context.cluster().snapshot(Targets.of(Set.of()), LOOK);
+    ClusterSnapshot snapshot = context.cluster().snapshot(Targets.of(Set.of()), READ_TIMEOUT);
     Map<Integer, String> failures = new TreeMap<>();
     for (Broker broker : snapshot.down()) {
       if (!brokers.contains(broker.id())) {
@@ -107,12 +107,12 @@ public final class DiskComparison {
         failures.put(broker.id(), String.valueOf(e.getMessage()));
       }
     }
-    disks.locate(snapshot.brokers(), LOOK);
+    disks.locate(snapshot.brokers(), READ_TIMEOUT);
     return failures;
   }
 
   /** Compares the disks in a snapshot with the present or recommended leaders. */
-  CollectProposal compare(
+  SaveProposal compare(
       ClusterSnapshot snapshot, Set<Integer> brokers, Map<Integer, String> unlisted) {
     SavedRanges saved = new SavedRanges(context.log().history());
     List<Removal> removals = new ArrayList<>();
@@ -179,7 +179,7 @@ public final class DiskComparison {
         alone++;
       }
     }
-    return new CollectProposal(
+    return new SaveProposal(
         snapshot,
         brokers,
         removals,
@@ -205,7 +205,7 @@ public final class DiskComparison {
   }
 
   /** Adds what the start verdicts ask for, now or by the journals. */
-  private CollectProposal withDifferences(CollectProposal proposal) {
+  private SaveProposal withDifferences(SaveProposal proposal) {
     Map<TopicPartition, PartitionState> partitions = new TreeMap<>();
     for (PartitionState partition : proposal.snapshot().partitions()) {
       partitions.put(partition.id(), partition);

@@ -109,7 +109,8 @@ public final class RemoteComparison {
       Set<String> topics =
           segments.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
       CopiedSegments identified = copies.identifiedBy(metadata);
-      ClusterSnapshot snapshot = context.cluster().snapshot(Targets.of(ids), DiskComparison.LOOK);
+      ClusterSnapshot snapshot =
+          context.cluster().snapshot(Targets.of(ids), DiskComparison.READ_TIMEOUT);
       List<RemoteLoss> losses = new ArrayList<>();
       List<TopicPartition> uncompared = new ArrayList<>();
       for (PartitionState partition : snapshot.partitions()) {
@@ -193,7 +194,7 @@ public final class RemoteComparison {
       ids.add(new TopicPartition(RemoteMetadata.TOPIC, partition));
     }
     List<PartitionState> partitions =
-        context.cluster().snapshot(Targets.of(ids), DiskComparison.LOOK).partitions();
+        context.cluster().snapshot(Targets.of(ids), DiskComparison.READ_TIMEOUT).partitions();
     if (partitions.size() < ids.size()) {
       return new RemoteMetadata(
           List.of(),

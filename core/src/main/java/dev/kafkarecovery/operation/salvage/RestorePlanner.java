@@ -15,10 +15,10 @@ import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.TruncatedRange;
-import dev.kafkarecovery.salvage.restore.Obstacle;
-import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
 import dev.kafkarecovery.salvage.restore.PartitionReview;
 import dev.kafkarecovery.salvage.restore.PartitionReviewer;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import dev.kafkarecovery.salvage.restore.RestoreLock;
 import dev.kafkarecovery.salvage.restore.RestoreOptions;
 import dev.kafkarecovery.salvage.restore.RestoreTask;
@@ -76,9 +76,9 @@ public record RestorePlanner(RecoveryContext context) {
               PartitionReview review =
                   PartitionReviewer.review(client, task, context.log().journals().clock());
               reviews.add(review);
-              return review.obstacle();
+              return review.blocker();
             },
-            (task, obstacle) -> reviews.add(PartitionReview.closed(task, obstacle)));
+            (task, blocker) -> reviews.add(PartitionReview.closed(task, blocker)));
     return new RestoreProposal(
         options,
         reviews.stream()
@@ -168,7 +168,7 @@ public record RestorePlanner(RecoveryContext context) {
         (id, own) -> {
           String name = options.topic().orElse(id.topic());
           TopicInfo topic = topics.get(name);
-          // A source partition that no longer exists is an obstacle, and never another partition.
+          // A source partition that no longer exists is a blocker, and never another partition.
           int partition =
               topic == null || options.topic().isEmpty()
                   ? id.partition()
@@ -307,9 +307,9 @@ public record RestorePlanner(RecoveryContext context) {
   <T> T ask(String failure, RetryingClient.Attempt<T> request, BooleanSupplier stop) {
     try (TopicClient client = context.cluster().topicClient()) {
       return new RetryingClient(client, context.ticker(), stop).call(request);
-    } catch (Obstacle.Met met) {
+    } catch (RestoreBlocker.BlockedException met) {
       throw new ClusterException(
-          met.obstacle().cause() == Cause.PERMISSION
+          met.blocker().cause() == Cause.PERMISSION
               ? ClusterException.Kind.AUTHORIZATION
               : ClusterException.Kind.CONNECTION,
           failure + ": " + met.getMessage(),

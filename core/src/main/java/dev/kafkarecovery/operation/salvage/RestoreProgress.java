@@ -3,7 +3,7 @@ package dev.kafkarecovery.operation.salvage;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.Outcome;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
-import dev.kafkarecovery.salvage.restore.Obstacle;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker;
 import java.util.Map;
 import java.util.Optional;
 
@@ -13,19 +13,19 @@ import java.util.Optional;
  * @param acknowledged the records that all in-sync replicas have
  * @param last the record that was acknowledged last
  * @param throttled whether a quota has slowed it
- * @param obstacles the target partitions that did not get all their records
+ * @param blockers the target partitions that did not get all their records
  */
 public record RestoreProgress(
     long acknowledged,
     Optional<Position> last,
     boolean throttled,
-    Map<TopicPartition, Obstacle> obstacles)
+    Map<TopicPartition, RestoreBlocker> blockers)
     implements Outcome {
   public static final RestoreProgress NONE =
       new RestoreProgress(0, Optional.empty(), /* throttled= */ false, Map.of());
 
   @Override
   public boolean complete() {
-    return obstacles.isEmpty();
+    return blockers.isEmpty();
   }
 }

@@ -2,10 +2,10 @@ package dev.kafkarecovery.operation.salvage;
 
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.repairs.AffectedGroups;
-import dev.kafkarecovery.salvage.Fate;
-import dev.kafkarecovery.salvage.restore.Obstacle;
-import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.restore.PartitionReview;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import dev.kafkarecovery.salvage.restore.RestoreOptions;
 import dev.kafkarecovery.salvage.topics.Recognition;
 import java.util.EnumMap;
@@ -57,19 +57,19 @@ public record RestoreProposal(
   }
 
   /** See {@link PartitionReview#sending}. */
-  public Map<Fate, Long> sending() {
+  public Map<RecordStatus, Long> sending() {
     return sum(PartitionReview::sending);
   }
 
   /** See {@link PartitionReview#skipped}. */
-  public Map<Fate, Long> skipped() {
+  public Map<RecordStatus, Long> skipped() {
     return sum(PartitionReview::skipped);
   }
 
-  private Map<Fate, Long> sum(Function<PartitionReview, Map<Fate, Long>> counts) {
-    Map<Fate, Long> sum = new EnumMap<>(Fate.class);
+  private Map<RecordStatus, Long> sum(Function<PartitionReview, Map<RecordStatus, Long>> counts) {
+    Map<RecordStatus, Long> sum = new EnumMap<>(RecordStatus.class);
     partitions.forEach(
-        one -> counts.apply(one).forEach((fate, count) -> sum.merge(fate, count, Long::sum)));
+        one -> counts.apply(one).forEach((status, count) -> sum.merge(status, count, Long::sum)));
     return sum;
   }
 
@@ -80,10 +80,11 @@ public record RestoreProposal(
         .filter(one -> one.records() > 0)
         .forEach(
             one ->
-                one.fates()
+                one.statuses()
                     .forEach(
                         (source, ranges) -> {
-                          if (ranges.stream().anyMatch(range -> range.fate() == Fate.PENDING)) {
+                          if (ranges.stream()
+                              .anyMatch(range -> range.status() == RecordStatus.PENDING)) {
                             topics.add(source.topic());
                           }
                         }));
@@ -91,16 +92,16 @@ public record RestoreProposal(
   }
 
   /** The target partitions that cannot take all their records. */
-  public Map<TopicPartition, Obstacle> obstacles() {
-    Map<TopicPartition, Obstacle> obstacles = new TreeMap<>();
+  public Map<TopicPartition, RestoreBlocker> blockers() {
+    Map<TopicPartition, RestoreBlocker> blockers = new TreeMap<>();
     partitions.forEach(
-        one -> one.obstacle().ifPresent(why -> obstacles.put(one.task().target(), why)));
-    return obstacles;
+        one -> one.blocker().ifPresent(why -> blockers.put(one.task().target(), why)));
+    return blockers;
   }
 
-  /** Whether new timestamps would remove an obstacle. */
+  /** Whether new timestamps would remove a blocker. */
   public boolean needsNewTimestamps() {
-    return obstacles().values().stream()
+    return blockers().values().stream()
         .anyMatch(
             one ->
                 one.cause() == Cause.TIMESTAMP_EXPIRED || one.cause() == Cause.TIMESTAMP_REJECTED);

@@ -4,10 +4,10 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.Ticker;
 import dev.kafkarecovery.journal.IncidentEvent;
-import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
-import dev.kafkarecovery.salvage.restore.Obstacle;
+import dev.kafkarecovery.salvage.StatusRange;
 import dev.kafkarecovery.salvage.restore.PartitionRestorer;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker;
 import dev.kafkarecovery.salvage.restore.RestoreTask;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,7 +25,7 @@ final class RestoreRecorder implements PartitionRestorer.Listener {
   private final RestoreTask task;
   private final Consumer<List<IncidentEvent>> journal;
   private final RestoreTally progress;
-  private final Map<TopicPartition, List<FateRange>> unwritten = new HashMap<>();
+  private final Map<TopicPartition, List<StatusRange>> unwritten = new HashMap<>();
   private Deadline due;
 
   RestoreRecorder(
@@ -42,9 +42,9 @@ final class RestoreRecorder implements PartitionRestorer.Listener {
   /** An event for each source partition of a task. */
   static List<IncidentEvent> events(
       RestoreTask task,
-      Map<TopicPartition, List<FateRange>> fates,
+      Map<TopicPartition, List<StatusRange>> statuses,
       boolean running,
-      Optional<Obstacle> obstacle) {
+      Optional<RestoreBlocker> blocker) {
     return task.sources().stream()
         .<IncidentEvent>map(
             source ->
@@ -52,15 +52,15 @@ final class RestoreRecorder implements PartitionRestorer.Listener {
                     source.id(),
                     task.target().topic(),
                     source.directories().stream().map(Path::toString).toList(),
-                    fates.getOrDefault(source.id(), List.of()),
+                    statuses.getOrDefault(source.id(), List.of()),
                     running,
-                    obstacle.map(Obstacle::detail)))
+                    blocker.map(RestoreBlocker::detail)))
         .toList();
   }
 
   @Override
-  public void settled(TopicPartition source, List<FateRange> fates) {
-    unwritten.put(source, fates);
+  public void settled(TopicPartition source, List<StatusRange> statuses) {
+    unwritten.put(source, statuses);
   }
 
   @Override
@@ -73,7 +73,7 @@ final class RestoreRecorder implements PartitionRestorer.Listener {
     }
   }
 
-  void ended(Optional<Obstacle> obstacle) {
-    journal.accept(events(task, unwritten, /* running= */ false, obstacle));
+  void ended(Optional<RestoreBlocker> blocker) {
+    journal.accept(events(task, unwritten, /* running= */ false, blocker));
   }
 }

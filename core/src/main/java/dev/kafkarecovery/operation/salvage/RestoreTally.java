@@ -2,7 +2,7 @@ package dev.kafkarecovery.operation.salvage;
 
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
-import dev.kafkarecovery.salvage.restore.Obstacle;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
@@ -13,10 +13,10 @@ import java.util.function.Consumer;
 /** Adds up what the threads of a restore do, and tells each new sum. Thread-safe. */
 final class RestoreTally {
   private final Consumer<RestoreProgress> listener;
-  private final Map<TopicPartition, Obstacle> obstacles = new ConcurrentSkipListMap<>();
+  private final Map<TopicPartition, RestoreBlocker> blockers = new ConcurrentSkipListMap<>();
   private RestoreProgress now =
       new RestoreProgress(
-          0, Optional.empty(), /* throttled= */ false, Collections.unmodifiableMap(obstacles));
+          0, Optional.empty(), /* throttled= */ false, Collections.unmodifiableMap(blockers));
 
   RestoreTally(Consumer<RestoreProgress> listener) {
     this.listener = listener;
@@ -28,12 +28,12 @@ final class RestoreTally {
             now.acknowledged() + records,
             Optional.of(last),
             now.throttled() || !throttle.isZero(),
-            now.obstacles());
+            now.blockers());
     listener.accept(now);
   }
 
-  synchronized void stopped(TopicPartition target, Obstacle obstacle) {
-    obstacles.putIfAbsent(target, obstacle);
+  synchronized void stopped(TopicPartition target, RestoreBlocker blocker) {
+    blockers.putIfAbsent(target, blocker);
     listener.accept(now);
   }
 

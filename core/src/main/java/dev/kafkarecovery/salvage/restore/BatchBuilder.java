@@ -17,7 +17,7 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes a record batch of format v2. Kafka's own builder encodes every header key anew through a
+ * Writes a record batch of format v2. Kafka's own builder encodes every header key again through a
  * stream, which is slow with six headers on each record.
  */
 final class BatchBuilder {

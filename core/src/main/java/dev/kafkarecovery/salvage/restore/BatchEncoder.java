@@ -1,7 +1,7 @@
 package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.salvage.SalvagedRecord;
-import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import dev.kafkarecovery.salvage.restore.RestoreOptions.Timestamps;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -63,10 +63,10 @@ final class BatchEncoder {
   }
 
   /** Why the topic would not accept this record, or not keep it. */
-  Optional<Obstacle> refusal(SalvagedRecord record, long nowMs) {
+  Optional<RestoreBlocker> refusal(SalvagedRecord record, long nowMs) {
     if (rules.compacted() && record.key().isEmpty()) {
       return Optional.of(
-          new Obstacle(
+          new RestoreBlocker(
               Cause.NO_KEY,
               "the topic is compacted, and %s has no key".formatted(record.position())));
     }
@@ -75,7 +75,7 @@ final class BatchEncoder {
       ByteBuffer alone = encode(List.of(record), 0, 0, nowMs);
       if (!fits(alone)) {
         return Optional.of(
-            new Obstacle(
+            new RestoreBlocker(
                 Cause.TOO_LARGE,
                 "%s needs %d bytes, and %s is %d"
                     .formatted(record.position(), alone.remaining(), rules.sizeSetting(), limit)));

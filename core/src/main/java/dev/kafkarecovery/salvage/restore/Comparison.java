@@ -1,10 +1,10 @@
 package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
-import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,13 +41,13 @@ final class Comparison implements AutoCloseable {
             producerId);
   }
 
-  RecordJudge judge(RestoreTask.Source source) {
-    return new RecordJudge(task, source, outlines.getOrDefault(source.id(), List.of()), log);
+  RecordClassifier judge(RestoreTask.Source source) {
+    return new RecordClassifier(task, source, outlines.getOrDefault(source.id(), List.of()), log);
   }
 
   /** Whether newer values in the target must be preserved. */
   boolean guardsKeys() {
-    return rules.compacted() && !task.options().included().contains(Fate.NEWER_VALUE);
+    return rules.compacted() && !task.options().included().contains(RecordStatus.NEWER_VALUE);
   }
 
   /** Whether the target is read again before and after each batch. */
@@ -61,16 +61,16 @@ final class Comparison implements AutoCloseable {
   }
 
   /** Why a record that is to be sent stops its partition. */
-  Optional<Obstacle> obstacle(SalvagedRecord record, long nowMs) {
+  Optional<RestoreBlocker> blocker(SalvagedRecord record, long nowMs) {
     if (guardsKeys() && log.keys.of(record) == KeyVersions.Version.UNDECIDED) {
       return Optional.of(
-          new Obstacle(
+          new RestoreBlocker(
               Cause.RUNNING_TRANSACTION,
               "an open transaction has written the key of " + record.position()));
     }
     if (record.kind() == Kind.OPEN && log.markers.running(record)) {
       return Optional.of(
-          new Obstacle(
+          new RestoreBlocker(
               Cause.RUNNING_TRANSACTION,
               "the transaction of %s is still running".formatted(record.position())));
     }

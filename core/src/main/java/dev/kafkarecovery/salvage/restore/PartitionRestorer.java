@@ -2,13 +2,13 @@ package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.salvage.Fate;
-import dev.kafkarecovery.salvage.FateRange;
-import dev.kafkarecovery.salvage.FateRanges;
+import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
-import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import dev.kafkarecovery.salvage.StatusRange;
+import dev.kafkarecovery.salvage.StatusRanges;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Clock;
@@ -30,8 +30,8 @@ public final class PartitionRestorer {
 
   /** Follows a restore. */
   public interface Listener {
-    /** The fates of a source's records from its first one on, as far as they are settled. */
-    void settled(TopicPartition source, List<FateRange> fates);
+    /** The statuses of a source's records from its first one on, as far as they are settled. */
+    void settled(TopicPartition source, List<StatusRange> statuses);
 
     /** All in-sync replicas have acknowledged a batch that ends with this record. */
     void acknowledged(int records, Position last, Duration throttle);
@@ -50,7 +50,7 @@ public final class PartitionRestorer {
 
   // The tasks in the slot use the fields below and the writer.
 
-  private FateRanges fates = new FateRanges();
+  private StatusRanges statuses = new StatusRanges();
   private boolean lastWasSent;
   private Duration throttle = Duration.ZERO;
 
@@ -77,7 +77,7 @@ public final class PartitionRestorer {
    *
    * @return why not everything was written
    */
-  public static Optional<Obstacle> restore(
+  public static Optional<RestoreBlocker> restore(
       RetryingClient client,
       PartitionReview review,
       RestoreLock.Producer producer,
@@ -110,21 +110,21 @@ public final class PartitionRestorer {
                         client, comparison, writer, slot, producer.id(), clock, listener)
                     ::restore);
         return Optional.empty();
-      } catch (Obstacle.Met met) {
-        if (!TRANSIENT.contains(met.obstacle().cause())
+      } catch (RestoreBlocker.BlockedException met) {
+        if (!TRANSIENT.contains(met.blocker().cause())
             || attempt == ATTEMPTS
             || task.options().plain()) {
-          return Optional.of(met.obstacle());
+          return Optional.of(met.blocker());
         }
       } catch (SalvageException | KafkaException | UncheckedIOException e) {
-        return Optional.of(new Obstacle(Cause.LOCAL_FAILURE, String.valueOf(e.getMessage())));
+        return Optional.of(new RestoreBlocker(Cause.LOCAL_FAILURE, String.valueOf(e.getMessage())));
       }
     }
   }
 
   private void restore(RestoreTask.Source source) {
-    fates = new FateRanges();
-    try (RecordJudge judge = comparison.judge(source)) {
+    statuses = new StatusRanges();
+    try (RecordClassifier judge = comparison.judge(source)) {
       judge.forEachRecord(
           record -> {
             int more = BatchEncoder.weight(record);
@@ -139,22 +139,22 @@ public final class PartitionRestorer {
     }
   }
 
-  private void flush(RecordJudge judge) {
+  private void flush(RecordClassifier judge) {
     client.checkStop();
     if (comparison.watchesLog()) {
       awaitQuota();
       comparison.log.catchUp();
     }
     long nowMs = clock.millis();
-    List<Verdict> verdicts = new ArrayList<>(gathered.size());
+    List<RecordDecision> verdicts = new ArrayList<>(gathered.size());
     for (SalvagedRecord record : gathered) {
-      Verdict verdict = judge.judge(record);
-      Optional<Obstacle> obstacle =
-          verdict.send() ? comparison.obstacle(record, nowMs) : Optional.empty();
-      if (obstacle.isPresent()) {
+      RecordDecision verdict = judge.judge(record);
+      Optional<RestoreBlocker> blocker =
+          verdict.send() ? comparison.blocker(record, nowMs) : Optional.empty();
+      if (blocker.isPresent()) {
         write(verdicts);
         slot.await();
-        throw new Obstacle.Met(obstacle.get());
+        throw new RestoreBlocker.BlockedException(blocker.get());
       }
       verdicts.add(verdict);
     }
@@ -163,9 +163,9 @@ public final class PartitionRestorer {
     weight = 0;
   }
 
-  private void write(List<Verdict> verdicts) {
+  private void write(List<RecordDecision> verdicts) {
     List<SalvagedRecord> records =
-        verdicts.stream().filter(Verdict::send).map(Verdict::record).toList();
+        verdicts.stream().filter(RecordDecision::send).map(RecordDecision::record).toList();
     if (records.isEmpty()) {
       slot.await();
       settle(verdicts);
@@ -195,7 +195,7 @@ public final class PartitionRestorer {
     throttle = Duration.ZERO;
   }
 
-  private void send(ByteBuffer batch, List<SalvagedRecord> records, List<Verdict> verdicts) {
+  private void send(ByteBuffer batch, List<SalvagedRecord> records, List<RecordDecision> verdicts) {
     awaitQuota();
     TopicClient.Appended appended = writer.append(batch, () -> requireCurrent(records));
     throttle = appended.throttle();
@@ -219,7 +219,7 @@ public final class PartitionRestorer {
     if (comparison.watchesLog()) {
       comparison.log.catchUp();
       if (comparison.outOfOrder() || (comparison.guardsKeys() && outdated(records) > 0)) {
-        throw new Obstacle.Met(
+        throw new RestoreBlocker.BlockedException(
             Cause.LOG_CHANGED, "its keys keep changing while a batch is retried");
       }
     }
@@ -231,14 +231,14 @@ public final class PartitionRestorer {
     if (baseOffset >= scanned && !comparison.log.skip(baseOffset, records.size())) {
       comparison.log.readUpTo(baseOffset);
       if (comparison.outOfOrder()) {
-        throw new Obstacle.Met(
+        throw new RestoreBlocker.BlockedException(
             Cause.BROKE_ORDER,
             "its application wrote offsets %d-%d just before older records were restored at offsets %d-%d"
                 .formatted(scanned, baseOffset - 1, baseOffset, baseOffset + records.size() - 1));
       }
       long hits = comparison.guardsKeys() ? outdated(records) : 0;
       if (hits > 0) {
-        throw new Obstacle.Met(
+        throw new RestoreBlocker.BlockedException(
             Cause.OVERWROTE_NEWER_VALUE,
             "%d of the records restored at offsets %d-%d replaced values written just before, at offsets %d-%d"
                 .formatted(
@@ -247,17 +247,17 @@ public final class PartitionRestorer {
     }
   }
 
-  private void settle(List<Verdict> verdicts) {
-    for (Verdict verdict : verdicts) {
+  private void settle(List<RecordDecision> verdicts) {
+    for (RecordDecision verdict : verdicts) {
       if (verdict.send() != lastWasSent) {
         // The journal subtracts these ranges from those of the review, which break here too.
-        fates.split();
+        statuses.split();
         lastWasSent = verdict.send();
       }
-      verdict.addTo(fates, verdict.send() ? Fate.RESTORED : verdict.fate());
+      verdict.addTo(statuses, verdict.send() ? RecordStatus.RESTORED : verdict.status());
     }
     if (!verdicts.isEmpty()) {
-      listener.settled(verdicts.get(0).record().position().partition(), fates.toList());
+      listener.settled(verdicts.get(0).record().position().partition(), statuses.toList());
     }
   }
 }

@@ -1,13 +1,13 @@
 package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.salvage.Fate;
-import dev.kafkarecovery.salvage.FateRange;
-import dev.kafkarecovery.salvage.FateRanges;
+import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SavedRange;
-import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import dev.kafkarecovery.salvage.StatusRange;
+import dev.kafkarecovery.salvage.StatusRanges;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import dev.kafkarecovery.salvage.topics.TopicKind;
 import dev.kafkarecovery.salvage.topics.TopicRecord;
 import java.nio.ByteBuffer;
@@ -30,10 +30,10 @@ public final class PartitionReviewer {
   private final RestoreTask task;
   private final Comparison comparison;
   private final long nowMs;
-  private final Map<Fate, Long> sending = new EnumMap<>(Fate.class);
-  private final Map<Fate, Long> skipped = new EnumMap<>(Fate.class);
+  private final Map<RecordStatus, Long> sending = new EnumMap<>(RecordStatus.class);
+  private final Map<RecordStatus, Long> skipped = new EnumMap<>(RecordStatus.class);
   private final List<PartitionReview.Sample> samples = new ArrayList<>();
-  private Optional<Obstacle> obstacle = Optional.empty();
+  private Optional<RestoreBlocker> blocker = Optional.empty();
   private long blocked;
   private long renewed;
 
@@ -48,11 +48,11 @@ public final class PartitionReviewer {
     if (unverified.topic().isEmpty()) {
       return PartitionReview.closed(
           unverified,
-          new Obstacle(
+          new RestoreBlocker(
               Cause.NO_TOPIC,
               "there is no topic '%s', or no DESCRIBE permission on it".formatted(target.topic())));
     }
-    Optional<Obstacle> closed = new TopicRules(unverified.topic().get()).closed(target);
+    Optional<RestoreBlocker> closed = new TopicRules(unverified.topic().get()).closed(target);
     if (closed.isPresent()) {
       return PartitionReview.closed(unverified, closed.get());
     }
@@ -61,40 +61,40 @@ public final class PartitionReviewer {
       task = unverified.verified();
     } catch (SalvageException e) {
       return PartitionReview.closed(
-          unverified, new Obstacle(Cause.DAMAGED_FILE, String.valueOf(e.getMessage())));
+          unverified, new RestoreBlocker(Cause.DAMAGED_FILE, String.valueOf(e.getMessage())));
     }
     try (Comparison comparison = new Comparison(client, task, OptionalLong.empty())) {
       comparison.log.scan(clock.millis());
       return new PartitionReviewer(task, comparison, clock.millis()).review(client);
-    } catch (Obstacle.Met met) {
-      return PartitionReview.closed(task, met.obstacle());
+    } catch (RestoreBlocker.BlockedException met) {
+      return PartitionReview.closed(task, met.blocker());
     } catch (SalvageException | KafkaException e) {
       return PartitionReview.closed(
-          task, new Obstacle(Cause.LOCAL_FAILURE, String.valueOf(e.getMessage())));
+          task, new RestoreBlocker(Cause.LOCAL_FAILURE, String.valueOf(e.getMessage())));
     }
   }
 
   private PartitionReview review(RetryingClient client) {
-    Map<TopicPartition, List<FateRange>> fates = new TreeMap<>();
+    Map<TopicPartition, List<StatusRange>> statuses = new TreeMap<>();
     long bytes = 0;
     for (RestoreTask.Source source : task.sources()) {
-      FateRanges ranges = new FateRanges();
-      try (RecordJudge judge = comparison.judge(source)) {
+      StatusRanges ranges = new StatusRanges();
+      try (RecordClassifier judge = comparison.judge(source)) {
         long copies =
             judge.forEachRecord(
                 record -> {
                   client.checkStop();
-                  Verdict verdict = judge.judge(record);
-                  verdict.addTo(ranges, verdict.send() ? Fate.PENDING : verdict.fate());
+                  RecordDecision verdict = judge.judge(record);
+                  verdict.addTo(ranges, verdict.send() ? RecordStatus.PENDING : verdict.status());
                   if (task.selects(record.broker())) {
                     count(verdict);
                   }
                 });
         if (copies > 0 && task.options().broker().isEmpty()) {
-          skipped.merge(Fate.DUPLICATE, copies, Long::sum);
+          skipped.merge(RecordStatus.DUPLICATE, copies, Long::sum);
         }
       }
-      fates.put(source.id(), ranges.toList());
+      statuses.put(source.id(), ranges.toList());
       bytes += source.salvage().ranges().stream().mapToLong(SavedRange::bytes).max().orElse(0);
     }
     return new PartitionReview(
@@ -102,24 +102,24 @@ public final class PartitionReviewer {
         sending,
         skipped,
         OptionalLong.of(blocked),
-        obstacle,
+        blocker,
         renewed,
         !sending.isEmpty() && bytes > comparison.rules.retentionBytes(),
-        fates,
+        statuses,
         samples);
   }
 
-  private void count(Verdict verdict) {
+  private void count(RecordDecision verdict) {
     SalvagedRecord record = verdict.record();
     if (verdict.send()) {
-      obstacle = obstacle.isPresent() ? obstacle : comparison.obstacle(record, nowMs);
-      if (obstacle.isPresent()) {
+      blocker = blocker.isPresent() ? blocker : comparison.blocker(record, nowMs);
+      if (blocker.isPresent()) {
         blocked++;
         return;
       }
       renewed += comparison.encoder.renews(record, nowMs) ? 1 : 0;
     }
-    if ((verdict.send() ? sending : skipped).merge(verdict.fate(), 1L, Long::sum) <= SAMPLES) {
+    if ((verdict.send() ? sending : skipped).merge(verdict.status(), 1L, Long::sum) <= SAMPLES) {
       samples.add(
           new PartitionReview.Sample(
               record.position(),
@@ -127,7 +127,7 @@ public final class PartitionReviewer {
               beginning(record.key()),
               secret(record) ? Optional.empty() : beginning(record.value()),
               secret(record),
-              verdict.fate(),
+              verdict.status(),
               verdict.send()));
     }
   }

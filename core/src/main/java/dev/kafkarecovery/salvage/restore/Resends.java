@@ -1,6 +1,6 @@
 package dev.kafkarecovery.salvage.restore;
 
-import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
@@ -81,23 +81,23 @@ final class Resends implements AutoCloseable {
    *
    * @return RESENT, POSSIBLY_RESENT, or PENDING for a record that the leader lacks
    */
-  Fate judge(SalvagedRecord record) {
+  RecordStatus judge(SalvagedRecord record) {
     if (!matched) {
-      return Fate.PENDING;
+      return RecordStatus.PENDING;
     }
     Fingerprint content = Fingerprint.of(record);
     boolean equalContent = amongTheLast(content);
     if (record.producerId() >= 0) {
       boolean inNewEpoch = amongTheLast(content.createdAs(record)) && record.kind() == Kind.PLAIN;
       if (inNewEpoch || tally(content.sentAs(record)) != 0) {
-        return Fate.RESENT;
+        return RecordStatus.RESENT;
       }
       if (nextSequences.get(record.producerId(), record.producerEpoch()) > record.sequence()) {
         // The same session went on, and a retry would have kept its sequence.
-        return Fate.PENDING;
+        return RecordStatus.PENDING;
       }
     }
-    return equalContent ? Fate.POSSIBLY_RESENT : Fate.PENDING;
+    return equalContent ? RecordStatus.POSSIBLY_RESENT : RecordStatus.PENDING;
   }
 
   /** Counts a salvaged record off; true if the leader has as many as were left. */

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.salvage.restore;
 
-import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -18,7 +18,7 @@ import java.util.Set;
 public record RestoreOptions(
     Optional<String> topic,
     OptionalInt broker,
-    Set<Fate> included,
+    Set<RecordStatus> included,
     Timestamps timestamps,
     boolean plain,
     Optional<Position> resumeAfter,
@@ -38,7 +38,7 @@ public record RestoreOptions(
   }
 
   /** Everything goes back into its source partition. */
-  public static RestoreOptions intoSource(Set<Fate> included, Timestamps timestamps) {
+  public static RestoreOptions intoSource(Set<RecordStatus> included, Timestamps timestamps) {
     return new RestoreOptions(
         Optional.empty(),
         OptionalInt.empty(),
@@ -53,7 +53,7 @@ public record RestoreOptions(
     return new RestoreOptions(topic, broker, included, other, plain, resumeAfter, choices);
   }
 
-  public RestoreOptions including(Set<Fate> other) {
+  public RestoreOptions including(Set<RecordStatus> other) {
     return new RestoreOptions(topic, broker, other, timestamps, plain, resumeAfter, choices);
   }
 

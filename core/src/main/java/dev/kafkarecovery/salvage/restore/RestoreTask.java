@@ -2,10 +2,10 @@ package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.cluster.TopicClient.TopicInfo;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
+import dev.kafkarecovery.salvage.StatusRange;
 import dev.kafkarecovery.salvage.topics.Recognition;
 import dev.kafkarecovery.salvage.topics.TopicKind;
 import java.nio.file.Path;
@@ -39,7 +39,7 @@ public record RestoreTask(
    * @param restored what earlier runs wrote to the target topic
    */
   public record Source(
-      TopicPartition id, Salvage salvage, Set<Integer> outages, List<FateRange> restored) {
+      TopicPartition id, Salvage salvage, Set<Integer> outages, List<StatusRange> restored) {
     public List<Path> directories() {
       return salvage.ranges().stream()
           .map(saved -> saved.home(salvage.directory()).toAbsolutePath())
@@ -78,7 +78,7 @@ public record RestoreTask(
         .findFirst();
   }
 
-  /** Whether the records go back into a topic of their name that was created anew. */
+  /** Whether the records go back into a topic of their name that was created again. */
   public boolean recreated() {
     return options.topic().isEmpty() && topic.isPresent() && home().isEmpty();
   }

@@ -2,7 +2,7 @@ package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.TopicClient;
-import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,13 +22,13 @@ public final class RestoreWorkers {
   /** The work on one partition. */
   public interface Job<T> {
     /** Does it; returns what stopped it. */
-    Optional<Obstacle> run(RetryingClient client, T item);
+    Optional<RestoreBlocker> run(RetryingClient client, T item);
   }
 
   private final Cluster cluster;
   private final int threads;
   private final BooleanSupplier stop;
-  private final Map<OptionalInt, Obstacle> unreachable = new ConcurrentHashMap<>();
+  private final Map<OptionalInt, RestoreBlocker> unreachable = new ConcurrentHashMap<>();
   private volatile boolean abandoned;
 
   public RestoreWorkers(Cluster cluster, int threads, BooleanSupplier stop) {
@@ -43,7 +43,10 @@ public final class RestoreWorkers {
    * @param skipped told of each item that is not begun, and why
    */
   public <T> void run(
-      List<T> items, Function<T, RestoreTask> task, Job<T> job, BiConsumer<T, Obstacle> skipped)
+      List<T> items,
+      Function<T, RestoreTask> task,
+      Job<T> job,
+      BiConsumer<T, RestoreBlocker> skipped)
       throws InterruptedException {
     Queue<T> queue = new ConcurrentLinkedQueue<>(items);
     Runnable work =
@@ -52,16 +55,16 @@ public final class RestoreWorkers {
             RetryingClient client = new RetryingClient(topics, cluster.ticker(), stop);
             for (T item = queue.poll(); item != null; item = queue.poll()) {
               OptionalInt leader = task.apply(item).leader();
-              Obstacle known =
+              RestoreBlocker known =
                   stop.getAsBoolean()
-                      ? new Obstacle(Cause.STOPPED, "it was interrupted")
+                      ? new RestoreBlocker(Cause.STOPPED, "it was interrupted")
                       : unreachable.get(leader);
               if (known != null) {
                 skipped.accept(item, known);
               } else {
                 job.run(client, item)
-                    .filter(obstacle -> obstacle.cause() == Cause.UNREACHABLE)
-                    .ifPresent(obstacle -> unreachable.put(leader, obstacle));
+                    .filter(blocker -> blocker.cause() == Cause.UNREACHABLE)
+                    .ifPresent(blocker -> unreachable.put(leader, blocker));
               }
             }
           }

@@ -2,8 +2,8 @@ package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.BatchRecords;
-import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.SalvagedRecord;
+import dev.kafkarecovery.salvage.StatusRange;
 import java.util.List;
 import java.util.OptionalLong;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -22,18 +22,18 @@ public final class RestoredRun {
    * @param restored the journal's account of what was restored
    * @return the offset after all restored records that it had read; empty if any other record lies
    *     before one of them, or if there are none or too many
-   * @throws Obstacle.Met if the log cannot be read
+   * @throws RestoreBlocker.Met if the log cannot be read
    */
   public static OptionalLong end(
       RetryingClient client,
       TopicPartition id,
       long commit,
       long readUpTo,
-      List<FateRange> restored) {
+      List<StatusRange> restored) {
     long atMost =
         restored.stream()
             .filter(range -> range.fromOffset() < readUpTo)
-            .mapToLong(FateRange::records)
+            .mapToLong(StatusRange::records)
             .sum();
     if (atMost == 0 || atMost > MAX_RECORDS) {
       return OptionalLong.empty();
@@ -72,10 +72,10 @@ public final class RestoredRun {
     return OptionalLong.empty();
   }
 
-  private static long before(List<FateRange> restored, long offset) {
+  private static long before(List<StatusRange> restored, long offset) {
     return restored.stream()
         .filter(range -> range.toOffset() <= offset)
-        .mapToLong(FateRange::records)
+        .mapToLong(StatusRange::records)
         .sum();
   }
 

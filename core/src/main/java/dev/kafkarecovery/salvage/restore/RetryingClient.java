@@ -7,12 +7,15 @@ import dev.kafkarecovery.common.Backoff;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.Ticker;
 import dev.kafkarecovery.salvage.SalvageException;
-import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.producer.ProducerConfig;
 
-/** Repeats requests that fail for a transient reason. Gives up with an {@link Obstacle.Met}. */
+/**
+ * Repeats requests that fail for a transient reason. Gives up with an {@link
+ * RestoreBlocker.BlockedException}.
+ */
 public final class RetryingClient {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
   private static final Backoff RETRIES = new Backoff(50, 1_000);
@@ -52,7 +55,7 @@ public final class RetryingClient {
         return attempt.with(client);
       } catch (Failure failure) {
         if (failure.answer().status() == Answer.Status.REFUSED || deadline.passed()) {
-          throw new Obstacle.Met(Obstacle.of(failure));
+          throw new RestoreBlocker.BlockedException(RestoreBlocker.of(failure));
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -77,7 +80,7 @@ public final class RetryingClient {
 
   void checkStop() {
     if (stop.getAsBoolean() || Thread.currentThread().isInterrupted()) {
-      throw new Obstacle.Met(Cause.STOPPED, "it was interrupted");
+      throw new RestoreBlocker.BlockedException(Cause.STOPPED, "it was interrupted");
     }
   }
 }

@@ -2,7 +2,7 @@ package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
@@ -63,10 +63,12 @@ final class SequencedWriter {
             .filter(
                 written -> !OriginHeaders.positions(written).equals(OriginHeaders.positions(batch)))
             .isPresent()) {
-      throw new Obstacle.Met(Cause.LOG_CHANGED, "another restore wrote to it at offset " + offset);
+      throw new RestoreBlocker.BlockedException(
+          Cause.LOG_CHANGED, "another restore wrote to it at offset " + offset);
     }
     if (offset < floor) {
-      throw new Obstacle.Met(Cause.LOG_CHANGED, "its log was truncated to offset " + offset);
+      throw new RestoreBlocker.BlockedException(
+          Cause.LOG_CHANGED, "its log was truncated to offset " + offset);
     }
     contested = false;
     floor = offset + batch.nextOffset();
@@ -80,7 +82,8 @@ final class SequencedWriter {
       // A broker expires producers by their records' timestamps, so it may not know a repetition.
       long end = topics.logEnd(partition);
       if (end < floor) {
-        throw new Obstacle.Met(Cause.LOG_CHANGED, "its log was truncated to offset " + end);
+        throw new RestoreBlocker.BlockedException(
+            Cause.LOG_CHANGED, "its log was truncated to offset " + end);
       }
       Optional<RecordBatch> written = find(floor, end);
       if (written.isPresent()) {

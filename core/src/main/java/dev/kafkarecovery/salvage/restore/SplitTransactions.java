@@ -9,7 +9,7 @@ import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.TransactionHeads;
 import dev.kafkarecovery.salvage.TransactionOutcomes;
 import dev.kafkarecovery.salvage.TruncatedRange;
-import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -86,7 +86,7 @@ final class SplitTransactions {
   /** Throws while such a transaction may hang, because its first records must come first. */
   void requireEnded() {
     if (blockedFrom.isPresent()) {
-      throw new Obstacle.Met(
+      throw new RestoreBlocker.BlockedException(
           Cause.HANGING_TRANSACTION,
           "a transaction is open since offset %d, and the election truncated a commit marker"
               .formatted(blockedFrom.getAsLong()));

@@ -193,8 +193,9 @@ final class TargetLog implements AutoCloseable {
         .forEach(
             (epoch, seen) -> {
               if (client.call(topics -> topics.epochEnd(id, epoch)).orElse(seen) < seen) {
-                throw new Obstacle.Met(
-                    Obstacle.Cause.LOG_CHANGED, "its log was truncated before offset " + seen);
+                throw new RestoreBlocker.BlockedException(
+                    RestoreBlocker.Cause.LOG_CHANGED,
+                    "its log was truncated before offset " + seen);
               }
             });
   }

@@ -3,7 +3,7 @@ package dev.kafkarecovery.salvage.restore;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicClient.TopicInfo;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import dev.kafkarecovery.salvage.restore.RestoreOptions.Timestamps;
 import java.time.Duration;
 import java.util.Optional;
@@ -102,24 +102,24 @@ final class TopicRules {
   }
 
   /** Why this user cannot restore to a partition with acks=all now. */
-  Optional<Obstacle> closed(TopicPartition id) {
+  Optional<RestoreBlocker> closed(TopicPartition id) {
     if (!topic.denied().isEmpty()) {
       return Optional.of(
-          new Obstacle(
+          new RestoreBlocker(
               Cause.PERMISSION,
               "missing %s permission on topic %s"
                   .formatted(String.join(" and ", topic.denied()), id.topic())));
     }
     if (id.partition() >= topic.partitions().size()) {
       return Optional.of(
-          new Obstacle(
+          new RestoreBlocker(
               Cause.NO_PARTITION,
               "its topic was recreated, and its last partition is now %d"
                   .formatted(topic.partitions().size() - 1)));
     }
     TopicClient.PartitionInfo partition = topic.partitions().get(id.partition());
     if (partition.leader().isEmpty()) {
-      return Optional.of(new Obstacle(Cause.NO_LEADER, "it has no leader"));
+      return Optional.of(new RestoreBlocker(Cause.NO_LEADER, "it has no leader"));
     }
     int needed =
         Math.min(
@@ -128,14 +128,14 @@ final class TopicRules {
                 topic.config().getOrDefault(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, "1")));
     return partition.inSync() < needed
         ? Optional.of(
-            new Obstacle(
+            new RestoreBlocker(
                 Cause.BELOW_MIN_ISR,
                 "%d of %d required in-sync replicas".formatted(partition.inSync(), needed)))
         : Optional.empty();
   }
 
   /** Why a record cannot keep its timestamp. */
-  Optional<Obstacle> unfit(long timestampMs, long nowMs, Timestamps mode) {
+  Optional<RestoreBlocker> unfit(long timestampMs, long nowMs, Timestamps mode) {
     if (!createTime || timestampMs < 0) {
       return Optional.empty();
     }
@@ -146,13 +146,13 @@ final class TopicRules {
         ? age > withMargin(before.ms()) || -age > after.ms()
         : age > before.ms()) {
       return Optional.of(
-          new Obstacle(
+          new RestoreBlocker(
               Cause.TIMESTAMP_REJECTED,
               (age > 0 ? before : after) + " rejects the original timestamps"));
     }
     return mode != Timestamps.KEEP && age > withMargin(retentionMs)
         ? Optional.of(
-            new Obstacle(
+            new RestoreBlocker(
                 Cause.TIMESTAMP_EXPIRED,
                 "retention.ms="
                     + retentionMs

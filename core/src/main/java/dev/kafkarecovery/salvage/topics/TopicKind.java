@@ -20,23 +20,23 @@ public enum TopicKind {
               + "|commit-.*\\n\\{\"tasks\":\\d+\\}"
               + "|target-state-.*\\n\\{\"state\":\"(STARTED|PAUSED)\""
               + "|session-key\\n\\{\"key\":.*\"creation-timestamp\""),
-      Step.RESTART_WORKERS,
-      Step.REPEAT_CONNECTOR_CHANGES),
+      OwnerTask.RESTART_WORKERS,
+      OwnerTask.REPEAT_CONNECTOR_CHANGES),
   CONNECT_OFFSETS(
       Policy.WITHHOLD,
       Proof.RECORDS_IF_COMPACTED,
       "(.*[-_.])?connect([-_.].*)?[-_.]offsets?|mm2-offsets\\..+\\.internal",
       "",
       RecordShape.text("(\\{\"schema\":null,\"payload\":)?\\[\"[^\"]+\",(\\{|null)", "^\\{"),
-      Step.RESTART_WORKERS,
-      Step.EXPECT_RESENDS),
+      OwnerTask.RESTART_WORKERS,
+      OwnerTask.EXPECT_RESENDS),
   CONNECT_STATUS(
       Policy.WITHHOLD,
       Proof.RECORDS_IF_COMPACTED,
       "(.*[-_.])?connect([-_.].*)?[-_.]status(es)?|mm2-status\\..+\\.internal",
       "",
       RecordShape.text("status-(connector|task|topic)-", "\"(worker_id|discoverTimestamp)\""),
-      Step.RESTART_WORKERS),
+      OwnerTask.RESTART_WORKERS),
   STREAMS_CHANGELOG(Policy.WITHHOLD, Proof.GROUP, ".+-.+-changelog", "", RecordShape.ANY),
   STREAMS_REPARTITION(Policy.WITHHOLD, Proof.GROUP, ".+-.+-repartition", "", RecordShape.ANY),
   MIRROR_OFFSET_SYNCS(
@@ -45,14 +45,14 @@ public enum TopicKind {
       "mm2-offset-syncs[-_.].+[-_.]internal",
       "",
       RecordShape.struct(1, Integer.BYTES),
-      Step.RESTART_MIRROR),
+      OwnerTask.RESTART_MIRROR),
   MIRROR_CHECKPOINTS(
       Policy.WITHHOLD,
       Proof.NAME,
       ".+[-_.]checkpoints[-_.]internal",
       "",
       RecordShape.struct(2, Integer.BYTES),
-      Step.RESTART_MIRROR),
+      OwnerTask.RESTART_MIRROR),
   MIRROR_HEARTBEATS(
       Policy.WITHHOLD, Proof.NAME_AND_RECORDS, "(.+\\.)?heartbeats", "", RecordShape.struct(2, 0)),
   SCHEMA_REGISTRY(
@@ -61,8 +61,8 @@ public enum TopicKind {
       "_schemas",
       "\\{.*\"keytype\":\\s*\"NOOP\"",
       RecordShape.text("\\{(?=.*\"magic\":).*\"keytype\":\\s*\"[A-Z_]+\""),
-      Step.RESTART_REGISTRY,
-      Step.REGISTER_SCHEMAS_AGAIN),
+      OwnerTask.RESTART_REGISTRY,
+      OwnerTask.REGISTER_SCHEMAS_AGAIN),
   SCHEMA_HISTORY(
       Policy.IN_ORDER,
       Proof.RECORDS,
@@ -70,7 +70,7 @@ public enum TopicKind {
       "",
       RecordShape.text(
           "$", "\"source\"\\s*:\\s*\\{", "\"position\"\\s*:\\s*\\{", "\"(ddl|tableChanges)\"\\s*:"),
-      Step.RECOVER_SCHEMA_HISTORY);
+      OwnerTask.RECOVER_SCHEMA_HISTORY);
 
   /** What a restore does with a topic's records. */
   public enum Policy {
@@ -82,7 +82,7 @@ public enum TopicKind {
   }
 
   /** What an application's owners do after its topic has lost records. */
-  public enum Step {
+  public enum OwnerTask {
     RESTART_WORKERS(false),
     REPEAT_CONNECTOR_CHANGES(true),
     EXPECT_RESENDS(true),
@@ -93,7 +93,7 @@ public enum TopicKind {
 
     private final boolean onlyIfMissing;
 
-    Step(boolean onlyIfMissing) {
+    OwnerTask(boolean onlyIfMissing) {
       this.onlyIfMissing = onlyIfMissing;
     }
   }
@@ -123,7 +123,7 @@ public enum TopicKind {
   private final Optional<Pattern> unorderedKey;
 
   @SuppressWarnings("ImmutableEnumChecker") // It is made by List.of.
-  private final List<Step> steps;
+  private final List<OwnerTask> steps;
 
   /**
    * @param unorderedKey how the keys begin whose place in the log does not matter; empty if none
@@ -134,7 +134,7 @@ public enum TopicKind {
       String usualName,
       String unorderedKey,
       RecordShape shape,
-      Step... steps) {
+      OwnerTask... steps) {
     this.policy = policy;
     this.proof = proof;
     this.usualName = Pattern.compile(usualName);
@@ -192,7 +192,7 @@ public enum TopicKind {
    *
    * @param missing whether any lost record is not back in the topic
    */
-  public List<Step> steps(boolean missing) {
+  public List<OwnerTask> steps(boolean missing) {
     return steps.stream().filter(step -> missing || !step.onlyIfMissing).toList();
   }
 

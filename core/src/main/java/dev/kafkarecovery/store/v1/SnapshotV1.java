@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.EpochEnd;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.SnapshotExtras;
@@ -49,10 +49,10 @@ public record SnapshotV1(
   }
 
   record Problem(String subject, String sentence) {
-    Gap convert() {
+    MissingEvidence convert() {
       return subject.equals("hidden topics")
-          ? new Gap(Gap.Kind.HIDDEN_TOPICS, "", sentence)
-          : new Gap(Gap.Kind.OTHER, subject, sentence);
+          ? new MissingEvidence(MissingEvidence.Kind.HIDDEN_TOPICS, "", sentence)
+          : new MissingEvidence(MissingEvidence.Kind.OTHER, subject, sentence);
     }
   }
 

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.RepairRig;
-import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.cluster.AffectedClients;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,7 +75,7 @@ final class RepeatedCheckTest {
         rig.kafka.shares.add(group);
       }
     }
-    rig.cluster.commit(new Dependents(Map.of(ORDERS, known), Map.of(), /* complete= */ true));
+    rig.cluster.commit(new AffectedClients(Map.of(ORDERS, known), Map.of(), /* complete= */ true));
     if (random.nextInt(4) == 0) {
       rig.cluster.lead(ORDERS, OptionalInt.of(1));
     } else {

@@ -117,7 +117,7 @@ final class QuorumPlannerTest {
     assertStep(plan(2, 3), Kind.PREPARE, 2);
     QuorumState state = plan(2, 3).state().orElseThrow();
     assertThat(state.emptyBroker(2)).isTrue();
-    assertThat(state.foreignLogs(2)).containsExactly(FakeQuorum.ORDERS);
+    assertThat(state.logsOfOtherQuorums(2)).containsExactly(FakeQuorum.ORDERS);
   }
 
   @Test

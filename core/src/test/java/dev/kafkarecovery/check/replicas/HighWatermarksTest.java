@@ -67,7 +67,7 @@ final class HighWatermarksTest {
     rig.cluster.put(
         partition("orders", 1).alive(1, "0:9").alive(2, "0:9").alive(5, "0:1").isr(1, 2).leader(1));
     rig.kafka.stalled.add(new TopicPartition("orders", 1));
-    assertThat(apply(MinIsrWorkflow.advanceOnly(rig.context(), rig.check(), topic -> true)))
+    assertThat(apply(MinIsrRepair.advanceOnly(rig.context(), rig.check(), topic -> true)))
         .containsExactly("DONE orders-1 advance the high watermark");
     assertThat(rig.kafka.settings).isEmpty();
   }

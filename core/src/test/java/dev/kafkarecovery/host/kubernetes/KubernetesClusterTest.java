@@ -183,7 +183,7 @@ final class KubernetesClusterTest {
             "'conditions':[{'type':'PodScheduled','status':'False','message':'unbound claim'}]");
     PodStatus status = new PodStatus(pod, List.of(), NOW);
     assertThat(status.state()).isEqualTo(NodePod.State.WAITING);
-    assertThat(status.history().obstacle()).isEqualTo("unbound claim");
+    assertThat(status.history().blocker()).isEqualTo("unbound claim");
   }
 
   @ParameterizedTest

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.EpochEnd;
-import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.LogChunk;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -41,7 +41,7 @@ final class BrokerDisksTest {
 
   @TempDir Path folder;
   private DiskFolder disk;
-  private final List<Gap> gaps = new ArrayList<>();
+  private final List<MissingEvidence> gaps = new ArrayList<>();
 
   @BeforeEach
   void make_a_disk() throws Exception {
@@ -179,7 +179,7 @@ final class BrokerDisksTest {
     }
     assertThat(log().endOffset()).isEqualTo(80);
     assertThat(gaps)
-        .extracting(Gap::detail)
+        .extracting(MissingEvidence::detail)
         .singleElement()
         .asString()
         .contains("damaged: ", P.toString());
@@ -243,7 +243,11 @@ final class BrokerDisksTest {
     Replica replica = replica(open(), Set.of());
     assertThat(replica.state()).isEqualTo(Replica.State.FENCED);
     assertThat(replica.log().isUnknown(Reason.FAILED)).isTrue();
-    assertThat(gaps).extracting(Gap::detail).singleElement().asString().contains(P.toString());
+    assertThat(gaps)
+        .extracting(MissingEvidence::detail)
+        .singleElement()
+        .asString()
+        .contains(P.toString());
   }
 
   @Test
@@ -252,7 +256,9 @@ final class BrokerDisksTest {
     BrokerDisks disks = open();
     assertThat(replica(disks, Set.of()).log().isKnown()).isTrue();
     assertThat(replica(disks, Set.of(3)).log().isKnown()).isFalse();
-    assertThat(gaps).extracting(Gap::detail).containsExactly("it is live and is queried directly");
+    assertThat(gaps)
+        .extracting(MissingEvidence::detail)
+        .containsExactly("it is live and is queried directly");
     assertThat(disks.readLog(P, DiskFolder.TOPIC_ID, 3, 0, 100, LIMIT).isKnown()).isFalse();
     // It died once more, with more than before.
     log.fill(3, 120);
@@ -326,7 +332,7 @@ final class BrokerDisksTest {
       assertThat(disks.addLogs(wanted, Set.of(), DiskHints.NONE, gaps, Duration.ofMillis(500)))
           .extracting(one -> one.log(3).isPresent() + " " + one.log(4).isPresent())
           .containsExactly("true false", "false true");
-      assertThat(gaps).extracting(Gap::subject).hasSize(look).containsOnly("4");
+      assertThat(gaps).extracting(MissingEvidence::subject).hasSize(look).containsOnly("4");
     }
   }
 }

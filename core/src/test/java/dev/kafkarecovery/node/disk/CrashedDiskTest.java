@@ -3,9 +3,9 @@ package dev.kafkarecovery.node.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.EpochEnd;
-import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -52,7 +52,7 @@ class CrashedDiskTest {
   private DiskFolder disk;
   private DiskHints hints = DiskHints.NONE;
   private String topicId = DiskFolder.TOPIC_ID;
-  private final List<Gap> gaps = new ArrayList<>();
+  private final List<MissingEvidence> gaps = new ArrayList<>();
 
   @BeforeEach
   void make_a_disk() throws IOException {
@@ -182,7 +182,8 @@ class CrashedDiskTest {
       if (!content.isEmpty()) {
         assertThat(gaps)
             .singleElement()
-            .matches(gap -> gap.kind() == Gap.Kind.LOG_FILE && gap.detail().contains(name));
+            .matches(
+                gap -> gap.kind() == MissingEvidence.Kind.LOG_FILE && gap.detail().contains(name));
       }
     }
     Files.delete(disk.directory.resolve(name));
@@ -302,7 +303,9 @@ class CrashedDiskTest {
     Files.delete(log.segment());
 
     assertThat(replica().state()).isEqualTo(Replica.State.ON_DISK_DAMAGED);
-    assertThat(gaps).extracting(Gap::detail).containsExactly("missing: " + log.segment());
+    assertThat(gaps)
+        .extracting(MissingEvidence::detail)
+        .containsExactly("missing: " + log.segment());
   }
 
   @Test

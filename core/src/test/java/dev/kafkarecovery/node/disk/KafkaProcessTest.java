@@ -170,7 +170,7 @@ final class KafkaProcessTest {
 
     assertThat(layout.directories()).containsExactly(data);
     assertThat(layout.configured()).isFalse();
-    assertThat(layout.doubt()).isNotEmpty();
+    assertThat(layout.uncertainty()).isNotEmpty();
   }
 
   @Test

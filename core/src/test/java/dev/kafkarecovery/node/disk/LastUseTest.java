@@ -3,7 +3,7 @@ package dev.kafkarecovery.node.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.Broker;
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.host.BrokerShells;
@@ -36,7 +36,7 @@ final class LastUseTest {
 
   @TempDir private Path folder;
   private final BrokerShells shells = Shells.of(Shells.PLAIN);
-  private final List<Gap> gaps = new ArrayList<>();
+  private final List<MissingEvidence> gaps = new ArrayList<>();
 
   @AfterEach
   void close() {
@@ -77,10 +77,10 @@ final class LastUseTest {
     "3, true, false, LOG_DIRS",
     "3, false, true, GUESSED_LOG_DIRS"
   })
-  void last_leader_epoch_decides(int epoch, boolean clean, boolean counts, Gap.Kind gap)
+  void last_leader_epoch_decides(int epoch, boolean clean, boolean counts, MissingEvidence.Kind gap)
       throws Exception {
     assertThat(counts(disks(epoch, clean), PAY)).isEqualTo(counts);
-    assertThat(gaps.stream().map(Gap::kind).toList())
+    assertThat(gaps.stream().map(MissingEvidence::kind).toList())
         .isEqualTo(Optional.ofNullable(gap).stream().toList());
   }
 
@@ -88,7 +88,9 @@ final class LastUseTest {
   void eligible_follower_need_not_have_the_epoch_of_the_last_leader() throws Exception {
     assertThat(counts(disks(3, /* clean= */ true), pay().elr(903).lastKnownElr(902).build()))
         .isTrue();
-    assertThat(gaps).extracting(Gap::kind).containsExactly(Gap.Kind.GUESSED_LOG_DIRS);
+    assertThat(gaps)
+        .extracting(MissingEvidence::kind)
+        .containsExactly(MissingEvidence.Kind.GUESSED_LOG_DIRS);
   }
 
   @Test

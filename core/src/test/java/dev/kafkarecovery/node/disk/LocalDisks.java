@@ -3,7 +3,7 @@ package dev.kafkarecovery.node.disk;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.host.Host;
 import dev.kafkarecovery.node.Diagnosis;
-import dev.kafkarecovery.node.causes.Evidence;
+import dev.kafkarecovery.node.causes.ProbeInput;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,8 +21,8 @@ public final class LocalDisks {
   }
 
   public static List<StartFault> faults(NodeDisk disk) throws IOException {
-    Evidence evidence =
-        new Evidence(disk, Optional.empty(), Set.of(), OptionalLong.empty(), "aside");
+    ProbeInput evidence =
+        new ProbeInput(disk, Optional.empty(), Set.of(), OptionalLong.empty(), "aside");
     return Diagnosis.of(evidence, List.of()).faults();
   }
 }

@@ -18,7 +18,7 @@ import dev.kafkarecovery.host.Shells;
 import dev.kafkarecovery.node.Diagnosis;
 import dev.kafkarecovery.node.StartInspector;
 import dev.kafkarecovery.node.causes.ClusterView;
-import dev.kafkarecovery.node.causes.Evidence;
+import dev.kafkarecovery.node.causes.ProbeInput;
 import dev.kafkarecovery.node.log.LogSources;
 import dev.kafkarecovery.node.progress.SourceAddresses;
 import dev.kafkarecovery.node.progress.SourceTrial;
@@ -156,8 +156,8 @@ final class ShellSpeed {
       advising[round] =
           seconds(
               () -> {
-                Evidence evidence =
-                    new Evidence(
+                ProbeInput evidence =
+                    new ProbeInput(
                         node, Optional.of(cluster), Set.of(), OptionalLong.empty(), "aside");
                 Remedy remedy = Diagnosis.of(evidence, List.of()).remedy().orElseThrow();
                 require(remedy.operations().size() == 2 && remedy.after().startable());

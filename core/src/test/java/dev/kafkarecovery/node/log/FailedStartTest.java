@@ -19,7 +19,7 @@ final class FailedStartTest {
       "ERROR Shutdown broker because the metadata log dir /data has failed";
 
   private static List<StartFault> faults(String... lines) {
-    BrokerLog log = Logs.only(lines);
+    ServerLog log = Logs.only(lines);
     return log.runs().get(log.runs().size() - 1).faults();
   }
 

@@ -16,7 +16,7 @@ final class LoggedElectionsTest {
       "[2026-11-29 12:00:00,000] INFO [QuorumController id=100] UNCLEAN partition change for a.b-c-0 with topic ID AAAAAAAAAAAAAAAAAAAAAQ: ";
 
   private static ElectionTraces read(String... lines) {
-    BrokerLog log = Logs.only(lines);
+    ServerLog log = Logs.only(lines);
     return log.elections(3);
   }
 

@@ -28,7 +28,7 @@ public final class Logs {
     return read(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  static BrokerLog only(String... lines) {
+  static ServerLog only(String... lines) {
     return read(String.join("\n", lines)).of(LogSources.UNNAMED).asOptional().orElseThrow();
   }
 

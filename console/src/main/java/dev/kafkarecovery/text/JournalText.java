@@ -1,0 +1,190 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.Uptimes;
+import dev.kafkarecovery.journal.Declarations;
+import dev.kafkarecovery.operation.ResumedIncident;
+import dev.kafkarecovery.operation.election.ElectionProposal;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.LeaderChoice;
+import dev.kafkarecovery.plan.PlannedElection;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Messages about what earlier runs saw and decided, and about their journals. */
+public final class JournalText {
+  private JournalText() {}
+
+  public static String unread(String what) {
+    return "Journal not read in full, so unfinished work may be hidden: %s.".formatted(what);
+  }
+
+  public static String missing(Path journal) {
+    return "The journal %s does not exist yet. If earlier steps were journalled elsewhere, check its name."
+        .formatted(Words.place(journal));
+  }
+
+  public static String notRecorded(Exception cause) {
+    return "What was seen and decided is not journalled: " + cause.getMessage();
+  }
+
+  /** For scripts, which never inherit a declaration. */
+  public static String suggestLost(List<Declarations.Lost> lost, Set<Integer> given) {
+    Set<Integer> all = new TreeSet<>(given);
+    lost.forEach(one -> all.add(one.broker()));
+    return "%s If that still holds, add %s".formatted(declared(lost), lostOption(all));
+  }
+
+  static String lostOption(Collection<Integer> brokers) {
+    return brokers.stream()
+        .sorted()
+        .map(String::valueOf)
+        .collect(Collectors.joining(",", "--lost-brokers ", ""));
+  }
+
+  private static String declared(List<Declarations.Lost> lost) {
+    Declarations.Lost last = Collections.max(lost, Comparator.comparing(Declarations.Lost::at));
+    return "%s %s declared lost at %s%s."
+        .formatted(
+            DecisionText.capital(
+                Words.brokers(lost.stream().map(Declarations.Lost::broker).toList())),
+            lost.size() == 1 ? "was" : "were",
+            Words.moment(last.at()),
+            last.by().isEmpty() ? "" : " by " + last.by());
+  }
+
+  /** What a console has taken over; empty if nothing. */
+  public static Optional<String> resumed(ResumedIncident resumed, Collection<Integer> disks) {
+    List<String> parts = new ArrayList<>();
+    if (!resumed.lost().isEmpty()) {
+      parts.add(
+          Words.brokers(resumed.lost().stream().map(Declarations.Lost::broker).toList())
+              + " declared lost");
+    }
+    if (!disks.isEmpty()) {
+      parts.add((disks.size() == 1 ? "the disk of " : "the disks of ") + Words.brokers(disks));
+    }
+    Map<Boolean, Long> leaders =
+        resumed.choices().all().stream()
+            .flatMap(one -> one.designated().stream())
+            .collect(
+                Collectors.groupingBy(
+                    one -> one.source() == LeaderChoice.Source.OVERRIDE, Collectors.counting()));
+    Optional.ofNullable(leaders.get(true))
+        .ifPresent(count -> parts.add(Words.count(count, "override")));
+    Optional.ofNullable(leaders.get(false))
+        .ifPresent(count -> parts.add(Words.count(count, "planned leader")));
+    long notes = resumed.choices().all().stream().filter(one -> !one.note().isEmpty()).count();
+    if (notes > 0) {
+      parts.add(Words.count(notes, "note"));
+    }
+    return Optional.of("Resumed: %s.".formatted(String.join(", ", parts)))
+        .filter(any -> !parts.isEmpty());
+  }
+
+  public static String diskNotResumed(Declarations.Disk disk, String why) {
+    return "The disk of broker %d is no longer read: %s.".formatted(disk.broker(), why);
+  }
+
+  public static String servesAgain(int broker) {
+    return "Broker %d serves again, so it is no longer declared lost.".formatted(broker);
+  }
+
+  /** {@code the plan}. */
+  static String source(LeaderChoice.Source source) {
+    return switch (source) {
+      case OVERRIDE -> "your override";
+      case PLAN -> "the plan";
+      case APPROVAL -> "the approved election";
+      case REVIEW -> "the previous review";
+    };
+  }
+
+  /** A sentence for each pair of an earlier and a present leader, with all its partitions. */
+  public static List<String> replaced(ElectionProposal proposal) {
+    if (proposal.replaced().isEmpty()) {
+      return List.of();
+    }
+    record Swap(LeaderChoice.Named earlier, int leader) {}
+    Map<Swap, List<TopicPartition>> swaps = new LinkedHashMap<>();
+    for (PlannedElection election : proposal.plan().elections()) {
+      Optional.ofNullable(proposal.replaced().get(election.id()))
+          .ifPresent(
+              earlier ->
+                  swaps
+                      .computeIfAbsent(
+                          new Swap(earlier, election.leader()), any -> new ArrayList<>())
+                      .add(election.id()));
+    }
+    return swaps.entrySet().stream()
+        .map(
+            one ->
+                "%s %s from %s, broker %d instead of %d: %s."
+                    .formatted(
+                        Words.count(one.getValue().size(), "leader"),
+                        one.getValue().size() == 1 ? "differs" : "differ",
+                        source(one.getKey().earlier().source()),
+                        one.getKey().leader(),
+                        one.getKey().earlier().leader(),
+                        Words.partitions(one.getValue())))
+        .toList();
+  }
+
+  /** The same as one notice; empty if no leader differs. */
+  static Optional<Notice> replacedNotice(ElectionProposal proposal) {
+    int count = proposal.replaced().size();
+    return Optional.of(proposal)
+        .filter(any -> count > 0)
+        .map(
+            any ->
+                new Notice(
+                    "%s %s from %s"
+                        .formatted(
+                            Words.count(count, "leader"),
+                            count == 1 ? "differs" : "differ",
+                            proposal.replaced().values().stream()
+                                .map(LeaderChoice.Named::source)
+                                .distinct()
+                                .sorted()
+                                .map(JournalText::source)
+                                .collect(Collectors.joining(" or "))),
+                    replaced(proposal),
+                    List.of()));
+  }
+
+  /** {@code down twice in 30 min}. */
+  public static String drops(Broker.Uptime uptime) {
+    return "down %s in %s".formatted(Words.times(uptime.drops()), Words.duration(Uptimes.WINDOW));
+  }
+
+  /** What each replica that cannot be read held when it was last seen. */
+  static List<String> lastSeen(Decision decision) {
+    List<String> sentences = new ArrayList<>();
+    for (Replica replica : decision.partition().replicas()) {
+      replica
+          .lastSeen()
+          .ifPresent(
+              seen ->
+                  sentences.add(
+                      "Broker %d was last seen at %s with log end %s, epoch %s."
+                          .formatted(
+                              replica.broker(),
+                              Words.moment(seen.at()),
+                              Words.number(seen.log().endOffset()),
+                              ReplicaText.epoch(seen.log()))));
+    }
+    return sentences;
+  }
+}

@@ -1,0 +1,279 @@
+package dev.kafkarecovery.tui.presenter;
+
+import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.advice.RecordsAtRisk;
+import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.FindingKind;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
+import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.common.DebugLog;
+import dev.kafkarecovery.common.Ticker;
+import dev.kafkarecovery.journal.IncidentReport;
+import dev.kafkarecovery.journal.NetResult;
+import dev.kafkarecovery.salvage.RecordStatus;
+import dev.kafkarecovery.text.FindingText;
+import dev.kafkarecovery.text.NetText;
+import dev.kafkarecovery.text.ReportText;
+import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.StepText;
+import dev.kafkarecovery.tui.widget.Jobs;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Checks in the background whether applications work, and keeps the last result. */
+public final class CheckPresenter {
+  /** A slow check is followed by a pause of this many times its duration. */
+  private static final int REST = 3;
+
+  private static final Duration SLOW = Duration.ofSeconds(1);
+  private static final Duration OLD = Duration.ofMinutes(1);
+
+  /** A next step, worded in the background so that drawing stays fast. */
+  record FindingRow(
+      Finding<?> finding, String problem, String effect, String label, List<String> details) {
+    FindingKind<?> kind() {
+      return finding.kind();
+    }
+  }
+
+  /**
+   * What the incident has cost.
+   *
+   * @param internal that of Kafka's own topics
+   * @param remarks what the sums do not cover
+   */
+  public record Result(NetResult net, NetResult internal, List<String> remarks) {
+    /** Abandoned records are left out by default, although they may have been acknowledged. */
+    public boolean whole() {
+      return net.nothingMissing()
+          && !net.reasonsLeftOut().containsKey(RecordStatus.ABANDONED)
+          && !net.reasonsLeftOut().containsKey(RecordStatus.OUT_OF_ORDER);
+    }
+  }
+
+  private record Checked(
+      Findings findings,
+      List<FindingRow> steps,
+      List<String> done,
+      String verdict,
+      Optional<String> limit,
+      boolean salvageMissing,
+      Optional<Result> result) {
+    long count(FindingKind<?> kind) {
+      return findings.evidence(kind).size();
+    }
+  }
+
+  private final ConsoleContext console;
+
+  private final List<Runnable> listeners = new ArrayList<>();
+
+  private Optional<Checked> last = Optional.empty();
+  private Optional<String> trouble = Optional.empty();
+  private Deadline rest = Deadline.after(Duration.ZERO);
+  private List<String> earlier = List.of();
+  private boolean changed;
+  private boolean checking;
+
+  public CheckPresenter(ConsoleContext console) {
+    this.console = console;
+  }
+
+  /** Runs after each check that gave findings. */
+  void onChecked(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  /** Begins again on the present cluster. */
+  public void connect() {
+    last = Optional.empty();
+  }
+
+  /** Checks again, unless a check is under way or the last one was slow. */
+  public void refresh() {
+    if (rest.passed() && !checking) {
+      checking = true;
+
+      console
+          .jobs()
+          .start(
+              this::run,
+              took -> {
+                checking = false;
+                rest =
+                    Deadline.after(
+                            took.compareTo(SLOW) < 0 ? Duration.ZERO : took.multipliedBy(REST))
+                        .atMost(OLD.dividedBy(4));
+              });
+    }
+  }
+
+  /** The check that follows an operation, for that operation's job. */
+  Jobs.Task<Duration> afterChange() {
+
+    changed = true;
+    return this::run;
+  }
+
+  /** One at a time, so that results arrive in order. Gives the time that it took. */
+  private synchronized Duration run() throws InterruptedException {
+    long begun = Ticker.SYSTEM.nanoTime();
+    try {
+      Checked checked = worded(console.incident().collector().check(Collector.Scope.CONFIRMED));
+      console
+          .jobs()
+          .post(
+              () -> {
+                if (!changed) {
+                  earlier = checked.done();
+                }
+                last = Optional.of(checked);
+                trouble = Optional.empty();
+                console.incident().evidenceChanged();
+                listeners.forEach(Runnable::run);
+              });
+    } catch (RuntimeException e) {
+      DebugLog.failure("a check", e);
+      console.jobs().post(() -> trouble = Optional.of(RunText.cause(e)));
+      console.jobs().post(console.incident()::evidenceChanged);
+    }
+    return Ticker.SYSTEM.since(begun);
+  }
+
+  private Checked worded(Findings findings) {
+    List<FindingRow> steps = new ArrayList<>();
+    for (Finding<?> finding : findings.all()) {
+      FindingText text = FindingText.of(finding, findings, "");
+      String label = new StepText(finding.step(), findings).label();
+      steps.add(
+          new FindingRow(
+              finding,
+              text.problem(),
+              text.effect(),
+              label,
+              console.kafkaTools().complete(text.details())));
+    }
+    Optional<IncidentReport> report = findings.report();
+    return new Checked(
+        findings,
+        steps,
+        report.map(ReportText::changes).orElse(List.of()),
+        FindingText.verdict(findings.summaries()),
+        FindingText.limit(findings),
+        findings.evidence(UnfinishedCheck.NOT_RESTORED).stream()
+            .anyMatch(saved -> !Files.isDirectory(saved.directory())),
+        report.filter(known -> !known.topics().isEmpty()).map(CheckPresenter::resultOf));
+  }
+
+  private static Result resultOf(IncidentReport report) {
+    NetResult net = report.net();
+    ReportText text = new ReportText(report, "");
+    List<String> remarks = text.limits(net);
+    text.reminders(net).forEach(reminder -> remarks.add("To do: " + reminder));
+    return new Result(net, NetResult.of(report.topics(/* internal= */ true)), remarks);
+  }
+
+  /** Empty without an incident. */
+  public Optional<Result> result() {
+    return last.flatMap(Checked::result);
+  }
+
+  /** The account of the records on one line; empty if there is nothing to count. */
+  public String sum(RecordsAtRisk offline) {
+    boolean firstCheckRuns = last.isEmpty() && checking;
+    if (!firstCheckRuns && result().isEmpty() && console.incident().decisions().isEmpty()) {
+      return "";
+    }
+    // Records that have just left the table are in no term until the next check.
+    if (console.connection().live().isPresent()
+        && last.filter(
+                one -> one.count(ReplicaCheck.OFFLINE) <= console.incident().decisions().size())
+            .isEmpty()) {
+      return "counting ...";
+    }
+    NetResult none = NetResult.of(List.of());
+    return new NetText(result().map(Result::net).orElse(none))
+            .brief(result().map(Result::internal).orElse(none), offline)
+        + (last.filter(Checked::salvageMissing).isPresent() ? "; A SALVAGE FOLDER IS MISSING" : "");
+  }
+
+  /** Empty before the first check. */
+  public Optional<Findings> findings() {
+    return last.map(Checked::findings);
+  }
+
+  List<FindingRow> steps() {
+    return last.map(Checked::steps).orElse(List.of());
+  }
+
+  /** What earlier runs had changed in this incident. */
+  public List<String> earlier() {
+    return earlier;
+  }
+
+  /** The last check in a few lines, for the terminal after the console has closed. */
+  public List<String> summary() {
+    return last.stream()
+        .flatMap(
+            one ->
+                Stream.concat(
+                    Stream.of("", "At the last check: " + one.verdict()),
+                    one.steps().stream().map(step -> "- " + step.problem())))
+        .toList();
+  }
+
+  /** The command for the step with this key, after a comment that says when to run it. */
+  public Optional<List<String>> command(String key, String connection) {
+    return steps().stream()
+        .filter(step -> step.kind().code().equals(key))
+        .findFirst()
+        .map(
+            step ->
+                new StepText(step.finding().step(), findings().orElseThrow()).forShell(connection))
+        .filter(lines -> !lines.isEmpty());
+  }
+
+  /** Those of {@link #notWritable} that are internal. */
+  long internalNotWritable() {
+    return last.map(one -> one.count(ReplicaCheck.INTERNAL_BELOW_MIN_ISR)).orElse(0L);
+  }
+
+  public long notWritable() {
+    return last.map(
+            one ->
+                one.count(ReplicaCheck.BELOW_MIN_ISR)
+                    + one.count(ReplicaCheck.INTERNAL_BELOW_MIN_ISR))
+        .orElse(0L);
+  }
+
+  /** Why the last check does not show that nothing is left to do; empty if it does. */
+  public Optional<String> uncertainty() {
+    if (trouble.isPresent()) {
+      return Optional.of("the check failed: " + trouble.get());
+    }
+    Findings found = findings().orElse(null);
+    if (found == null
+        || found.has(ReplicaCheck.OFFLINE)
+        || !found.health().cluster().takenAt().plus(OLD).isAfter(console.app().clock().instant())) {
+      return Optional.of("checking ...");
+    }
+    if (!found.finished()) {
+      return last.map(Checked::verdict);
+    }
+    return found.history().anyElection() ? FindingText.unsearched(found) : Optional.empty();
+  }
+
+  /** What was checked, and what was not. */
+  public List<String> coverage() {
+    List<String> lines = new ArrayList<>();
+    last.map(Checked::verdict).ifPresent(lines::add);
+    last.flatMap(Checked::limit).ifPresent(lines::add);
+    return lines;
+  }
+}

@@ -1,0 +1,20 @@
+package dev.kafkarecovery.tui.presenter;
+
+import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.text.KafkaTools;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.tui.widget.App;
+import dev.kafkarecovery.tui.widget.Jobs;
+
+/** What every presenter works with. */
+public record ConsoleContext(
+    App app, Jobs jobs, ConsoleState incident, Connection connection, KafkaTools kafkaTools) {
+  RecoveryContext context() {
+    return connection.context();
+  }
+
+  /** Adds to the events, with the time. */
+  void event(String sentence) {
+    incident.event(Words.moment(app.clock().instant()) + "  " + sentence);
+  }
+}

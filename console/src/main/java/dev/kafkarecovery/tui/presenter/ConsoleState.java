@@ -1,0 +1,423 @@
+package dev.kafkarecovery.tui.presenter;
+
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Advisor;
+import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.advice.OperatorChoices;
+import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.Outage;
+import dev.kafkarecovery.operation.election.ElectionOperation;
+import dev.kafkarecovery.operation.election.ElectionProposal;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.ElectionResult;
+import dev.kafkarecovery.plan.LeaderChoice;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.Preconditions;
+import dev.kafkarecovery.plan.RecoveryPlan;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.plan.StartBenefit;
+import dev.kafkarecovery.text.NextText;
+import dev.kafkarecovery.text.OverrideText;
+import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.StatusText;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** What all screens share: what was seen, what is decided, and what the operator chose. */
+public final class ConsoleState {
+  private static final int MOST_EVENTS = 200;
+
+  private final Collector collector;
+  private Advice advice;
+
+  /** Whether the evidence or the choices have changed since the advice. */
+  private boolean stale;
+
+  /** Those of the snapshot's partitions that are still offline. */
+  private List<PartitionState> offline = List.of();
+
+  /** Those that were elected from here since the advice. */
+  private final Set<TopicPartition> elected = new HashSet<>();
+
+  /** Null after the decisions have changed, until they are needed again. */
+  private @Nullable Map<Integer, StartBenefit> benefits;
+
+  private final Choices choices = new Choices(this::decision, this::chosen);
+  private final Map<TopicPartition, ElectionResult> results = new HashMap<>();
+
+  /** Those with a result that is newer than the snapshot. */
+  private final Set<TopicPartition> unseenSince = new HashSet<>();
+
+  /** As they were before the elections that are under way. */
+  private final Map<TopicPartition, PartitionState> electing = new HashMap<>();
+
+  private final Map<TopicPartition, RecoveredPartition> recovered = new TreeMap<>();
+
+  private final List<String> events = new ArrayList<>();
+
+  private @Nullable ClusterSnapshot snapshot;
+
+  private int changes;
+
+  public ConsoleState(Collector collector) {
+    this.collector = collector;
+    advice = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(Set.of()));
+  }
+
+  /** Whoever makes it read calls {@link #evidenceChanged} afterwards. */
+  public Collector collector() {
+    return collector;
+  }
+
+  public void evidenceChanged() {
+    stale = true;
+  }
+
+  /** By the latest evidence and choices. Many results arrive between two frames, so it is lazy. */
+  public Advice advice() {
+    if (!stale) {
+      return advice;
+    }
+    stale = false;
+    if (!elected.isEmpty()) {
+      offline = offline.stream().filter(partition -> !elected.contains(partition.id())).toList();
+      elected.clear();
+      collector.take(snapshot().orElseThrow().with(offline));
+    }
+    Advice earlier = advice;
+    OperatorChoices chosen =
+        new OperatorChoices(
+            Set.copyOf(lostBrokers()), choices.leaders(), new HashSet<>(electing.keySet()));
+    advice = Advisor.advise(collector.evidence(), chosen, earlier);
+    if (!advice.partitions().unchangedSince(earlier.partitions())) {
+      benefits = null;
+      changes++;
+    }
+    return advice;
+  }
+
+  public Optional<ClusterSnapshot> snapshot() {
+    return Optional.ofNullable(snapshot);
+  }
+
+  /** Takes a new snapshot of all offline partitions; gives those that came back by themselves. */
+  public List<ElectionResult> see(
+      ClusterSnapshot next, Map<TopicPartition, PartitionState> nowLed) {
+    List<ElectionResult> returned = new ArrayList<>();
+    Map<TopicPartition, Decision> before = new HashMap<>();
+    nowLed.keySet().forEach(id -> decision(id).ifPresent(last -> before.put(id, last)));
+    // A failure is shown as past once the gap that caused it is gone.
+    changes +=
+        results.isEmpty() || snapshot().map(ClusterSnapshot::gaps).equals(Optional.of(next.gaps()))
+            ? 0
+            : 1;
+    changes += unseenSince.isEmpty() ? 0 : 1;
+    unseenSince.clear();
+    snapshot = next;
+    offline = next.partitions().stream().filter(partition -> !outdated(partition)).toList();
+    elected.clear();
+    collector.take(next.with(offline));
+    stale = true;
+    Map<TopicPartition, Decision> decisions = advice().partitions().decisions();
+    if (!nowLed.isEmpty()) {
+      changes++;
+      event(StatusText.backOnline(next.takenAt(), nowLed.size()));
+    }
+    nowLed.forEach(
+        (id, state) -> {
+          recovered.computeIfPresent(id, (same, known) -> known.with(state));
+          Decision last = before.get(id);
+          if (last == null || decisions.containsKey(id)) {
+            return;
+          }
+          if (electing.containsKey(id)) {
+            recovered.put(id, RecoveredPartition.unverified(state));
+          } else {
+            ElectionResult result = ElectionResult.returned(last.partition(), state);
+            returned.add(result);
+            recovered.put(id, RecoveredPartition.of(state, result, ResultText.clause(result)));
+          }
+        });
+    recovered.keySet().removeAll(decisions.keySet());
+    results.keySet().removeIf(id -> !decisions.containsKey(id) && !recovered.containsKey(id));
+    choices.retainOffline();
+    return returned;
+  }
+
+  /** Read before the partition got the leader that was seen since. */
+  private boolean outdated(PartitionState partition) {
+    return recovered(partition.id())
+        .map(led -> led.decision().partition())
+        .filter(led -> led.topicId().equals(partition.topicId()))
+        .filter(led -> led.leaderEpoch() > partition.leaderEpoch())
+        .isPresent();
+  }
+
+  public void event(String sentence) {
+    events.add(0, sentence);
+    while (events.size() > MOST_EVENTS) {
+      events.remove(events.size() - 1);
+    }
+  }
+
+  /** What happened while the console was open, the newest first. */
+  public List<String> events() {
+    return events;
+  }
+
+  public Map<Integer, BrokerRecovery> recovery() {
+    return advice().recovery();
+  }
+
+  /** What a review says of these steps, by all that its proposal has read. */
+  List<String> warnings(Function<Advice, List<Step>> earlier) {
+    evidenceChanged();
+    return NextText.warnings(advice(), earlier.apply(advice()));
+  }
+
+  /** Whether to start a broker; empty if it is live. */
+  public Optional<StartAdvice> verdict(int broker) {
+    return Optional.ofNullable(advice().nodes().get(broker));
+  }
+
+  /** Grows whenever partitions come, go or get another decision. */
+  public int changes() {
+    var unused = advice();
+    return changes;
+  }
+
+  /** What starting this broker would do; empty if no partition depends on it. */
+  public Optional<StartBenefit> benefit(int broker) {
+    Collection<Decision> decisions = decisions();
+    if (benefits == null) {
+      benefits = StartBenefit.of(decisions);
+    }
+    return Optional.ofNullable(benefits.get(broker));
+  }
+
+  /** The decisions about all offline partitions, by name. */
+  public Collection<Decision> decisions() {
+    return advice().partitions().decisions().values();
+  }
+
+  public Optional<Decision> decision(TopicPartition id) {
+    return Optional.ofNullable(advice().partitions().decisions().get(id));
+  }
+
+  /** A partition of the table: offline, or led again. */
+  public Optional<Decision> shown(TopicPartition id) {
+    return decision(id).or(() -> recovered(id).map(RecoveredPartition::decision));
+  }
+
+  /** Partitions that got a leader while the console was open. */
+  public Collection<RecoveredPartition> recovered() {
+    return recovered.values();
+  }
+
+  /** How a partition got its leader while the console was open; empty if it did not. */
+  public Optional<RecoveredPartition> recovered(TopicPartition id) {
+    return Optional.ofNullable(recovered.get(id));
+  }
+
+  /** What the operator has decided. */
+  public Choices choices() {
+    return choices;
+  }
+
+  private void chosen() {
+    changes++;
+    stale = true;
+  }
+
+  public Set<Integer> lostBrokers() {
+    return choices.lostBrokers();
+  }
+
+  /** Whom to elect: the designated leader, else the recommended one. */
+  public OptionalInt leader(Decision decision) {
+    Optional<LeaderChoice.Named> named = choices.designated(decision.id());
+    return named.isEmpty() ? decision.leader() : OptionalInt.of(named.get().leader());
+  }
+
+  /** The designated leader, if it is not the recommended one. */
+  public Optional<LeaderChoice.Named> override(Decision decision) {
+    return choices
+        .designated(decision.id())
+        .filter(named -> named.leader() != decision.leader().orElse(-1));
+  }
+
+  /** Why the designated leader cannot lead now. The partition is then left out of elections. */
+  public Optional<ElectionResult> blocker(Decision decision) {
+    return override(decision)
+        .flatMap(
+            named ->
+                Preconditions.notElectable(named.leader(), decision.partition())
+                    .map(
+                        code ->
+                            ElectionResult.unsent(
+                                new PlannedElection(
+                                    decision.id(), named.leader(), Optional.empty(), ""),
+                                code,
+                                Optional.of(decision.partition()),
+                                "")));
+  }
+
+  /** Whether a review would include its election. */
+  public boolean electable(Decision decision) {
+    return leader(decision).isPresent()
+        && !isBeingElected(decision.id())
+        && blocker(decision).isEmpty();
+  }
+
+  /** The designated leader in words, if it is not the recommended one. */
+  public Optional<String> choice(Decision decision) {
+    return override(decision)
+        .map(
+            named ->
+                blocker(decision)
+                    .map(why -> OverrideText.stuck(named, why))
+                    .orElseGet(() -> OverrideText.chosen(named, loss(decision))));
+  }
+
+  /** What electing the leader of {@link #leader} loses. */
+  public DataLoss loss(Decision decision) {
+    Optional<LeaderChoice.Named> named = choices.designated(decision.id());
+    return named.isEmpty()
+        ? decision.loss()
+        : decision.lossIfElected(named.get().leader(), lostBrokers());
+  }
+
+  public String note(TopicPartition id) {
+    return choices.note(id);
+  }
+
+  /**
+   * Takes over how earlier consoles and tools left the partitions.
+   *
+   * @param led those of the outages' partitions that have a leader
+   */
+  void resume(Map<TopicPartition, Outage> outages, Map<TopicPartition, PartitionState> led) {
+    changes++;
+    outages.forEach(
+        (id, outage) -> {
+          PartitionState state = led.get(id);
+          if (state != null) {
+            recovered.put(id, RecoveredPartition.earlier(state, outage));
+          } else {
+            decision(id)
+                .filter(
+                    one ->
+                        outage.state().open()
+                            && PartitionState.sameOutage(
+                                outage.leaderEpoch(), one.partition().leaderEpoch()))
+                .flatMap(one -> outage.asResult(id))
+                .ifPresent(result -> results.put(id, result));
+          }
+        });
+  }
+
+  /** Leaders of these partitions are being elected from here. */
+  void electing(RecoveryPlan plan) {
+    changes++;
+    plan.elections()
+        .forEach(
+            one ->
+                decision(one.id())
+                    .ifPresent(decision -> electing.put(one.id(), decision.partition())));
+    stale = true;
+  }
+
+  public boolean isBeingElected(TopicPartition id) {
+    return electing.containsKey(id);
+  }
+
+  /** The elections of these partitions ended without a result. */
+  void ended(Collection<TopicPartition> ids) {
+    changes++;
+    ids.forEach(id -> notElected(id, electing.remove(id)));
+    stale = true;
+  }
+
+  /** Whoever leads the partition was not elected from here. */
+  private void notElected(TopicPartition id, @Nullable PartitionState before) {
+    if (before != null) {
+      recovered.computeIfPresent(
+          id, (same, led) -> RecoveredPartition.byItself(before, led.decision().partition()));
+    }
+  }
+
+  void result(ElectionResult result, ElectionProposal proposal) {
+    changes++;
+    stale = true;
+    results.put(result.id(), result);
+    unseenSince.add(result.id());
+    PartitionState before = electing.remove(result.id());
+    if (result.leader().isEmpty() && result.code().sent()) {
+      recovered.computeIfPresent(
+          result.id(), (same, led) -> RecoveredPartition.notVerified(led.decision().partition()));
+    } else if (result.leader().isEmpty()) {
+      notElected(result.id(), before);
+    } else if (before != null) {
+      elected.add(result.id());
+      recovered.put(
+          result.id(),
+          RecoveredPartition.of(
+              before.ledBy(result.leader().getAsInt()),
+              result,
+              ResultText.clause(result, proposal)));
+    }
+  }
+
+  /** The last result of a partition's election, if there was one. */
+  Optional<ElectionResult> result(TopicPartition id) {
+    return results.isEmpty() ? Optional.empty() : Optional.ofNullable(results.get(id));
+  }
+
+  /** Whether the cause of a partition's failure is gone. */
+  public boolean isPast(ElectionResult failure, Decision now) {
+    return !unseenSince.contains(now.id())
+        && failure.causeGone(now.partition(), snapshot().orElseThrow(), lostBrokers());
+  }
+
+  /** The last election from here, if it failed. */
+  public Optional<ElectionResult> failure(TopicPartition id) {
+    return result(id).filter(one -> !one.code().outcome().success());
+  }
+
+  /** Elections of these partitions, but for those without a candidate or already under way. */
+  RecoveryPlan plan(Collection<TopicPartition> ids) {
+    return planFor(idle(ids));
+  }
+
+  RecoveryPlan planFor(List<Decision> idle) {
+    return ElectionOperation.plan(
+        snapshot().orElseThrow(), idle, lostBrokers(), choices.leaders(), choices.notes());
+  }
+
+  /** The decisions about those of these partitions that are offline and not being changed. */
+  List<Decision> idle(Collection<TopicPartition> ids) {
+    List<Decision> idle = new ArrayList<>(ids.size());
+    for (TopicPartition id : ids) {
+      Decision decision = advice().partitions().decisions().get(id);
+      if (decision != null && !isBeingElected(id)) {
+        idle.add(decision);
+      }
+    }
+    return idle;
+  }
+}

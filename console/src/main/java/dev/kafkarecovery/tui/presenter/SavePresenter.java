@@ -1,0 +1,293 @@
+package dev.kafkarecovery.tui.presenter;
+
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.DiskContents;
+import dev.kafkarecovery.journal.SalvageLedger;
+import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.operation.election.LeaderOperation;
+import dev.kafkarecovery.operation.salvage.DiskComparison;
+import dev.kafkarecovery.operation.salvage.SaveOperation;
+import dev.kafkarecovery.operation.salvage.SaveProposal;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.Review;
+import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.SaveText;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.tui.widget.App;
+import dev.kafkarecovery.tui.widget.TextScreen;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The step that saves what the disks of stopped brokers hold, and says when they can go. */
+public final class SavePresenter {
+  static final String KEY = "COLLECT";
+  private static final Duration REFRESH = Duration.ofMinutes(1);
+
+  /** What a comparison depends on. */
+  private record Basis(Map<Integer, DiskContents> disks, int offline, Set<Integer> lost) {}
+
+  /**
+   * A comparison of the disks with the leaders.
+   *
+   * @param notes for the brokers' rows
+   */
+  private record Compared(
+      Basis basis,
+      SaveProposal proposal,
+      Map<Integer, Note> notes,
+      List<String> verdicts,
+      String title) {}
+
+  private record Note(SaveProposal.Volume volume, boolean saved) {}
+
+  private final ConsoleContext console;
+  private final CheckPresenter checks;
+  private final Operations operations;
+  private final BrokerDisks disks;
+  private final SegmentPresenter segments;
+  private boolean comparing;
+  private Optional<DiskComparison> lastComparison = Optional.empty();
+  private Optional<Basis> basis = Optional.empty();
+  private Instant due = Instant.MIN;
+  private Optional<Compared> compared = Optional.empty();
+  private List<String> trouble = List.of();
+  private Optional<Supplier<StepRow>> running = Optional.empty();
+
+  /** After a failure it continues in the same folder. */
+  private Optional<Path> lastFolder = Optional.empty();
+
+  public SavePresenter(
+      ConsoleContext console, CheckPresenter checks, Operations operations, BrokerDisks disks) {
+    this.console = console;
+    this.checks = checks;
+    this.operations = operations;
+    this.disks = disks;
+    segments = new SegmentPresenter(console, operations, disks);
+  }
+
+  /** Compares the disks again if something has changed. */
+  public void see(ClusterSnapshot snapshot) {
+    Map<Integer, DiskContents> stopped = new TreeMap<>(disks.contents());
+    stopped.keySet().removeIf(id -> snapshot.broker(id).filter(Broker::live).isPresent());
+    // Elections come first, and save what they truncate.
+    boolean early =
+        !console.incident().decisions().isEmpty()
+            && console.incident().advice().nodesTo(Action.SAVE).isEmpty()
+            && checks.findings().filter(found -> found.history().anyElection()).isEmpty();
+    basis =
+        Optional.of(
+                new Basis(
+                    stopped,
+                    snapshot.partitions().size(),
+                    Set.copyOf(console.incident().lostBrokers())))
+            .filter(
+                any -> !stopped.isEmpty() && !early && !operations.running(LeaderOperation.class));
+    // A move saves the disks too.
+    boolean settled =
+        console.app().clock().instant().isBefore(due)
+            && current()
+                .filter(one -> one.proposal().unsaved().isEmpty() || !operations.any())
+                .isPresent();
+    if (!settled) {
+      compare();
+    }
+    segments.see(current().filter(one -> one.proposal().offloaded()).isPresent());
+  }
+
+  private Optional<Compared> current() {
+    return compared.filter(one -> basis.equals(Optional.of(one.basis())));
+  }
+
+  private void compare() {
+    if (basis.isEmpty() || running.isPresent() || comparing) {
+      return;
+    }
+    comparing = true;
+    due = console.app().clock().instant().plus(REFRESH);
+    Basis wanted = basis.get();
+    DiskComparison comparison =
+        lastComparison
+            .filter(last -> last.context().equals(console.context()))
+            .orElseGet(() -> new DiskComparison(console.context()));
+    lastComparison = Optional.of(comparison);
+    console
+        .jobs()
+        .start(
+            () -> compare(comparison, wanted),
+            one -> {
+              comparing = false;
+              compared = Optional.of(one);
+              trouble = List.of();
+              if (one.proposal().unsaved().isEmpty() && one.proposal().whole()) {
+                operations.resolved(KEY);
+              }
+            },
+            failure -> {
+              comparing = false;
+              compared = Optional.empty();
+              trouble = List.of(DecisionText.capital(RunText.cause(failure) + "."));
+            });
+  }
+
+  private Compared compare(DiskComparison comparison, Basis wanted) throws InterruptedException {
+    SaveProposal proposal = comparison.propose(disks, wanted.disks().keySet()).ifDue(wanted.lost());
+    SalvageLedger ledger = comparison.context().log().history().salvage();
+    Map<Integer, Note> notes = new HashMap<>();
+    List<String> verdicts = new ArrayList<>();
+
+    for (var disk : wanted.disks().entrySet()) {
+      int broker = disk.getKey();
+      SaveProposal.Volume volume = proposal.volume(broker, disk.getValue());
+
+      notes.put(broker, new Note(volume, ledger.anySavedFrom(broker)));
+      verdicts.add(SaveText.verdict(proposal, broker, disk.getValue()));
+    }
+    SaveText.afterElections(proposal).ifPresent(why -> verdicts.add(0, why));
+    verdicts.addAll(SaveText.uncertainties(proposal));
+
+    return new Compared(wanted, proposal, notes, verdicts, SaveText.title(proposal));
+  }
+
+  /** What a broker's row says about its disk. */
+  public Optional<String> note(int broker) {
+    return current()
+        .map(one -> one.notes().get(broker))
+        .map(
+            note ->
+                SaveText.note(
+                    note.volume(),
+                    note.saved(),
+                    console.incident().lostBrokers().contains(broker),
+                    console
+                        .incident()
+                        .verdict(broker)
+                        .map(StartAdvice::step)
+                        .orElse(StartAdvice.Need.CHECK)));
+  }
+
+  /** Whether its row stands for the finding about unsaved records, as it can save them. */
+  public boolean replaces(StepRow row) {
+    return row.key().equals(UnfinishedCheck.UNSAVED_RECORDS.code()) && !diskRows().isEmpty();
+  }
+
+  /** Whether disks or remote segments may hold records that a restore should include. */
+  public boolean open() {
+    return !rows().isEmpty();
+  }
+
+  public List<StepRow> rows() {
+    return Stream.concat(segments.rows().stream(), diskRows().stream()).toList();
+  }
+
+  private List<StepRow> diskRows() {
+    if (running.isPresent()) {
+      return List.of(running.get().get());
+    }
+    if (basis.isEmpty()) {
+      return List.of();
+    }
+    Optional<Compared> known = current();
+    if (known.isEmpty()) {
+      String title = "Look for unsaved records on " + Words.brokers(basis.get().disks().keySet());
+      return List.of(
+          trouble.isEmpty()
+              ? StepRow.of(
+                  KEY,
+                  StepRow.State.OPEN,
+                  title,
+                  "comparing ...",
+                  List.of("Their disks are being compared with the leaders."))
+              : StepRow.of(KEY, StepRow.State.FAILED, title, "enter shows why", trouble));
+    }
+    Compared one = known.get();
+    if (one.proposal().unsaved().isEmpty()) {
+      return List.of();
+    }
+    return List.of(operations.withFailure(unsavedRow(one, () -> review(one))));
+  }
+
+  /** Whether each volume is still needed, unless the brokers are simply to be started. */
+  public List<String> volumes() {
+    return current()
+        .filter(
+            one ->
+                !one.proposal().whole()
+                    || !Collections.disjoint(one.notes().keySet(), console.incident().lostBrokers())
+                    || !console.incident().decisions().isEmpty())
+        .map(Compared::verdicts)
+        .orElse(List.of());
+  }
+
+  private static StepRow unsavedRow(Compared one, Runnable action) {
+    return StepRow.of(
+            KEY, StepRow.State.OPEN, one.title(), "a start may truncate them", one.verdicts())
+        .reviewedBy(action);
+  }
+
+  private void review(Compared one) {
+    App app = console.app();
+    SaveProposal proposal = one.proposal();
+    Optional<Path> folder =
+        lastFolder
+            .filter(any -> operations.failure(KEY).isPresent())
+            .or(console.context()::collectFolder);
+    if (folder.isEmpty()) {
+      app.open(
+          TextScreen.of(
+              app, "Collect", List.of("--salvage-dir is none: use kafka-recovery save.")));
+      return;
+    }
+    SaveOperation operation =
+        new SaveOperation(console.context(), proposal.onlyUnsaved(), folder.get());
+    Review review = SaveText.review(proposal, folder.get());
+    app.open(operations.consent(review, operation, () -> apply(operation, one, folder.get())));
+  }
+
+  private void apply(SaveOperation operation, Compared one, Path folder) {
+    lastFolder = Optional.of(folder);
+    Run<SaveOperation.Progress> run =
+        operations.startStep(
+            KEY,
+            one.title(),
+            operation,
+            done -> List.of("Saved in %s.".formatted(Words.place(folder))),
+            done ->
+                Stream.concat(
+                        SaveText.problems(done).stream(),
+                        SaveText.uncertainties(done.after()).stream())
+                    .toList(),
+            () -> {
+              running = Optional.empty();
+              compared = Optional.empty();
+              compare();
+            });
+    StepRow row = unsavedRow(one, () -> operations.offerStop(run));
+    running =
+        Optional.of(
+            () -> {
+              SaveOperation.Progress progress =
+                  run.progress().orElse(new SaveOperation.Progress(0, 0));
+              return row.showing(
+                  StepRow.State.RUNNING,
+                  Words.size(progress.bytes()),
+                  OptionalDouble.of((double) progress.replicas() / one.proposal().unsaved().size()),
+                  List.of());
+            });
+  }
+}

@@ -1,0 +1,311 @@
+package dev.kafkarecovery.tui.presenter;
+
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.operation.election.LeaderOperation;
+import dev.kafkarecovery.operation.salvage.RemoteComparison;
+import dev.kafkarecovery.operation.salvage.RemoteSurvey;
+import dev.kafkarecovery.operation.salvage.SegmentOperation;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.salvage.CopiedSegments;
+import dev.kafkarecovery.salvage.RemoteMetadata;
+import dev.kafkarecovery.store.FileException;
+import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.Review;
+import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.SegmentText;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.tui.terminal.Key;
+import dev.kafkarecovery.tui.widget.App;
+import dev.kafkarecovery.tui.widget.Binding;
+import dev.kafkarecovery.tui.widget.PromptScreen;
+import dev.kafkarecovery.tui.widget.QuestionScreen;
+import dev.kafkarecovery.tui.widget.TextScreen;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The step that names the remote segments to copy, and saves the records of the copies. */
+final class SegmentPresenter {
+  static final String KEY = "SEGMENTS";
+  private static final Duration REFRESH = Duration.ofMinutes(1);
+
+  /** What a comparison depends on. */
+  private record Basis(Set<TopicPartition> offline, Set<Integer> disks) {}
+
+  /**
+   * A comparison, worded in the background.
+   *
+   * @param open how many partitions have segments that are neither saved nor dismissed
+   */
+  private record Compared(Basis basis, RemoteSurvey survey, int open, List<String> listing) {}
+
+  private final ConsoleContext console;
+
+  private final Operations operations;
+  private final BrokerDisks disks;
+
+  private Optional<Basis> basis = Optional.empty();
+  private Optional<Compared> compared = Optional.empty();
+  private List<String> trouble = List.of();
+  private Instant due = Instant.MIN;
+  private boolean comparing;
+  private Optional<Run<Long>> running = Optional.empty();
+  private String lastCopies = "segments";
+
+  SegmentPresenter(ConsoleContext console, Operations operations, BrokerDisks disks) {
+    this.console = console;
+
+    this.operations = operations;
+    this.disks = disks;
+  }
+
+  /**
+   * Compares again if something has changed.
+   *
+   * @param offloaded whether a disk has lost records only in remote storage
+   */
+  void see(boolean offloaded) {
+    // The logs that can be read need not show what an unread one has uploaded.
+    TopicPartition metadata = new TopicPartition(RemoteMetadata.TOPIC, 0);
+    boolean tiered =
+        console.incident().decision(metadata).isPresent()
+            || console
+                .incident()
+                .advice()
+                .findings()
+                .flatMap(found -> found.health().partition(metadata))
+                .isPresent();
+    Set<TopicPartition> offline =
+        console.incident().decisions().stream()
+            .filter(
+                decision ->
+                    decision.risksRemote()
+                        || (tiered
+                            && decision.leader().isPresent()
+                            && !decision.loss().unreadBrokers().isEmpty()))
+            .map(Decision::id)
+            .collect(Collectors.toSet());
+    boolean needed =
+        offloaded
+            || advised()
+            || !offline.isEmpty()
+            || compared.filter(one -> one.open() > 0).isPresent();
+    basis =
+        needed ? Optional.of(new Basis(offline, Set.copyOf(disks.brokers()))) : Optional.empty();
+    boolean changed = !basis.equals(compared.map(Compared::basis)) && trouble.isEmpty();
+    if (changed || !console.app().clock().instant().isBefore(due)) {
+      compare(/* dismiss= */ false);
+    }
+  }
+
+  private void compare(boolean dismiss) {
+    boolean busy = comparing || running.isPresent() || operations.running(LeaderOperation.class);
+    if (basis.isEmpty() || (busy && !dismiss)) {
+      return;
+    }
+    comparing = true;
+    due = console.app().clock().instant().plus(REFRESH);
+    Basis wanted = basis.get();
+    RecoveryContext context = console.context();
+    console
+        .jobs()
+        .start(
+            () -> compare(context, wanted, dismiss),
+            one -> {
+              comparing = false;
+              compared = Optional.of(one);
+              trouble = List.of();
+              if (one.open() == 0) {
+                operations.resolved(KEY);
+              }
+            },
+            failure -> {
+              comparing = false;
+              trouble = List.of(DecisionText.capital(RunText.cause(failure) + "."));
+            });
+  }
+
+  private Compared compare(RecoveryContext context, Basis wanted, boolean dismiss)
+      throws InterruptedException {
+    RemoteSurvey survey = survey(context, wanted, CopiedSegments.NONE);
+    if (context.readOnly().isEmpty()) {
+      survey.record(context.log(), dismiss);
+      if (dismiss) {
+        var unused = console.incident().collector().readJournals(failure -> {});
+        console.jobs().post(console.incident()::evidenceChanged);
+      }
+    }
+    return new Compared(
+        wanted,
+        survey,
+        survey.undismissed(context.log().history().salvage()),
+        SegmentText.listing(survey));
+  }
+
+  private RemoteSurvey survey(RecoveryContext context, Basis wanted, CopiedSegments copies)
+      throws InterruptedException {
+    Set<TopicPartition> suspects = new HashSet<>(wanted.offline());
+    suspects.addAll(disks.partitions());
+    return new RemoteComparison(context, Optional.empty())
+        .compare(suspects, /* all= */ false, copies);
+  }
+
+  List<StepRow> rows() {
+    if (compared.isEmpty() || (compared.get().open() == 0 && !advised())) {
+      return List.of();
+    }
+    Compared one = compared.get();
+    String cost =
+        one.survey().missing() == 0
+            ? "Kafka may delete them"
+            : "up to %s exist only there".formatted(Words.count(one.survey().missing(), "record"));
+    if (!one.survey().unread().isEmpty() || !one.survey().uncompared().isEmpty()) {
+      cost += "; the list may be incomplete";
+    }
+    StepRow row =
+        StepRow.of(
+                KEY,
+                StepRow.State.OPEN,
+                SegmentText.STEP,
+                cost,
+                Stream.concat(trouble.stream(), one.listing().stream()).toList())
+            .reviewedBy(() -> running.ifPresentOrElse(operations::offerStop, () -> list(one)));
+    if (running.isPresent()) {
+      return List.of(
+          row.showing(
+              StepRow.State.RUNNING,
+              Words.size(running.get().progress().orElse(0L)),
+              OptionalDouble.empty(),
+              List.of()));
+    }
+    return List.of(operations.withFailure(row));
+  }
+
+  private boolean advised() {
+    return console.incident().advice().steps().stream()
+        .anyMatch(step -> step.action() == Action.COPY_SEGMENTS);
+  }
+
+  /** Names the segments before it asks for their copies. */
+  private void list(Compared one) {
+    App app = console.app();
+    app.open(
+        new TextScreen(
+            app,
+            () -> "Copy these segments from remote storage into a folder",
+            width -> TextScreen.wrap(one.listing(), width)) {
+          @Override
+          public List<Binding> bindings() {
+            List<Binding> bindings = new ArrayList<>(super.bindings());
+            bindings.add(0, dismissal());
+            bindings.add(
+                0,
+                Binding.of(
+                    'c',
+                    "name the folder",
+                    "save the records of the copies",
+                    () -> {
+                      app.close(this);
+                      ask(one);
+                    }));
+            return bindings;
+          }
+        });
+  }
+
+  private Binding dismissal() {
+    App app = console.app();
+    return Binding.of(
+            Key.ctrl('n'),
+            "cannot copy",
+            "go on without these segments",
+            () -> {
+              app.close(app.top());
+              app.open(
+                  new QuestionScreen(app, SegmentText.DISMISS, () -> compare(/* dismiss= */ true)));
+            })
+        .unless(console.context()::readOnly);
+  }
+
+  private void ask(Compared one) {
+    App app = console.app();
+    app.open(
+        PromptScreen.forFile(
+            app,
+            SegmentText.TITLE,
+            () -> SegmentText.FOLDER,
+            lastCopies,
+            List.of(dismissal()),
+            copies -> {
+              lastCopies = copies.toString();
+              Path folder =
+                  console
+                      .context()
+                      .collectFolder()
+                      .orElseThrow(
+                          () ->
+                              new FileException("--salvage-dir is none: use kafka-recovery save."));
+              review(one.basis(), copies, folder);
+              return "";
+            }));
+  }
+
+  private void review(Basis wanted, Path copies, Path folder) {
+    RecoveryContext context = console.context();
+    operations.prepare(
+        "Reading the copies...",
+        stop ->
+            () -> {
+              RemoteSurvey survey = survey(context, wanted, CopiedSegments.read(copies));
+              SegmentOperation operation = new SegmentOperation(context, survey, folder);
+              SegmentOperation.Collected preview = operation.dryRun();
+              // Saving changes neither the cluster nor the copies, so only a problem needs a
+              // review.
+              if (preview.complete()
+                  && preview.after().refused().isEmpty()
+                  && preview.after().open().isEmpty()
+                  && context.readOnly().isEmpty()) {
+                return () -> apply(operation, folder);
+              }
+              Review review =
+                  SegmentText.review(survey, folder).warning(SegmentText.problems(preview));
+              return () ->
+                  console
+                      .app()
+                      .open(operations.consent(review, operation, () -> apply(operation, folder)));
+            });
+  }
+
+  private void apply(SegmentOperation operation, Path folder) {
+    running =
+        Optional.of(
+            operations.startStep(
+                KEY,
+                SegmentText.STEP,
+                operation,
+                done -> List.of(SegmentText.saved(done.offsets(), folder)),
+                done ->
+                    Stream.of(
+                            SegmentText.refused(done.after()),
+                            SegmentText.problems(done),
+                            SegmentText.listing(done.after()).subList(0, 1))
+                        .flatMap(List::stream)
+                        .toList(),
+                () -> {
+                  running = Optional.empty();
+                  due = Instant.MIN;
+                  compare(/* dismiss= */ false);
+                }));
+  }
+}

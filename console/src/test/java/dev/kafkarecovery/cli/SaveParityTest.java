@@ -1,0 +1,125 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.LogChunk;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.node.disk.DiskFolder;
+import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SavedRange;
+import dev.kafkarecovery.tui.screen.HeadlessConsole;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The command and the console's step save the same ranges from the disk of stopped broker 3. */
+final class SaveParityTest {
+  private interface Situation {
+    void prepare(OperationRig rig, DiskFolder disk) throws IOException;
+  }
+
+  /** The folder that the console chooses. */
+  private static final String RUN = "saved/20261129T120431Z-0";
+
+  private static final String LED = "led-0 on 3 from 10";
+
+  @TempDir private Path folder;
+
+  @Test
+  void configured_directory_that_was_not_named() throws IOException {
+    assertBothSave(
+        (rig, disk) -> {
+          DiskFolder second = new DiskFolder(rig.folder().resolve("second"), 3, FakeCluster.ID);
+          put(
+              rig,
+              second,
+              partition("more", 0).alive(1, "0:15").onDisk(3, "0:20").leader(1).isr(1));
+          rig.tools.file("second/recovery-point-offset-checkpoint", "");
+          rig.tools.file(
+              "server.properties", "node.id=3\nprocess.roles=broker\nlog.dirs=@disk,@second\n");
+        },
+        LED,
+        "more-0 on 3 from 15");
+  }
+
+  @Test
+  void damaged_log_without_a_live_replica() throws IOException {
+    assertBothSave(
+        (rig, disk) -> {
+          put(rig, disk, partition("alone", 0).onDisk(3, "0:20").isr(3));
+          rig.cluster.logs(
+              (id, broker, offset, bytes) -> {
+                long intact = offset == 5 ? 6 : offset;
+                return Observed.known(
+                    new LogChunk(
+                        RestoreRig.plain(0, intact, "a").buffer(), offset == 5 ? intact : 0, 20));
+              });
+        },
+        LED,
+        "alone-0 on 3 from 5");
+  }
+
+  @Test
+  void log_that_an_election_would_truncate() throws IOException {
+    assertBothSave(
+        (rig, disk) ->
+            put(rig, disk, partition("waits", 0).alive(1, "0:10").onDisk(3, "0:10 1:20").isr(3)),
+        LED,
+        "waits-0 on 3 from 10");
+  }
+
+  @Test
+  void wrong_cluster_id_with_the_topic_ids_of_this_cluster() throws IOException {
+    assertBothSave(
+        (rig, disk) -> {
+          rig.tools.file("disk/meta.properties", "version=1\ncluster.id=mistyped\nnode.id=3\n");
+          rig.tools.clusters =
+              (client, addOns, disks, clock) -> {
+                // A real cluster does this when it is read.
+                disks.check(FakeCluster.ID);
+                return rig.cluster;
+              };
+        },
+        LED);
+  }
+
+  private void assertBothSave(Situation offlineCase, String... ranges) throws IOException {
+    OperationRig tool = prepare("tool", offlineCase);
+    Rig.Run run = tool.tools.run(SalvageCommand::new, "collect", "@" + RUN, "--log-dirs", "@disk");
+    assertThat(saved(tool)).as("%s", run).containsExactlyInAnyOrder(ranges);
+
+    OperationRig console = prepare("console", offlineCase);
+    HeadlessConsole screen = console.console("--log-dirs", "@disk", "--salvage-dir", "@saved");
+    screen.select("from broker 3");
+    screen.press("c", "y");
+    assertThat(saved(console)).containsExactlyInAnyOrder(ranges);
+  }
+
+  private OperationRig prepare(String name, Situation offlineCase) throws IOException {
+    OperationRig rig = new OperationRig(folder.resolve(name));
+    rig.cluster.put(partition("elected", 0).alive(1, "0:5").dead(4).isr(4));
+    assertThat(rig.recover().status()).isZero();
+    DiskFolder disk = new DiskFolder(rig.folder().resolve("disk"), 3, FakeCluster.ID);
+    put(rig, disk, partition("led", 0).alive(1, "0:10").onDisk(3, "0:20").leader(1).isr(1));
+    offlineCase.prepare(rig, disk);
+    return rig;
+  }
+
+  private static void put(OperationRig rig, DiskFolder disk, Partitions partition)
+      throws IOException {
+    rig.cluster.put(partition);
+    disk.log(partition.build()).fill(0, 20);
+  }
+
+  private static List<String> saved(OperationRig rig) {
+    return Salvage.read(rig.folder().resolve(RUN)).ranges().stream()
+        .map(SavedRange::range)
+        .map(range -> "%s on %d from %d".formatted(range.partition(), range.broker(), range.from()))
+        .toList();
+  }
+}

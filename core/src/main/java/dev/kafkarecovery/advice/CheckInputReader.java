@@ -1,0 +1,172 @@
+package dev.kafkarecovery.advice;
+
+import dev.kafkarecovery.check.CheckInput;
+import dev.kafkarecovery.check.FindingList;
+import dev.kafkarecovery.check.OfflineBrokers;
+import dev.kafkarecovery.check.transactions.OpenTransactionReader;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ClusterRepairs;
+import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.DiskUsage;
+import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.LogDirectory;
+import dev.kafkarecovery.cluster.OpenTransactions;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.PartitionHealth.Service;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.BackgroundTask;
+import dev.kafkarecovery.journal.IncidentHistory;
+import dev.kafkarecovery.operation.ElectionSearch;
+import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.plan.UnsavedRecords;
+import dev.kafkarecovery.salvage.SalvagedEvidence;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Reads from the cluster and the journals what several families of findings need. */
+final class CheckInputReader {
+  private final RecoveryContext context;
+  private final Supplier<Map<Integer, BrokerRecovery>> recovery;
+  private final ClusterCheck.Unsaved comparison;
+
+  /** Kept until more records are saved, because it reads their files. */
+  private @Nullable SalvagedEvidence salvaged;
+
+  private int saves;
+
+  CheckInputReader(
+      RecoveryContext context,
+      Supplier<Map<Integer, BrokerRecovery>> recovery,
+      ClusterCheck.Unsaved comparison) {
+    this.comparison = comparison;
+    this.context = context;
+    this.recovery = recovery;
+  }
+
+  /**
+   * Reads it once.
+   *
+   * @param found takes what could not be read
+   */
+  CheckInput read(FindingList found) throws InterruptedException {
+    ClusterRepairs cluster = context.cluster().repairs();
+    Duration limit = context.settings().checkTimeout();
+    context.log().readAhead();
+    ClusterHealth health = cluster.health(limit);
+    if (!health.cluster().clusterId().equals(context.log().clusterId())) {
+      throw new ClusterException(
+          ClusterException.Kind.CONNECTION,
+          "another cluster now answers at this address: " + health.cluster().clusterId());
+    }
+    addUnread(health, found);
+    ElectionTraces traces = context.electionSearch().traces(health);
+    // After the cluster, so that the journal has every election that the cluster shows.
+    BackgroundTask<IncidentHistory> journals =
+        new BackgroundTask<>("fold-journals", context::history);
+    ConsumerGroups groups = cluster.groups(health, limit);
+    OpenTransactionReader transactions = new OpenTransactionReader(context, health);
+    OpenTransactions producers = transactions.read();
+    Map<Integer, BrokerRecovery> stopped = recovery.get();
+    ElectionSearch.Result search =
+        context
+            .electionSearch()
+            .run(
+                health,
+                traces,
+                context.withOutages(journals.get(), health, found::notJournalled),
+                groups,
+                differing(stopped),
+                found::notJournalled);
+    found.unknown(
+        "A trace of an unclean election could not be compared with the leader of",
+        search.unanswered());
+    IncidentHistory incident = search.history();
+    UnsavedRecords unsaved = comparison.compare(incident, found::notJournalled);
+    Set<Integer> lost = new TreeSet<>();
+    incident
+        .declarations(health.cluster())
+        .holding(health.cluster())
+        .forEach(one -> lost.add(one.broker()));
+    OfflineBrokers offline = new OfflineBrokers(failedDirs(health), unsaved, stopped, lost);
+    return new CheckInput(
+        health,
+        incident,
+        salvaged(incident),
+        groups,
+        producers,
+        transactions.judge(producers, incident.repairs(), salvaged(incident)),
+        offline,
+        search.searched(),
+        traces.storage());
+  }
+
+  /** The logs that the stopped brokers would truncate, where a verdict has compared their disks. */
+  private static Map<Integer, Set<TopicPartition>> differing(Map<Integer, BrokerRecovery> stopped) {
+    Map<Integer, Set<TopicPartition>> differing = new TreeMap<>();
+    for (BrokerRecovery broker : stopped.values()) {
+      if (broker.start().diskChecked()) {
+        Set<TopicPartition> ids = new TreeSet<>();
+        broker
+            .start()
+            .verdict()
+            .ifPresent(verdict -> verdict.unsaved().forEach(tail -> ids.add(tail.id())));
+        differing.put(broker.broker(), ids);
+      }
+    }
+    return differing;
+  }
+
+  private static void addUnread(ClusterHealth health, FindingList found) {
+    List<TopicPartition> silent = new ArrayList<>();
+    List<TopicPartition> withoutMinIsr = new ArrayList<>();
+    for (PartitionHealth one : health.partitions().values()) {
+      if (one.service() == Service.UNKNOWN && one.error().isEmpty()) {
+        silent.add(one.id());
+      } else if (one.served() && one.minIsr().isEmpty() && !one.satisfies(Integer.MAX_VALUE)) {
+        withoutMinIsr.add(one.id());
+      }
+    }
+    health.unknown().forEach(found::unknown);
+    found.unknown("Leaders did not answer for", silent);
+    found.unknown(
+        "min.insync.replicas is unknown (it needs DESCRIBE_CONFIGS on the topic) for",
+        withoutMinIsr);
+  }
+
+  private SalvagedEvidence salvaged(IncidentHistory incident) {
+    if (salvaged == null || saves != incident.saves()) {
+      saves = incident.saves();
+      salvaged = new SalvagedEvidence(incident.salvage().directories());
+    }
+    return salvaged;
+  }
+
+  /** Live brokers have offline replicas only in such directories. */
+  private Map<Integer, List<String>> failedDirs(ClusterHealth health) throws InterruptedException {
+    Set<Integer> live = health.liveBrokers();
+    Map<Integer, List<String>> failed = new TreeMap<>();
+    if (health.where(one -> !Collections.disjoint(one.down(), live)).isEmpty()) {
+      return failed;
+    }
+    Map<Integer, DiskUsage> disks =
+        context.cluster().repairs().disks(health, Set.of(), context.settings().checkTimeout());
+    for (Map.Entry<Integer, DiskUsage> broker : disks.entrySet()) {
+      for (LogDirectory directory : broker.getValue().directories()) {
+        if (directory.offline()) {
+          failed.computeIfAbsent(broker.getKey(), any -> new ArrayList<>()).add(directory.path());
+        }
+      }
+    }
+    return failed;
+  }
+}

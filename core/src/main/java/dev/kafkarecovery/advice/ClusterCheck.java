@@ -1,0 +1,175 @@
+package dev.kafkarecovery.advice;
+
+import dev.kafkarecovery.check.Check;
+import dev.kafkarecovery.check.CheckInput;
+import dev.kafkarecovery.check.FaultSearch;
+import dev.kafkarecovery.check.FindingList;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.RepairInput;
+import dev.kafkarecovery.check.applications.ApplicationCheck;
+import dev.kafkarecovery.check.brokers.BrokerCheck;
+import dev.kafkarecovery.check.controller.ControllerCheck;
+import dev.kafkarecovery.check.elections.ElectionCheck;
+import dev.kafkarecovery.check.elections.StorageCheck;
+import dev.kafkarecovery.check.groups.GroupCheck;
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.check.transactions.TransactionCheck;
+import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.ErrorLog;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.PartitionHealth.Service;
+import dev.kafkarecovery.common.Backoff;
+import dev.kafkarecovery.journal.IncidentEvent;
+import dev.kafkarecovery.journal.IncidentHistory;
+import dev.kafkarecovery.journal.repairs.BlockingTransaction;
+import dev.kafkarecovery.journal.repairs.FindingSummary;
+import dev.kafkarecovery.journal.repairs.RepairEvent;
+import dev.kafkarecovery.journal.repairs.RepairHistory;
+import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.plan.UnsavedRecords;
+import dev.kafkarecovery.store.FileException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Reads the evidence, and runs the check of each family on it. It never changes the cluster. Unless
+ * the context is read-only it journals the suspect commits, because a growing log hides them.
+ */
+public final class ClusterCheck implements RepairInput.Recheck {
+  private static final int NAMES_IN_JOURNAL = 100;
+  private static final Backoff AGAIN = new Backoff(250, 1_000);
+
+  private final RecoveryContext context;
+  private final CheckInputReader reader;
+  private final ReplicaCheck replicas;
+  private final List<Check> checks;
+
+  /** Compares the stopped brokers' disks with the journals. */
+  public interface Unsaved {
+    UnsavedRecords compare(IncidentHistory history, Consumer<FileException> notJournalled);
+  }
+
+  /**
+   * @param recovery the latest that the logs and disks of stopped brokers show
+   * @param logs read only for a live broker that is seen to fail
+   */
+  public ClusterCheck(
+      RecoveryContext context,
+      Supplier<Map<Integer, BrokerRecovery>> recovery,
+      Unsaved unsaved,
+      ErrorLog logs) {
+    this.context = context;
+    reader = new CheckInputReader(context, recovery, unsaved);
+    FaultSearch search = new FaultSearch(context, logs);
+    replicas = new ReplicaCheck(context, search);
+    checks =
+        List.of(
+            new GroupCheck(context, search),
+            new TransactionCheck(),
+            new ControllerCheck(context),
+            new BrokerCheck(context, search),
+            replicas,
+            new ElectionCheck(),
+            new StorageCheck(context),
+            new ApplicationCheck(context),
+            new UnfinishedCheck(context));
+  }
+
+  @Override
+  public Findings confirmed() throws InterruptedException {
+    // On a busy machine, the first check alone can take as long as the moment.
+    Findings first = run();
+    if (!mayPass(first)) {
+      return first;
+    }
+    AtomicReference<Findings> found = new AtomicReference<>(first);
+    context
+        .ticker()
+        .after(context.settings().readTimeout())
+        .poll(
+            AGAIN,
+            () -> {
+              Findings now = run();
+              found.set(now);
+              return !mayPass(now);
+            });
+    return Objects.requireNonNull(found.get());
+  }
+
+  /** Whether it shows anything that a change of leadership causes for a moment. */
+  private static boolean mayPass(Findings found) {
+    if (found.has(BrokerCheck.COORDINATOR_UNAVAILABLE)) {
+      return true;
+    }
+    for (BlockingTransaction one : found.openTransactions()) {
+      boolean olderThanElection = one.age().compareTo(BlockingTransaction.Age.EARLIER) >= 0;
+      if (one.blocks() && !olderThanElection) {
+        return true;
+      }
+    }
+    for (PartitionHealth one : found.health().partitions().values()) {
+      boolean followersMayAdvanceIt =
+          one.service() == Service.STALLED && !one.belowMinIsr() && one.isr().size() > 1;
+      if (one.service() == Service.UNKNOWN || followersMayAdvanceIt) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The same, and it takes the time to see whether replicas outside the ISR advance. */
+  public Findings watched() throws InterruptedException {
+    Findings found = confirmed();
+    Duration wait = replicas.timeToWatch();
+    if (wait.isZero()) {
+      return found;
+    }
+    context.ticker().sleep(wait.plusMillis(1));
+    return confirmed();
+  }
+
+  @Override
+  public synchronized Findings run() throws InterruptedException {
+    FindingList found = new FindingList();
+    CheckInput evidence = reader.read(found);
+    for (Check check : checks) {
+      check.run(evidence, found);
+      journal(found.takeEvents(), found);
+    }
+    if (evidence.incident().needsChecks() || !evidence.offline().unsaved().open().isEmpty()) {
+      journalIfChanged(evidence, found);
+    }
+    return found.toFindings(evidence, UnfinishedCheck.Step.AWAIT_ANSWERS);
+  }
+
+  /** A failure to journal the findings becomes one of them. */
+  private void journalIfChanged(CheckInput evidence, FindingList found) {
+    List<FindingSummary> summaries = new ArrayList<>();
+    for (FindingSummary one :
+        found.toFindings(evidence, UnfinishedCheck.Step.AWAIT_ANSWERS).summaries()) {
+      summaries.add(one.shortened(NAMES_IN_JOURNAL));
+    }
+    Optional<RepairHistory.LastCheck> last = evidence.history().lastCheck();
+    if (last.isEmpty() || !last.get().findings().equals(summaries)) {
+      journal(List.of(new RepairEvent.Checked(summaries)), found);
+    }
+  }
+
+  private void journal(List<RepairEvent> events, FindingList found) {
+    try {
+      if (context.readOnly().isEmpty()) {
+        context.log().record(IncidentEvent.Repairs.of(events));
+      }
+    } catch (FileException e) {
+      found.notJournalled(e);
+    }
+  }
+}

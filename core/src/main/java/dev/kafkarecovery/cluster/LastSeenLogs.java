@@ -1,0 +1,170 @@
+package dev.kafkarecovery.cluster;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Keeps the last reading of each replica of an offline partition. A newer reading replaces it, and
+ * silence does not. It ends once the topic was recreated or the partition may have had a leader.
+ * Not thread-safe.
+ */
+public final class LastSeenLogs {
+  private final Map<TopicPartition, SeenLogs> partitions = new HashMap<>();
+
+  /**
+   * Takes in readings from a journal or a plan, unless newer ones are known; gives whether any is
+   * news.
+   */
+  public boolean learn(SeenLogs seen) {
+    SeenLogs known = partitions.get(seen.id());
+    if (known != null && known.sameOutage(seen)) {
+      List<LastSeen> changed = new ArrayList<>();
+      partitions.put(
+          seen.id(),
+          merged(
+              known,
+              seen.with(
+                  seen.logs().stream()
+                      .filter(
+                          log ->
+                              known
+                                  .log(log.broker())
+                                  .filter(old -> old.at().isAfter(log.at()))
+                                  .isEmpty())
+                      .toList()),
+              changed));
+      return !changed.isEmpty();
+    }
+    boolean later =
+        known == null
+            || (known.topicId().equals(seen.topicId())
+                ? seen.leaderEpoch() > known.leaderEpoch()
+                : seen.newest().isAfter(known.newest()));
+    if (later) {
+      partitions.put(seen.id(), seen);
+    }
+    return later;
+  }
+
+  /** Whether this offline partition has had no leader since it was offline at that epoch. */
+  public boolean sameOutage(PartitionState now, int earlierEpoch) {
+    SeenLogs known = partitions.get(now.id());
+    return PartitionState.sameOutage(earlierEpoch, now.leaderEpoch())
+        || (known != null
+            && known.topicId().equals(now.topicId())
+            && known.spans(earlierEpoch)
+            && known.spans(now.leaderEpoch()));
+  }
+
+  /** The logs of these brokers were still the same at these times. */
+  public void confirm(Map<Integer, Instant> times) {
+    partitions.replaceAll(
+        (id, seen) ->
+            seen.with(
+                seen.logs().stream()
+                    .map(
+                        log -> {
+                          Instant time = times.getOrDefault(log.broker(), Instant.MIN);
+                          return time.isAfter(log.at()) ? log.seenAt(time) : log;
+                        })
+                    .toList()));
+  }
+
+  /**
+   * Takes in a snapshot, and gives it with the last readings of the logs that it lacks.
+   *
+   * @param news takes the readings that differ from those known so far
+   */
+  public ClusterSnapshot withLastSeen(ClusterSnapshot snapshot, Consumer<SeenLogs> news) {
+    List<PartitionState> recalled = new ArrayList<>(snapshot.partitions().size());
+    for (PartitionState partition : snapshot.partitions()) {
+      recalled.add(withLastSeen(partition, snapshot.takenAt(), news));
+    }
+    return snapshot.with(recalled);
+  }
+
+  private PartitionState withLastSeen(
+      PartitionState partition, Instant at, Consumer<SeenLogs> news) {
+    SeenLogs known = partitions.get(partition.id());
+    if (known != null
+        && known.topicId().equals(partition.topicId())
+        && partition.leaderEpoch() < known.leaderEpoch() - (partition.offline() ? 1 : 0)) {
+      // The metadata of this broker lags behind.
+      return partition;
+    }
+    if (!partition.offline()) {
+      partitions.remove(partition.id());
+      return partition;
+    }
+    SeenLogs now = SeenLogs.of(partition, at);
+    List<LastSeen> changed = new ArrayList<>();
+    boolean continues = known != null && known.sameOutage(now);
+    SeenLogs all = merged(known != null && continues ? known : now.with(List.of()), now, changed);
+    partitions.put(partition.id(), all);
+    if (!changed.isEmpty()
+        || (known != null && continues && known.leaderEpoch() < now.leaderEpoch())) {
+      news.accept(all.with(changed));
+    }
+    return continues ? described(partition, all) : partition;
+  }
+
+  /** A log that cannot be read gets its last reading, and the others their epochs to compare it. */
+  private static PartitionState described(PartitionState partition, SeenLogs all) {
+    Function<Replica, Optional<LastSeen>> remembered =
+        replica -> all.log(replica.broker()).filter(seen -> !seen.log().equals(LastSeen.NO_LOG));
+    if (partition.replicas().stream()
+        .allMatch(one -> one.log().isKnown() || remembered.apply(one).isEmpty())) {
+      return partition;
+    }
+    return partition.mapReplicas(
+        replica ->
+            replica.log().isKnown()
+                ? replica.withLog(
+                    replica
+                        .log()
+                        .map(
+                            log ->
+                                remembered
+                                    .apply(replica)
+                                    .filter(seen -> seen.log().sameEnd(log))
+                                    .map(seen -> log.withEpochs(seen.log().epochs()))
+                                    .orElse(log)))
+                : replica.withLastSeen(remembered.apply(replica)));
+  }
+
+  private static SeenLogs merged(SeenLogs known, SeenLogs other, List<LastSeen> changed) {
+    List<LastSeen> logs = new ArrayList<>(known.logs());
+    for (LastSeen next : other.logs()) {
+      Optional<LastSeen> old = known.log(next.broker());
+      LastSeen kept = old.map(before -> updated(before, next)).orElse(next);
+      old.ifPresent(logs::remove);
+      logs.add(kept);
+      if (old.isEmpty() || !old.get().log().equals(kept.log())) {
+        changed.add(kept);
+      }
+    }
+    return other.spanning(known, logs);
+  }
+
+  /** A broker is asked only for the epochs that the other readable logs need, so they add up. */
+  private static LastSeen updated(LastSeen before, LastSeen next) {
+    ReplicaLog log = next.log();
+    if (!log.equals(before.log()) && !log.empty() && log.sameEnd(before.log())) {
+      Map<Integer, EpochEnd> epochs = new TreeMap<>(Comparator.reverseOrder());
+      before.log().epochs().forEach(end -> epochs.put(end.epoch(), end));
+      log.epochs().forEach(end -> epochs.put(end.epoch(), end));
+      log = log.withEpochs(List.copyOf(epochs.values()));
+    }
+    // An equal log is shared with the snapshot that the console keeps.
+    return new LastSeen(
+        next.broker(), next.at(), log.equals(before.log()) ? before.log() : log, next.onDisk());
+  }
+}

@@ -1,0 +1,164 @@
+package dev.kafkarecovery.journal;
+
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.SeenLogs;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.Uptimes;
+import dev.kafkarecovery.plan.LeaderChoice;
+import dev.kafkarecovery.plan.LeaderChoices;
+import dev.kafkarecovery.plan.RecoveryPlan;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What this process and earlier ones have seen of replicas and brokers. It adds that to each
+ * snapshot, and collects what the journal lacks. Thread-safe.
+ */
+public final class LastSeenState {
+  /** The journalled time of an unchanged log is at most this much too early. */
+  private static final Duration CONFIRM = Duration.ofMinutes(1);
+
+  /** What the journal lacks. */
+  public record News(List<IncidentEvent> events, List<ResumeEvent> memory) {}
+
+  private final IncidentLog log;
+  private final List<IncidentEvent> brokers = new ArrayList<>();
+  private final List<ResumeEvent> logs = new ArrayList<>();
+
+  /** When all logs of offline partitions were last read on each broker. */
+  private final Map<Integer, Instant> read = new HashMap<>();
+
+  private @Nullable ResumedState past;
+  private @Nullable Uptimes uptimes;
+
+  /** Whether anything was seen to be wrong. Of a healthy cluster nothing is journalled. */
+  private boolean eventful;
+
+  LastSeenState(IncidentLog log) {
+    this.log = log;
+  }
+
+  private ResumedState past() {
+    if (past == null) {
+      past = log.resumedState();
+    }
+    return past;
+  }
+
+  /** Takes in a snapshot, and gives it with what was last seen. */
+  public synchronized ClusterSnapshot withLastSeen(ClusterSnapshot snapshot) {
+    ClusterSnapshot described = brokers(snapshot);
+    return snapshot.partitions().isEmpty()
+        ? described
+        : past().logs().withLastSeen(described, seen -> logs.add(new ResumeEvent.Logs(seen)));
+  }
+
+  /** The same for a snapshot of these targets. */
+  public synchronized ClusterSnapshot withLastSeen(ClusterSnapshot snapshot, Targets targets) {
+    ClusterSnapshot recalled = withLastSeen(snapshot);
+    if (targets.listed().isEmpty() && !snapshot.partitions().isEmpty()) {
+      confirm(snapshot);
+    }
+    return recalled;
+  }
+
+  /** Takes in only the state of the brokers. */
+  public synchronized ClusterSnapshot brokers(ClusterSnapshot snapshot) {
+    if (uptimes == null) {
+      uptimes = log.uptimes();
+    }
+    eventful |=
+        !uptimes.allServing() || snapshot.partitions().stream().anyMatch(PartitionState::offline);
+    ClusterSnapshot described =
+        uptimes.withDowntimes(
+            snapshot, change -> brokers.add(new IncidentEvent.BrokerSeen(change)));
+    eventful |= !uptimes.allServing();
+    return described;
+  }
+
+  private void confirm(ClusterSnapshot snapshot) {
+    Map<Integer, Boolean> whole = new HashMap<>();
+    for (PartitionState partition : snapshot.partitions()) {
+      partition
+          .replicas()
+          .forEach(
+              replica ->
+                  whole.merge(replica.broker(), replica.log().isKnown(), Boolean::logicalAnd));
+    }
+    whole.forEach(
+        (broker, all) -> {
+          if (all) {
+            read.put(broker, snapshot.takenAt());
+          }
+          Instant latest = read.getOrDefault(broker, Instant.MIN);
+          Instant journalled = past().readAt().getOrDefault(broker, Instant.MIN);
+          if (latest.isAfter(all ? journalled.plus(CONFIRM) : journalled)) {
+            past().readAt().put(broker, latest);
+            logs.add(new ResumeEvent.Unchanged(broker, latest));
+          }
+        });
+  }
+
+  /** Takes in the logs that a plan rests on. */
+  public synchronized void learn(RecoveryPlan plan) {
+    for (SeenLogs seen : plan.seen()) {
+      if (past().logs().learn(seen)) {
+        logs.add(new ResumeEvent.Logs(seen));
+      }
+    }
+  }
+
+  /** What earlier runs chose, approved or reviewed for the offline partitions of this snapshot. */
+  public synchronized LeaderChoices choices(ClusterSnapshot snapshot, IncidentHistory history) {
+    LeaderChoices choices = new LeaderChoices();
+    for (PartitionState partition : snapshot.partitions()) {
+      Optional<ResumedState.Chosen> chosen =
+          Optional.ofNullable(past().choices().get(partition.id()));
+      chosen.ifPresent(one -> choices.resume(one.choice(), partition, past().logs()));
+      // An approval is newer than its review, which may be journalled later.
+      history
+          .approved(
+              partition,
+              past().logs(),
+              chosen
+                  .filter(one -> one.choice().agreed().isPresent())
+                  .map(ResumedState.Chosen::at)
+                  .orElse(Instant.MIN))
+          .filter(any -> partition.offline())
+          .ifPresent(
+              decided -> {
+                if (decided.overrides().isPresent()) {
+                  choices.override(partition, OptionalInt.of(decided.leader()));
+                }
+                choices.agree(partition, decided.leader(), LeaderChoice.Source.APPROVAL);
+                if (!decided.note().isEmpty()) {
+                  choices.note(partition, decided.note());
+                }
+              });
+    }
+    var unused = choices.takeUnrecorded();
+    return choices;
+  }
+
+  /** What could not be understood of the journalled logs and choices. */
+  public synchronized List<String> unread() {
+    return past == null ? List.of() : List.copyOf(past.unread());
+  }
+
+  public synchronized News takeNews() {
+    News news = new News(eventful ? List.copyOf(brokers) : List.of(), List.copyOf(logs));
+    if (eventful) {
+      brokers.clear();
+    }
+    logs.clear();
+    return news;
+  }
+}

@@ -1,0 +1,102 @@
+package dev.kafkarecovery.journal;
+
+import dev.kafkarecovery.cluster.LastSeenLogs;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.file.JournalReader;
+import dev.kafkarecovery.journal.file.JournalSeal;
+import dev.kafkarecovery.plan.LeaderChoice;
+import dev.kafkarecovery.store.FileContent;
+import dev.kafkarecovery.store.FileException;
+import dev.kafkarecovery.store.FileKind;
+import dev.kafkarecovery.store.Json;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BinaryOperator;
+
+/** The logs and choices that earlier runs have journalled as {@link ResumeEvent}s. */
+public final class ResumedState {
+  /** A choice, and when it was journalled. */
+  public record Chosen(Instant at, LeaderChoice choice) {}
+
+  private final LastSeenLogs logs = new LastSeenLogs();
+  private final Map<Integer, Instant> readAt = new HashMap<>();
+  private final Map<TopicPartition, Chosen> choices = new HashMap<>();
+  private final Set<String> unread = new LinkedHashSet<>();
+
+  private ResumedState() {}
+
+  static ResumedState of(List<Path> journals, String clusterId, Instant after) {
+    ResumedState all = new ResumedState();
+    for (Path journal : journals) {
+      try {
+        FileContent.of(journal, FileKind.JOURNAL)
+            .forEachLine(
+                (text, number) ->
+                    LineHead.of(text)
+                        .filter(
+                            head ->
+                                head.event().equals(JournalReader.MEMORY)
+                                    && head.clusterId().equals(Optional.of(clusterId))
+                                    && head.at().isAfter(after))
+                        .ifPresent(
+                            head -> {
+                              // Damage is reported with the history.
+                              if (Json.outline(
+                                          text,
+                                          JournalSeal.isSealed(text),
+                                          "events",
+                                          ResumeEvent.class,
+                                          event -> all.take(event, head.at()))
+                                      .isEmpty()
+                                  && JournalSeal.isSealed(text)
+                                  && !JournalSeal.isChanged(text)) {
+                                all.unread.add(
+                                    "%s, line %d: its events are not understood"
+                                        .formatted(journal, number));
+                              }
+                            }));
+      } catch (FileException e) {
+        all.unread.add(String.valueOf(e.getMessage()));
+      }
+    }
+    all.logs.confirm(all.readAt);
+    return all;
+  }
+
+  private void take(ResumeEvent event, Instant at) {
+    if (event instanceof ResumeEvent.Logs seen) {
+      var unused = logs.learn(seen.seen());
+    } else if (event instanceof ResumeEvent.Unchanged same) {
+      readAt.merge(same.broker(), same.at(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+    } else if (event instanceof ResumeEvent.Chose chose) {
+      choices.merge(
+          chose.choice().id(),
+          new Chosen(at, chose.choice()),
+          (old, next) -> old.at().isAfter(next.at()) ? old : next);
+    }
+  }
+
+  public LastSeenLogs logs() {
+    return logs;
+  }
+
+  /** When each broker's logs were last journalled as unchanged. */
+  public Map<Integer, Instant> readAt() {
+    return readAt;
+  }
+
+  public Map<TopicPartition, Chosen> choices() {
+    return choices;
+  }
+
+  public Set<String> unread() {
+    return unread;
+  }
+}

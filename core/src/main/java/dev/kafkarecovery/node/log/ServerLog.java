@@ -1,0 +1,436 @@
+package dev.kafkarecovery.node.log;
+
+import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.ErrorLog;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.node.causes.Causes;
+import dev.kafkarecovery.node.log.BrokerRun.Stage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/** Splits a broker's log into its starts. It goes by the messages alone, so any layout will do. */
+public final class ServerLog {
+
+  private static final int RUNS_KEPT = 50;
+
+  /**
+   * A path that ends a message. It may hold spaces, so it ends where a layout's suffix begins: the
+   * logger or another field in brackets, the end of a JSON string, or a colour code.
+   */
+  static final String LAST_PATH =
+      "(/.*?)(?= with uuid | \\([\\w.$:]+\\)(?:[\\s\"\\e]|$)| [\\[{|]|[\"\\t\\r\\n\\e]|$)";
+
+  /** The path ends at the parenthesis that closes the count. */
+  private static final Pattern COMPLETED =
+      Pattern.compile(
+          "\\((\\d{1,9})/(\\d{1,9}) (?:completed|loaded) in ((?:[^()\"]++|\\([^()\"]*+\\)){1,20}+)\\)");
+
+  private static final Pattern LOG =
+      Pattern.compile("topic=([\\w.-]+), partition=(\\d{1,9}),.*?logEndOffset=(\\d{1,18})");
+  private static final Pattern DIRECTORY =
+      Pattern.compile("(?:Recovering|Skipping recovery of) (\\d{1,9}) logs from (.*?) since ");
+  private static final Pattern UNLOADED =
+      Pattern.compile("Error while loading logs in (/.*?) in \\d+ms");
+  private static final Pattern EMPTY =
+      Pattern.compile("No logs found to be loaded in " + LAST_PATH);
+  private static final Pattern SEGMENT =
+      Pattern.compile(
+          "partition=([\\w.-]+)-(\\d{1,9}), dir=(.*?)].*Recovering unflushed segment (\\d{1,18})");
+  private static final Pattern LOADED = Pattern.compile("Loaded \\d+ logs in");
+  private static final Pattern STARTED =
+      Pattern.compile("Kafka Server started|\\[KafkaServer id=\\d+] started");
+  private static final Pattern NODE =
+      Pattern.compile("\\[(?:BrokerServer|ControllerServer|KafkaServer) id=(\\d{1,9})]");
+  private static final Pattern THREADS =
+      Pattern.compile("num\\.recovery\\.threads\\.per\\.data\\.dir = (\\d{1,4})");
+
+  /** These may name an ID that a node was wrongly given, so they only tell whose log this is. */
+  private static final Pattern PROBABLE_NODE =
+      Pattern.compile(
+          "(?:\\[(?:SharedServer|RaftManager|MetadataLoader|BrokerLifecycleManager|QuorumController|KafkaRaftServer|ReplicaManager) (?:id|nodeId|broker)=|\\t(?:node|broker)\\.id = )(\\d{1,9})");
+
+  private static final List<String> ID_WORDS = List.of("id=", "Id=", "broker=", ".id = ");
+
+  /** The first lines of the images' start scripts. */
+  private static final List<String> BANNERS =
+      List.of("===> User", "Welcome to the Bitnami", "STRIMZI_BROKER_ID=");
+
+  /** One of these is in any part of a broker's log that is worth reading. */
+  private static final Pattern KAFKA =
+      Pattern.compile("(?i)kafka|zookeeper|\\[(?:Broker|Controller|Raft|Replica|Log|Socket)\\w+ ");
+
+  private final List<BrokerRun> runs = new ArrayList<>();
+  private final Set<Integer> nodes = new TreeSet<>();
+  private final LoggedErrors errors = new LoggedErrors();
+  private final LoggedElections elections = new LoggedElections();
+  private final Set<Integer> probableNodes = new TreeSet<>();
+  private final ErrorLines troubles = new ErrorLines();
+  private boolean whole;
+  private boolean launched;
+  private boolean logged;
+  private boolean recognized;
+
+  private double second;
+  private Optional<LogTime> time = Optional.empty();
+
+  /** The last line with a possible time, which is parsed only when it is needed. */
+  private String untimed = "";
+
+  /** The first two logs that the last start could not load. */
+  private final List<MatchResult> unloaded = new ArrayList<>();
+
+  private boolean afterNullPointer;
+
+  /**
+   * Takes the next line.
+   *
+   * @param arrival in seconds; its time if the log has none
+   */
+  void take(String line, double arrival) {
+    second = time.isEmpty() ? arrival : second;
+    if (line.indexOf('\\') < 0 || !line.contains("\":")) {
+      take(line.stripTrailing());
+      return;
+    }
+    // A message in JSON holds its stack trace.
+    line.replace("\\/", "/")
+        .replace("\\n", "\n")
+        .replace("\\t", "\t")
+        .replace("\\\"", "\"")
+        .lines()
+        .forEach(this::take);
+  }
+
+  /** Notes that the last process has written until the time of the last line. */
+  void noteTime() {
+    if (!runs.isEmpty()) {
+      run().seen(now());
+    }
+  }
+
+  /** Whether Kafka itself was seen to start. */
+  boolean launched() {
+    return launched;
+  }
+
+  /** Whether it has a line at level INFO. */
+  boolean logged() {
+    return logged;
+  }
+
+  /** Whether anything in it comes from Kafka or its start. */
+  boolean recognized() {
+    return recognized || whole;
+  }
+
+  /** Whether it ends with the words with which Kafka gives up. */
+  boolean gaveUp() {
+    return !runs.isEmpty() && run().errors().shown().contains("Exiting Kafka");
+  }
+
+  boolean endsInError() {
+    return !runs.isEmpty() && !run().errors().shown().isEmpty();
+  }
+
+  /** The same as {@link #nodes}, or else the IDs that lesser lines name. */
+  Set<Integer> probableNodes() {
+    return nodes.isEmpty() ? probableNodes : nodes;
+  }
+
+  /** Oldest first. */
+  public List<BrokerRun> runs() {
+    return runs;
+  }
+
+  /** Whether the launch of a process was seen, so that the last run is complete. */
+  boolean whole() {
+    return whole;
+  }
+
+  /** The log directories of the last start that named all of them; none if no start did. */
+  public List<String> directories() {
+    for (int i = runs.size() - 1; i >= 0; i--) {
+      if (!runs.get(i).paths().isEmpty()) {
+        return runs.get(i).paths();
+      }
+    }
+    return List.of();
+  }
+
+  /** The node IDs that its lines name. */
+  Set<Integer> nodes() {
+    return nodes;
+  }
+
+  /** Since the logs were last loaded. */
+  List<ErrorLog.Entry> errors() {
+    return errors.entries();
+  }
+
+  /** Of all starts. */
+  ElectionTraces elections(int node) {
+    return elections.traces(node, namesOnly(node));
+  }
+
+  Optional<LogTime> lastTime() {
+    return time;
+  }
+
+  private double now() {
+    if (!untimed.isEmpty()) {
+      LogTime.in(untimed)
+          .ifPresent(
+              found -> {
+                if (time.isEmpty()) {
+                  runs.forEach(run -> run.date(found.second()));
+                }
+                time = Optional.of(found);
+                second = found.second();
+              });
+      untimed = "";
+    }
+    return second;
+  }
+
+  private BrokerRun run() {
+    if (runs.isEmpty()) {
+      runs.add(new BrokerRun(now()));
+    }
+    return runs.get(runs.size() - 1);
+  }
+
+  /**
+   * The process that has written a line about loading logs. That is not the newest one if a second
+   * start was tried while the first still loads.
+   */
+  private BrokerRun loader() {
+    BrokerRun newest = run();
+    int index = runs.size() - 1;
+    while (index >= 0 && runs.get(index).stage().compareTo(Stage.LOADING) < 0) {
+      index--;
+    }
+    boolean earlierGoesOn =
+        index >= 0
+            && index < runs.size() - 1
+            && runs.get(index).stage() != Stage.STARTED
+            && !runs.get(index).ending();
+    if (earlierGoesOn) {
+      List<BrokerRun> later = runs.subList(index + 1, runs.size());
+      later.forEach(BrokerRun::overlap);
+      if (newest.goneBy(now())) {
+        later.clear();
+      }
+      runs.get(index).seen(now());
+      return runs.get(index);
+    }
+    if (newest.goneBy(now()) && newest.failedOn(Causes.LOCK)) {
+      // The holder of the lock began before the part of the log that was read.
+      runs.set(runs.size() - 1, new BrokerRun(now()));
+    }
+    return run();
+  }
+
+  /** A process that has passed this stage, or has ended, cannot write the line. */
+  private void begin(Stage stage, String text) {
+    boolean ofKafka = stage != Stage.LAUNCHED || text.contains("Log4jController");
+    // What a start script has complained of did not keep Kafka from running.
+    if (ofKafka && runs.size() > 1 && run().beforeKafka()) {
+      runs.remove(runs.size() - 1);
+    }
+    boolean ended = !runs.isEmpty() && (run().dead() || run().isShutDown());
+    if (!runs.isEmpty() && (run().stage().compareTo(stage) >= 0 || ended)) {
+      run().seen(now());
+      untimed = text;
+      runs.add(new BrokerRun(now()));
+      if (runs.size() > RUNS_KEPT) {
+        runs.remove(0);
+      }
+    }
+    if (stage == Stage.LOADING) {
+      errors.clear();
+      runs.forEach(earlier -> earlier.ends().clear());
+    }
+    untimed = text;
+    unloaded.clear();
+    whole = true;
+    run().reach(stage, now());
+    if (ofKafka) {
+      launched = true;
+      run().launch();
+    }
+  }
+
+  private void take(String text) {
+    if (afterNullPointer) {
+      blameUnloaded(text);
+    }
+    if (text.startsWith("\tat ") || text.isEmpty()) {
+      return;
+    }
+    afterNullPointer =
+        text.contains("NullPointerException") || (afterNullPointer && text.contains("\tat "));
+    if (afterNullPointer) {
+      blameUnloaded(text);
+    }
+    LogLine line = new LogLine(text);
+    logged = logged || line.contains("INFO");
+    recognized = recognized || KAFKA.matcher(text).find();
+
+    elections.take(line);
+    if (line.contains("kafka.Log4jController") && line.contains("Registered")) {
+      begin(Stage.LAUNCHED, text);
+    } else if (line.containsAny(BANNERS)) {
+      begin(Stage.LAUNCHED, text);
+    } else if (line.contains("Registered signal handlers")) {
+      begin(Stage.STARTING, text);
+    } else if (line.contains("Loading logs from log dirs")) {
+      begin(Stage.LOADING, text);
+      run()
+          .announce(
+              text.substring(text.indexOf("Loading logs from log dirs")).split(", /", -1).length);
+    } else {
+      if (text.indexOf(':') > 0 && (text.charAt(0) == '{' || line.contains("20"))) {
+        untimed = text;
+      }
+      if (!progress(line)) {
+        stage(line);
+        troubles.take(line).ifPresent(this::trouble);
+        errors.take(line);
+        OrdinaryEvent.in(line).ifPresent(this::event);
+      }
+    }
+  }
+
+  private void event(OrdinaryEvent event) {
+    recognized = true;
+    run().events().add(event);
+  }
+
+  /** An empty partition.metadata shows only in the frames of a NullPointerException. */
+  private void blameUnloaded(String frames) {
+    if (frames.contains("PartitionMetadataReadBuffer.read")) {
+      // With several, the log does not say which of them the frames are about.
+      if (unloaded.size() == 1) {
+        MatchResult log = unloaded.get(0);
+        run()
+            .sign(
+                StartSigns.shortPartitionMetadata(log.group(1), log.group()),
+                troubles.message(),
+                /* warning= */ false,
+                now());
+      } else {
+        run()
+            .sign(
+                StartSigns.shortPartitionMetadata("", ""),
+                troubles.message(),
+                /* warning= */ false,
+                now());
+      }
+    }
+  }
+
+  private static TopicPartition partition(MatchResult found) {
+    return new TopicPartition(found.group(1), Integer.parseInt(found.group(2)));
+  }
+
+  private boolean progress(LogLine line) {
+    if (!runs.isEmpty() && line.contains("Completed load of")) {
+      run().carryOn();
+    }
+    if (line.contains("Completed load of") || line.contains("Error while loading logs in")) {
+      line.find("Error while", UNLOADED)
+          .filter(any -> unloaded.size() < 2)
+          .ifPresent(unloaded::add);
+      line.find(" in ", COMPLETED).ifPresent(count -> completed(line, count));
+      return true;
+    }
+    line.find("Recovering unflushed segment", SEGMENT).ifPresent(this::recovering);
+    line.find(" logs from ", DIRECTORY)
+        .ifPresent(found -> directory(found.group(2), Integer.parseInt(found.group(1))));
+    line.find("No logs found", EMPTY).ifPresent(found -> directory(found.group(1), 0));
+    return false;
+  }
+
+  private void directory(String path, int logs) {
+    run().count(path, 0, logs, Optional.empty(), now());
+  }
+
+  private void recovering(MatchResult segment) {
+    // Every process loads its metadata log, before it announces the others.
+    if (!segment.group(1).equals("__cluster_metadata")) {
+      long baseOffset = Long.parseLong(segment.group(4));
+      loader().recovering(segment.group(3), partition(segment), baseOffset, now());
+    }
+  }
+
+  private void completed(LogLine line, MatchResult count) {
+    BrokerRun run = loader();
+    Optional<MatchResult> log = line.find("topic=", LOG);
+    run.count(
+        count.group(3),
+        Integer.parseInt(count.group(1)),
+        Integer.parseInt(count.group(2)),
+        log.map(ServerLog::partition),
+        now());
+    // A stray or future folder has the same partition, and another end.
+    boolean setAside =
+        line.contains("-stray,") || line.contains("-future,") || line.contains("-delete,");
+    if (log.isPresent() && !setAside) {
+      run.ends().put(partition(log.get()), Long.valueOf(log.get().group(3)));
+    }
+  }
+
+  private void stage(LogLine line) {
+    line.find("Loaded ", LOADED).ifPresent(any -> loader().reach(Stage.LOADED, now()));
+    line.find(" started", STARTED).ifPresent(any -> loader().reach(Stage.STARTED, now()));
+    line.find("Server id=", NODE).ifPresent(found -> nodes.add(Integer.valueOf(found.group(1))));
+    if (!runs.isEmpty() && line.contains("[ControllerServer id=")) {
+      run().markController();
+    }
+    if (probableNodes().isEmpty() && line.containsAny(ID_WORDS)) {
+      line.find("", PROBABLE_NODE)
+          .ifPresent(found -> probableNodes.add(Integer.valueOf(found.group(1))));
+    }
+    line.find("num.recovery", THREADS)
+        .ifPresent(found -> run().threads(Integer.parseInt(found.group(1))));
+    if (line.contains("Terminating process due to signal")) {
+      run().terminate();
+    } else if (line.contains("Server id=") && line.contains("shut down completed")) {
+      run().shutDown();
+    }
+  }
+
+  private void trouble(ErrorLines.Trouble trouble) {
+    recognized |= trouble.sign().isPresent() && trouble.fatal();
+    // A container's output also has that of its other processes, such as a loop that waits for
+    // Kafka.
+    boolean mayRun = run().stage() != Stage.LAUNCHED && !run().ending();
+    if (trouble.outsideKafka() && mayRun) {
+      trouble.survived().addTo(run(), now());
+      return;
+    }
+    boolean afterShutdown = run().isShutDown() && !run().dead() && trouble.ofScript();
+    if ((trouble.beforeKafka() && !run().beforeKafka()) || afterShutdown) {
+      begin(Stage.LAUNCHED, trouble.line().text());
+    } else if (run().dead() && now() - run().last() > 5 && !whole && (trouble.error() || !logged)) {
+      // Logged at WARN, a new start shows only by its next line.
+      runs.add(new BrokerRun(now()));
+    }
+    whole |= trouble.beforeKafka();
+    if (trouble.error()
+        || trouble.sign().isPresent()
+        || trouble.line().contains("Stopping serving")) {
+      trouble.addTo(run(), now());
+    }
+  }
+
+  /** Whether no line names another node. */
+  public boolean namesOnly(int node) {
+    return Set.of(node).containsAll(nodes());
+  }
+}

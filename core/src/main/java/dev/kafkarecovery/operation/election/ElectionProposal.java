@@ -1,0 +1,263 @@
+package dev.kafkarecovery.operation.election;
+
+import dev.kafkarecovery.cluster.AffectedClients;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.IncidentEvent;
+import dev.kafkarecovery.journal.repairs.RepairEvent;
+import dev.kafkarecovery.operation.Consent;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.Divergence;
+import dev.kafkarecovery.plan.ElectionCost;
+import dev.kafkarecovery.plan.ElectionResult;
+import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.plan.LeaderChoice;
+import dev.kafkarecovery.plan.LeaderChoices;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.RecordSaver.Removal;
+import dev.kafkarecovery.plan.RecoveryPlan;
+import dev.kafkarecovery.plan.RemoteRange;
+import dev.kafkarecovery.plan.ReplicaRanking;
+import dev.kafkarecovery.plan.Truncation;
+import dev.kafkarecovery.salvage.topics.TopicKind;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/**
+ * New leaders for offline partitions, with what they cost. Making one changes nothing.
+ *
+ * @param snapshot what it rests on
+ * @param plan the elections to send, with their loss as of the snapshot
+ * @param unsent elections that are not needed, or that no longer fit the cluster
+ * @param overLimit elections that may lose more than the operator allows
+ * @param decisions what is recommended for the partitions
+ * @param newReplicas the empty replicas to create; none for an election among existing ones
+ * @param clients empty until the brokers were asked about groups and transactions
+ * @param salvageDirectory where truncated records are saved first
+ * @param replaced the leaders that a plan or an earlier review named, where these are others
+ * @param copied partitions whose remote segments need no copy any more
+ */
+public record ElectionProposal(
+    ClusterSnapshot snapshot,
+    RecoveryPlan plan,
+    List<ElectionResult> unsent,
+    List<PlannedElection> overLimit,
+    Map<TopicPartition, Decision> decisions,
+    Map<TopicPartition, List<Integer>> newReplicas,
+    Optional<AffectedClients> clients,
+    Optional<Path> salvageDirectory,
+    Map<TopicPartition, LeaderChoice.Named> replaced,
+    Set<TopicPartition> copied) {
+  /** How many elections may lose records; an unknown loss counts. */
+  public int lossy() {
+    return (int) plan.elections().stream().filter(one -> !one.losesNothing()).count();
+  }
+
+  public Consent consent() {
+    if (!newReplicas.isEmpty()) {
+      return Consent.typed("empty " + newReplicas.size());
+    }
+    if (plan.elections().isEmpty()) {
+      return Consent.NONE;
+    }
+    int lossy = lossy();
+    return lossy == 0 ? Consent.YES : Consent.typed("elect " + lossy);
+  }
+
+  /**
+   * The offline partitions of __consumer_offsets, if electing them first would show more groups.
+   */
+  public List<TopicPartition> offsetsFirst() {
+    return plan.elections().stream().allMatch(one -> one.id().internal())
+        ? List.of()
+        : snapshot.partitions().stream()
+            .filter(one -> one.offline() && one.id().topic().equals(ClusterHealth.OFFSETS))
+            .map(PartitionState::id)
+            .toList();
+  }
+
+  /** Every partition that it is about. */
+  public Set<TopicPartition> partitions() {
+    return decisions.keySet();
+  }
+
+  public Impact impact(PlannedElection election) {
+    return Impact.of(
+        state(election),
+        election.leader(),
+        election.loss(),
+        clients.orElse(AffectedClients.UNKNOWN));
+  }
+
+  public ElectionCost cost() {
+    ElectionCost sum = ElectionCost.NONE;
+    for (PlannedElection election : plan.elections()) {
+      sum = sum.plus(cost(election));
+    }
+    return sum;
+  }
+
+  public ElectionCost cost(PlannedElection election) {
+    ElectionCost cost =
+        ElectionCost.of(
+            state(election), election.leader(), election.loss(), copied.contains(election.id()));
+    return salvageDirectory.isPresent() ? cost : cost.unsaved();
+  }
+
+  /** How many offsets that the newest logs lose are only in tiered storage. */
+  public long offloaded() {
+    return plan.elections().stream()
+        .filter(election -> state(election).offloaded() && !copied.contains(election.id()))
+        .mapToLong(
+            one ->
+                Truncation.offloaded(
+                    state(one), one.leader(), ReplicaRanking.rank(state(one)).get(0).broker()))
+        .sum();
+  }
+
+  /** How many of the offsets to be removed are only in logs that cannot be read any more. */
+  public long onlyLastSeen() {
+    return plan.elections().stream()
+        .mapToLong(one -> DataLoss.onlyLastSeen(state(one), one.leader()))
+        .sum();
+  }
+
+  /** What to copy in remote storage first. */
+  public List<RemoteRange> remote() {
+    return plan.elections().stream()
+        .flatMap(one -> RemoteRange.of(state(one), one.leader()).stream())
+        .toList();
+  }
+
+  /** The recommended leader, if this election designates another. */
+  public OptionalInt overrides(PlannedElection election) {
+    OptionalInt recommended = decision(election).leader();
+    boolean differs = recommended.isPresent() && recommended.getAsInt() != election.leader();
+    return differs && newReplicas.isEmpty() ? recommended : OptionalInt.empty();
+  }
+
+  PartitionState state(PlannedElection election) {
+    return decision(election).partition();
+  }
+
+  private Decision decision(PlannedElection election) {
+    return Objects.requireNonNull(decisions.get(election.id()));
+  }
+
+  List<Removal> removals() {
+    return plan.elections().stream().map(one -> new Removal(state(one), one)).toList();
+  }
+
+  /** The partitions that will have too few live replicas for {@code acks=all} writes. */
+  public List<TopicPartition> belowMinIsr() {
+    Map<String, Integer> minIsr = clients.orElse(AffectedClients.UNKNOWN).minIsr();
+    return plan.elections().stream()
+        .filter(one -> newReplicas.isEmpty())
+        .map(this::state)
+        .filter(
+            state ->
+                state.brokers(Replica::online).size()
+                    < Math.min(state.replicas().size(), minIsr.getOrDefault(state.id().topic(), 0)))
+        .map(PartitionState::id)
+        .toList();
+  }
+
+  /** The partitions that may lose records, and whose topics are named like an application's own. */
+  public List<TopicPartition> ofApplications() {
+    Map<String, Boolean> topics = new HashMap<>();
+    List<TopicPartition> ids = new ArrayList<>();
+    for (PlannedElection one : plan.elections()) {
+      if (!one.losesNothing()
+          && topics.computeIfAbsent(one.id().topic(), TopicKind::suggestsApplication)) {
+        ids.add(one.id());
+      }
+    }
+    return ids;
+  }
+
+  /** The partitions of __consumer_offsets that lose everything to a leader without any record. */
+  public List<TopicPartition> withoutCommits() {
+    return plan.elections().stream()
+        .filter(one -> one.id().topic().equals(ClusterHealth.OFFSETS) && !one.losesNothing())
+        .filter(one -> state(one).log(one.leader()).filter(log -> log.endOffset() == 0).isPresent())
+        .map(PlannedElection::id)
+        .toList();
+  }
+
+  /** The divergence offsets and the known commits, which the elections are about to hide. */
+  List<RepairEvent> evidence() {
+    var committed = clients.orElse(AffectedClients.UNKNOWN).committed();
+    return plan.elections().parallelStream()
+        .flatMap(
+            one ->
+                RepairEvent.beforeElection(
+                    Divergence.of(state(one), one.leader(), one.loss()),
+                    committed.getOrDefault(one.id(), Map.of()))
+                    .stream())
+        .toList();
+  }
+
+  List<IncidentEvent.Decided> decided() {
+    return plan.elections().parallelStream()
+        .map(
+            one ->
+                new IncidentEvent.Decided(
+                    one.id(),
+                    one.leader(),
+                    overrides(one),
+                    one.note(),
+                    !newReplicas.isEmpty(),
+                    impact(one)))
+        .toList();
+  }
+
+  public ElectionProposal with(AffectedClients known) {
+    return new ElectionProposal(
+        snapshot,
+        plan,
+        unsent,
+        overLimit,
+        decisions,
+        newReplicas,
+        Optional.of(known),
+        salvageDirectory,
+        replaced,
+        copied);
+  }
+
+  /**
+   * The same with the leaders that differ from a plan or an earlier review. This one becomes the
+   * last review.
+   */
+  public ElectionProposal reviewed(LeaderChoices choices) {
+    Map<TopicPartition, LeaderChoice.Named> earlier = new HashMap<>();
+    for (PlannedElection one : plan.elections()) {
+      Optional<LeaderChoice.Named> named = choices.review(state(one), one.leader());
+      if (named.isPresent()) {
+        earlier.put(one.id(), named.get());
+      }
+    }
+    return new ElectionProposal(
+        snapshot,
+        plan,
+        unsent,
+        overLimit,
+        decisions,
+        newReplicas,
+        clients,
+        salvageDirectory,
+        earlier,
+        copied);
+  }
+}

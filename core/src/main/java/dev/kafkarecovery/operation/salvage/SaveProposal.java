@@ -1,0 +1,228 @@
+package dev.kafkarecovery.operation.salvage;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.DiskContents;
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.MissingEvidence;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.RecordSaver.Removal;
+import dev.kafkarecovery.plan.Truncation;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What the disks of stopped brokers hold that the leaders lack.
+ *
+ * @param brokers whose disks were supplied
+ * @param removals each partition with its leader and the disks that it is compared with
+ * @param unsaved the replicas among them that no salvage directory of this incident holds
+ * @param saved how many more such a directory holds
+ * @param unreadable logs on the disks that cannot be read
+ * @param unlisted why a broker may have more directories than were read
+ * @param withHoles brokers of whose logs damaged parts could not be saved
+ * @param undecided offline partitions for which it is not known what a disk will truncate
+ * @param alone how many partitions have no live replica, so that nothing truncates their logs
+ * @param offloaded whether some truncated records are only in tiered storage
+ */
+public record SaveProposal(
+    ClusterSnapshot snapshot,
+    Set<Integer> brokers,
+    List<Removal> removals,
+    List<Tail> unsaved,
+    int saved,
+    List<Unreadable> unreadable,
+    Map<Integer, String> unlisted,
+    Set<Integer> withHoles,
+    List<TopicPartition> undecided,
+    int alone,
+    boolean offloaded) {
+  /**
+   * The end of a log that its broker would truncate.
+   *
+   * @param from empty if the truncation offset is unknown
+   * @param atStart whether a start endangers it, and not only an election
+   */
+  public record Tail(TopicPartition id, int broker, OptionalLong from, long to, boolean atStart) {}
+
+  /** A replica whose log says why it cannot be read. */
+  public record Unreadable(TopicPartition id, Replica replica) {}
+
+  /** Whether a broker's disk is still needed. */
+  public enum Volume {
+    RUNNING,
+    UNSAVED,
+    /** Some of its logs are damaged, unreadable, of deleted topics, or further copies. */
+    UNVERIFIED,
+    /** It may hold the only copy of a partition that is still offline. */
+    OFFLINE_PARTITIONS,
+    /** Every record from the leaders' log start on is in their logs or in a salvage directory. */
+    RELEASABLE
+  }
+
+  /** Those of the brokers that are live, and so have truncated their logs. */
+  public List<Integer> running() {
+    return brokers.stream()
+        .filter(id -> snapshot.broker(id).filter(Broker::live).isPresent())
+        .toList();
+  }
+
+  /** Whether every log on the disks could be read and compared. */
+  public boolean whole() {
+    return !snapshot.has(MissingEvidence.Kind.TOPIC)
+        && !snapshot.has(MissingEvidence.Kind.LOG_DIRS)
+        && unreadable.isEmpty()
+        && undecided.isEmpty();
+  }
+
+  public Volume volume(int broker, DiskContents disk) {
+    if (running().contains(broker)) {
+      return Volume.RUNNING;
+    }
+    if (unsaved.stream().anyMatch(tail -> tail.broker() == broker)) {
+      return Volume.UNSAVED;
+    }
+    if (snapshot.partitions().stream().anyMatch(PartitionState::offline)) {
+      return Volume.OFFLINE_PARTITIONS;
+    }
+    boolean doubtful =
+        snapshot.has(MissingEvidence.Kind.TOPIC)
+            || snapshot.has(MissingEvidence.Kind.CONTROLLER)
+            || damaged(snapshot, broker)
+            || !undecided.isEmpty()
+            || unreadable.stream().anyMatch(one -> one.replica().broker() == broker)
+            || unlisted.containsKey(broker)
+            || withHoles.contains(broker)
+            || disk.folders().values().stream().anyMatch(count -> count > 1)
+            || !snapshot.partitions().stream()
+                .filter(one -> one.log(broker).isPresent())
+                .map(PartitionState::id)
+                .collect(Collectors.toSet())
+                .containsAll(disk.folders().keySet());
+    if (doubtful) {
+      return Volume.UNVERIFIED;
+    }
+    return Volume.RELEASABLE;
+  }
+
+  static boolean damaged(ClusterSnapshot seen, int broker) {
+    return seen.gaps().stream()
+        .anyMatch(
+            gap ->
+                gap.kind() == MissingEvidence.Kind.LOG_DIRS
+                    && gap.subject().equals(String.valueOf(broker)));
+  }
+
+  /**
+   * All or nothing: there is nothing to collect yet if only elections, which save what they
+   * truncate, endanger the logs, and their brokers are not lost.
+   */
+  public SaveProposal ifDue(Set<Integer> lost) {
+    boolean due = unsaved.stream().anyMatch(tail -> tail.atStart() || lost.contains(tail.broker()));
+    return due ? this : with(removals, List.of());
+  }
+
+  /** How many of the unsaved logs belong to offline partitions. */
+  public long offlineLogs() {
+    Set<TopicPartition> offline =
+        snapshot.partitions().stream()
+            .filter(PartitionState::offline)
+            .map(PartitionState::id)
+            .collect(Collectors.toSet());
+    return unsaved.stream().filter(tail -> offline.contains(tail.id())).count();
+  }
+
+  /** The same without the replicas that are saved already. */
+  public SaveProposal onlyUnsaved() {
+    Map<TopicPartition, Set<Integer>> wanted =
+        unsaved.stream()
+            .collect(
+                Collectors.groupingBy(
+                    Tail::id, Collectors.mapping(Tail::broker, Collectors.toSet())));
+    List<Removal> rest = new ArrayList<>();
+    for (Removal removal : removals) {
+      PartitionState partition = removal.partition();
+      Set<Integer> disks = wanted.getOrDefault(partition.id(), Set.of());
+      List<Replica> replicas = new ArrayList<>(partition.replicas());
+      replicas.removeIf(
+          replica ->
+              !disks.contains(replica.broker()) && replica.broker() != removal.election().leader());
+      Map<Integer, Long> differences = new HashMap<>(removal.differences());
+      differences.keySet().retainAll(disks);
+      rest.add(new Removal(partition.withReplicas(replicas), removal.election(), differences));
+    }
+    return with(rest, unsaved);
+  }
+
+  SaveProposal with(List<Removal> compared, List<Tail> tails) {
+    return new SaveProposal(
+        snapshot,
+        brokers,
+        compared,
+        tails,
+        saved,
+        unreadable,
+        unlisted,
+        withHoles,
+        undecided,
+        alone,
+        offloaded);
+  }
+
+  /** The partitions of which a disk has records from before the leader's log start. */
+  public List<TopicPartition> olderRecords(int broker) {
+    return snapshot.partitions().stream()
+        .filter(
+            one ->
+                one.log(broker)
+                    .filter(disk -> !disk.empty())
+                    .flatMap(
+                        disk ->
+                            one.log(one.leader().orElse(-1))
+                                .filter(
+                                    kept ->
+                                        disk.startOffset()
+                                            < Math.min(
+                                                kept.startOffset(),
+                                                Truncation.offset(kept, disk).orElse(0))))
+                    .isPresent())
+        .map(PartitionState::id)
+        .toList();
+  }
+
+  /** Copies on several disks count once. A log counts whole if its truncation offset is unknown. */
+  public long unsavedOffsets() {
+    Map<TopicPartition, PartitionState> partitions = new HashMap<>();
+    snapshot().partitions().forEach(partition -> partitions.put(partition.id(), partition));
+    List<LogTail> tails = new ArrayList<>();
+    for (Tail tail : unsaved()) {
+      Optional<ReplicaLog> log =
+          Optional.ofNullable(partitions.get(tail.id()))
+              .flatMap(partition -> partition.log(tail.broker()));
+      long start =
+          log.map(known -> known.localStartOffset().orElse(known.startOffset())).orElse(0L);
+      OptionalInt epoch =
+          log.isPresent() ? OptionalInt.of(log.get().lastEpoch()) : OptionalInt.empty();
+      tails.add(
+          new LogTail(
+              tail.id(),
+              "",
+              tail.broker(),
+              Math.max(start, tail.from().orElse(0)),
+              tail.to(),
+              epoch,
+              OptionalLong.empty()));
+    }
+    return LogTail.offsets(tails);
+  }
+}

@@ -1,0 +1,195 @@
+package dev.kafkarecovery.salvage.restore;
+
+import dev.kafkarecovery.salvage.RecordStatus;
+import dev.kafkarecovery.salvage.SalvagedRecord;
+import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
+import dev.kafkarecovery.salvage.SalvagedRecord.Position;
+import dev.kafkarecovery.salvage.SalvagedRecords;
+import dev.kafkarecovery.salvage.SpillMap;
+import dev.kafkarecovery.salvage.StatusRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** Decides about the salvaged records of one source partition, which it must see in order. */
+final class RecordClassifier implements AutoCloseable {
+  private final RestoreTask task;
+  private final RestoreTask.Source source;
+  private final TargetLog log;
+  private final boolean home;
+  private final Abandonment abandonment;
+
+  /** A record can be saved twice if it was resent or restored in a later leader epoch. */
+  private final boolean severalEpochs;
+
+  private final PositionSet takenPositions = new PositionSet();
+  private final SpillMap takenSequences = new SpillMap();
+  private final List<RecordStatus> uncertainties = new ArrayList<>();
+
+  RecordClassifier(
+      RestoreTask task, RestoreTask.Source source, List<RangeOutline> ranges, TargetLog log) {
+    this.task = task;
+    this.source = source;
+    this.log = log;
+    home = task.home().equals(Optional.of(source));
+    abandonment =
+        new Abandonment(
+            ranges, source.outages(), home ? log.epochEnds.navigableKeySet() : new TreeSet<>());
+    severalEpochs =
+        ranges.stream().flatMap(range -> range.epochEnds.keySet().stream()).distinct().count() > 1;
+  }
+
+  /** Visits the records in the order of a restore; returns how many replicas' copies it merged. */
+  long forEachRecord(Consumer<SalvagedRecord> visitor) {
+    if (severalEpochs && !log.restored.isEmpty()) {
+      try (SalvagedRecords records = SalvagedRecords.ofVerified(source.salvage())) {
+        records.forEachRemaining(
+            record -> {
+              if (log.restored.contains(record.position())) {
+                take(record);
+              }
+            });
+      }
+    }
+    log.split.filter(any -> home).ifPresent(split -> split.forEachFirstRecord(visitor));
+    try (SalvagedRecords records = SalvagedRecords.ofVerified(source.salvage())) {
+      while (records.hasNext()) {
+        SalvagedRecord record = records.next();
+        if (record.truncated() && !record.kind().marker()) {
+          visitor.accept(home ? log.markers.resolve(record) : record);
+        }
+      }
+      return records.duplicates();
+    }
+  }
+
+  RecordDecision judge(SalvagedRecord record) {
+    RecordStatus found = find(record);
+    if (found != RecordStatus.PENDING && found != RecordStatus.POSSIBLY_RESENT) {
+      return new RecordDecision(record, found, /* send= */ false);
+    }
+    // Before the doubts: in a replayed log, a newer value of the key does not make up for the
+    // record.
+    if (task.ordered() && log.writtenSince() && record.kind() != Kind.ABORTED) {
+      return new RecordDecision(record, RecordStatus.OUT_OF_ORDER, /* send= */ false);
+    }
+    collectUncertainties(record, found);
+    for (RecordStatus uncertainty : uncertainties) {
+      if (!task.options().included().contains(uncertainty)) {
+        return new RecordDecision(record, uncertainty, /* send= */ false);
+      }
+    }
+    if (task.withheld()) {
+      return new RecordDecision(record, RecordStatus.APPLICATION_STATE, /* send= */ false);
+    }
+
+    Optional<Position> resumeAfter = task.options().resumeAfter();
+    if (resumeAfter.isPresent() && record.position().compareTo(resumeAfter.get()) <= 0) {
+      return new RecordDecision(
+          record,
+          journalled(record) ? RecordStatus.RESTORED : RecordStatus.PENDING,
+          /* send= */ false);
+    }
+    if (!task.selects(record.broker())) {
+      return new RecordDecision(record, RecordStatus.PENDING, /* send= */ false);
+    }
+    if (severalEpochs) {
+      take(record);
+    }
+    return new RecordDecision(
+        record,
+        uncertainties.isEmpty() ? RecordStatus.PENDING : uncertainties.get(0),
+        /* send= */ true);
+  }
+
+  /** How the target already has this record; PENDING if it does not. */
+  private RecordStatus find(SalvagedRecord record) {
+    Position position = record.position();
+    boolean head = home && log.split.filter(split -> split.precedesSalvage(record)).isPresent();
+    RecordStatus resent =
+        home && !head ? log.resends.orElseThrow().judge(record) : RecordStatus.PENDING;
+    if (log.restored.contains(position)) {
+      return RecordStatus.RESTORED;
+    }
+    if (home
+        && log.incomplete()
+        && journalled(record)
+        && !task.options().included().contains(RecordStatus.REMOVED_SINCE)) {
+      return RecordStatus.REMOVED_SINCE;
+    }
+    if (head) {
+      return log.split.orElseThrow().hides(record)
+          ? RecordStatus.PENDING
+          : RecordStatus.NOT_TRUNCATED;
+    }
+    if (home && log.hasOriginal(position)) {
+      return RecordStatus.NOT_TRUNCATED;
+    }
+    return duplicate(record) ? RecordStatus.DUPLICATE : resent;
+  }
+
+  private void collectUncertainties(SalvagedRecord record, RecordStatus found) {
+    uncertainties.clear();
+    if (record.kind() == Kind.ABORTED) {
+      uncertainties.add(RecordStatus.ABORTED);
+    }
+    KeyVersions.Version version = log.keys.of(record);
+    if (version == KeyVersions.Version.NEWER) {
+      uncertainties.add(RecordStatus.NEWER_VALUE);
+    } else if (version == KeyVersions.Version.NONE && log.tombstonesMayBeGone()) {
+      uncertainties.add(RecordStatus.POSSIBLY_DELETED);
+    }
+    if (abandonment.covers(record.position())) {
+      uncertainties.add(RecordStatus.ABANDONED);
+    }
+    if (record.kind() == Kind.OPEN) {
+      uncertainties.add(RecordStatus.OPEN_TRANSACTION);
+    }
+    if (found == RecordStatus.POSSIBLY_RESENT || (home && log.deletedSince())) {
+      uncertainties.add(RecordStatus.POSSIBLY_RESENT);
+    }
+  }
+
+  private boolean journalled(SalvagedRecord record) {
+    Position at = record.position();
+    for (StatusRange range : source.restored()) {
+      if (range.leaderEpoch() == at.leaderEpoch()
+          && range.fromOffset() <= at.offset()
+          && at.offset() < range.toOffset()) {
+        return !range.mixed()
+            || (record.kind() != Kind.ABORTED && log.keys.of(record) != KeyVersions.Version.NEWER);
+      }
+    }
+    return false;
+  }
+
+  private boolean duplicate(SalvagedRecord record) {
+    for (Position origin : OriginHeaders.read(record)) {
+      if (origin.partition().equals(source.id())
+          && (log.restored.contains(origin) || takenPositions.contains(origin))) {
+        return true;
+      }
+    }
+    if (!severalEpochs || record.producerId() < 0) {
+      return false;
+    }
+    Fingerprint sent = Fingerprint.of(record).sentAs(record);
+    return takenSequences.get(sent.high(), sent.low()) != 0;
+  }
+
+  private void take(SalvagedRecord record) {
+    takenPositions.add(record.position());
+    if (record.producerId() >= 0) {
+      Fingerprint sent = Fingerprint.of(record).sentAs(record);
+      takenSequences.put(sent.high(), sent.low(), 1);
+    }
+  }
+
+  @Override
+  public void close() {
+    takenPositions.close();
+    takenSequences.close();
+  }
+}
