@@ -79,7 +79,7 @@ record ConfiguredSources(
     // A password is never sent over plain HTTP on a guess.
     SourceAddresses.meanings(typed).stream()
         .limit(connection.progress().hasLogin() ? 1 : Long.MAX_VALUE)
-        .forEach(one -> candidates.put(one, source(one)));
+        .forEach(source -> candidates.put(source, source(source)));
     return candidates;
   }
 

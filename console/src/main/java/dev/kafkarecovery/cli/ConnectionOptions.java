@@ -413,7 +413,7 @@ final class ConnectionOptions {
   /** The brokers that the options tell of. Blocks while it asks the bootstrap hosts. */
   StoppedCluster stopped(BrokerDisks disks) throws InterruptedException {
     Set<Integer> named = new TreeSet<>(hosts.logs().named());
-    progress.configured().forEach(one -> named.addAll(one.named()));
+    progress.configured().forEach(source -> named.addAll(source.named()));
     addOns().ifPresent(known -> named.addAll(known.addresses().named()));
     return StoppedCluster.find(named, disks, Duration.ofSeconds(22));
   }
@@ -462,7 +462,7 @@ final class ConnectionOptions {
     List<RecoverySource> sources = new ArrayList<>();
     try {
       addOns().ifPresent(known -> sources.add(new AddOnClient(known)));
-      progress.configured().forEach(one -> sources.add(source(one, environment.variables())));
+      progress.configured().forEach(source -> sources.add(source(source, environment.variables())));
       Inspector inspector = new StartInspector(hosts.logs(), disks, clusters(environment));
       return new RecoveryWatch(
           sources, inspector, progressInterval(), legacy.progressDeadline(), listener);

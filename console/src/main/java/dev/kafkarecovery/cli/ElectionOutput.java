@@ -107,7 +107,7 @@ final class ElectionOutput {
     }
     warn(
         elections.stream()
-            .map(one -> ResultText.overLimit(one, options.maxLoss().orElseThrow()))
+            .map(election -> ResultText.overLimit(election, options.maxLoss().orElseThrow()))
             .toList());
   }
 

@@ -150,7 +150,7 @@ final class HostOptions {
     if (commands
         .others()
         .map(ShellCommand::parse)
-        .filter(one -> !one.needsId() && !one.needsHost())
+        .filter(command -> !command.needsId() && !command.needsHost())
         .isPresent()) {
       throw new InvalidOptionException(
           "--broker-log-command", "name the broker, as in '3=COMMAND', or use {id} or {host}");

@@ -108,7 +108,9 @@ final class Journals {
       IncidentHistory history, ClusterSnapshot now, Set<Integer> given) {
     List<Declarations.Lost> lost =
         history.declarations(now).holding(now).stream()
-            .filter(one -> !given.contains(one.broker()) && now.broker(one.broker()).isPresent())
+            .filter(
+                declared ->
+                    !given.contains(declared.broker()) && now.broker(declared.broker()).isPresent())
             .toList();
     return lost.isEmpty() ? Optional.empty() : Optional.of(JournalText.suggestLost(lost, given));
   }

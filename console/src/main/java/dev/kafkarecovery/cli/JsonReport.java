@@ -99,15 +99,15 @@ final class JsonReport {
       Observed<Duration> timeLeft,
       int restarts,
       String detail) {
-    static Recovery of(BrokerRecovery one) {
+    static Recovery of(BrokerRecovery node) {
       return new Recovery(
-          one.broker(),
-          one.state(),
-          one.logsLeft(),
-          one.logsTotal(),
-          one.timeLeft(),
-          one.restarts(),
-          one.detail());
+          node.broker(),
+          node.state(),
+          node.logsLeft(),
+          node.logsTotal(),
+          node.timeLeft(),
+          node.restarts(),
+          node.detail());
     }
   }
 
@@ -169,27 +169,29 @@ final class JsonReport {
   /** From now on partitions show the leaders of this plan, not the recommended ones. */
   synchronized void planned(RecoveryPlan plan) {
     declaredLost = plan.declaredLost();
-    plan.elections().forEach(one -> designated.put(one.id(), one.leader()));
+    plan.elections().forEach(election -> designated.put(election.id(), election.leader()));
   }
 
-  private Partition partition(Decision one) {
-    Integer planned = one.partition().offline() ? designated.get(one.id()) : null;
-    OptionalInt leader = planned == null ? one.leader() : OptionalInt.of(planned);
+  private Partition partition(Decision decision) {
+    Integer planned = decision.partition().offline() ? designated.get(decision.id()) : null;
+    OptionalInt leader = planned == null ? decision.leader() : OptionalInt.of(planned);
     DataLoss loss =
-        planned == null ? one.loss() : DataLoss.of(one.partition(), planned, declaredLost);
-    List<String> explanation = new ArrayList<>(DecisionText.sentences(one, recovery));
-    if (!leader.equals(one.leader())) {
+        planned == null
+            ? decision.loss()
+            : DataLoss.of(decision.partition(), planned, declaredLost);
+    List<String> explanation = new ArrayList<>(DecisionText.sentences(decision, recovery));
+    if (!leader.equals(decision.leader())) {
       explanation.add(0, OverrideText.designated(leader.orElseThrow(), loss));
     }
     return new Partition(
-        one.id().topic(),
-        one.id().partition(),
-        one.kind(),
+        decision.id().topic(),
+        decision.id().partition(),
+        decision.kind(),
         leader,
         leader.isPresent() ? Optional.of(published(loss)) : Optional.empty(),
-        one.brokers(),
+        decision.brokers(),
         environment.withNames(explanation),
-        one.partition().replicas().stream().map(ReplicaInfo::of).toList());
+        decision.partition().replicas().stream().map(ReplicaInfo::of).toList());
   }
 
   /** What only an unread log holds is part of it: a sum over partitions must not come to 0. */
@@ -230,16 +232,16 @@ final class JsonReport {
     versionOne
         .filter(any -> proposal.newReplicas().isEmpty())
         .ifPresent(old -> old.sending(elections));
-    for (PlannedElection one : elections) {
+    for (PlannedElection election : elections) {
       results.put(
-          one.id(),
+          election.id(),
           () ->
               new Result(
-                  one.id().topic(),
-                  one.id().partition(),
+                  election.id().topic(),
+                  election.id().partition(),
                   ResultCode.Outcome.UNKNOWN,
                   ResultCode.NO_LEADER_YET,
-                  one.leader(),
+                  election.leader(),
                   OptionalInt.empty(),
                   RunText.RESULT_UNKNOWN));
     }

@@ -59,15 +59,15 @@ final class KubernetesOptions {
   /** Such as {@code kafka/my-cluster in prod}; empty without {@code --kubernetes}. */
   String name() {
     return cluster()
-        .map(one -> one.place() + (one.context().isEmpty() ? "" : " in " + one.context()))
+        .map(pods -> pods.place() + (pods.context().isEmpty() ? "" : " in " + pods.context()))
         .orElse("");
   }
 
   /** Such as {@code " in prod"}, where the options leave the context to the kubeconfig. */
   String currentContext() {
     return cluster()
-        .filter(one -> context.isEmpty() && !one.context().isEmpty())
-        .map(one -> " in " + one.context())
+        .filter(pods -> context.isEmpty() && !pods.context().isEmpty())
+        .map(pods -> " in " + pods.context())
         .orElse("");
   }
 

@@ -113,7 +113,7 @@ final class OffsetsCommand extends VerbCommand {
                   groups,
                   group ->
                       GroupCheck.changes(found, cause).stream()
-                          .anyMatch(one -> one.group().equals(group)),
+                          .anyMatch(rewind -> rewind.group().equals(group)),
                   "Group '%s' has no such commit.",
                   output));
     }
@@ -133,7 +133,7 @@ final class OffsetsCommand extends VerbCommand {
                 group ->
                     found.subjects(GroupCheck.UNCHECKED).contains(group)
                         || GroupCheck.rewinds(found).stream()
-                            .anyMatch(one -> one.group().equals(group)),
+                            .anyMatch(rewind -> rewind.group().equals(group)),
                 "No commit of group '%s' was found to need a rewind, or there is no such group.",
                 output));
   }

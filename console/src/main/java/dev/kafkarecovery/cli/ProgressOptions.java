@@ -121,7 +121,7 @@ final class ProgressOptions {
     return Stream.of(
             new SourceAddresses(SourceAddresses.Kind.JMX, jmx),
             new SourceAddresses(SourceAddresses.Kind.EXPORTER, metricsUrl))
-        .filter(one -> !one.text().isEmpty())
+        .filter(source -> !source.text().isEmpty())
         .toList();
   }
 

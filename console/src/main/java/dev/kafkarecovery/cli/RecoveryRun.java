@@ -97,7 +97,9 @@ final class RecoveryRun {
     ClusterSnapshot saved =
         opened
             .cluster()
-            .only(one -> targets.listed().map(ids -> ids.contains(one.id())).orElse(true));
+            .only(
+                partition ->
+                    targets.listed().map(ids -> ids.contains(partition.id())).orElse(true));
     CommandAdvice sources = sources(new BrokerDisks(List.of()));
     sources.collector().take(opened);
     Advice advice = sources.advice();
@@ -260,7 +262,7 @@ final class RecoveryRun {
   private List<Decision> decide(ClusterSnapshot snapshot, Advice advice) {
     return advice.partitions().decide(snapshot, request.lostBrokers()).stream()
         // What keeps whole applications from working comes first.
-        .sorted(Comparator.comparing((Decision one) -> !one.id().internal()))
+        .sorted(Comparator.comparing((Decision decision) -> !decision.id().internal()))
         .toList();
   }
 
@@ -275,9 +277,9 @@ final class RecoveryRun {
         && !connection.hasProgressSource()
         && snapshot.brokers().stream()
             .anyMatch(
-                one ->
-                    one.needsProgressSource(Optional.empty())
-                        && !request.lostBrokers().contains(one.id()))) {
+                broker ->
+                    broker.needsProgressSource(Optional.empty())
+                        && !request.lostBrokers().contains(broker.id()))) {
       output.line(RecoveryText.NEEDS_SOURCE);
     }
     if (request.logRecoveryTable()) {
@@ -329,7 +331,7 @@ final class RecoveryRun {
     if (writesPlan) {
       RecoveryPlan plan = plan(snapshot, decisions);
       Predicate<PlannedElection> within =
-          one -> options.maxLoss().stream().allMatch(one.loss()::atMost);
+          election -> options.maxLoss().stream().allMatch(election.loss()::atMost);
       elections.leaveOut(plan.elections().stream().filter(within.negate()).toList());
       return Optional.of(
           plan.with(plan.elections().stream().filter(within).toList())
@@ -341,7 +343,7 @@ final class RecoveryRun {
   /** Partitions of the input that the snapshot does not have. */
   private void missing(ClusterSnapshot snapshot) {
     Set<TopicPartition> missing = new TreeSet<>(targets.listed().orElse(Set.of()));
-    snapshot.partitions().forEach(one -> missing.remove(one.id()));
+    snapshot.partitions().forEach(partition -> missing.remove(partition.id()));
     for (TopicPartition id : missing) {
       elections.failed();
       String sentence = StatusText.missing(id, request.snapshotFile().isEmpty());

@@ -200,10 +200,10 @@ final class RepairTool {
       changes =
           changes.stream()
               .map(
-                  one ->
-                      one.status() == RepairResult.Status.PLANNED
-                          ? one.as(RepairResult.Status.UNVERIFIED, "see the journal")
-                          : one)
+                  result ->
+                      result.status() == RepairResult.Status.PLANNED
+                          ? result.as(RepairResult.Status.UNVERIFIED, "see the journal")
+                          : result)
               .toList();
     }
 

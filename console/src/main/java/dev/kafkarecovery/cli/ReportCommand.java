@@ -75,7 +75,8 @@ final class ReportCommand extends VerbCommand {
       Advice advice = sources.readAll(Collector.Scope.CONFIRMED);
       Findings found = advice.findings().orElseThrow();
       run.journalBrokers(context, found, found.health().downBrokers(), output);
-      Optional<IncidentReport> report = context.report().map(one -> one.checked(found.asCheck()));
+      Optional<IncidentReport> report =
+          context.report().map(incidentReport -> incidentReport.checked(found.asCheck()));
       int status = print(context.log(), report, context.readOnly().isEmpty());
       if (!advice.steps().isEmpty()) {
         sources.next(advice).forEach(output::error);

@@ -70,7 +70,9 @@ final class TransactionsCommand extends VerbCommand {
               output);
           RepairTool.warnUnmatched(
               fence,
-              id -> found.openTransactions().stream().anyMatch(one -> one.name().equals(id)),
+              id ->
+                  found.openTransactions().stream()
+                      .anyMatch(transaction -> transaction.name().equals(id)),
               "'%s' has no open transaction in any partition, and is not fenced.",
               output);
         });

@@ -118,7 +118,7 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
   private static String restorePositions(Findings all) {
     ApplicationCheck.TruncatedTopic first =
         all.evidence(ApplicationCheck.TRUNCATED).stream()
-            .filter(one -> one.restoreFrom().isPresent())
+            .filter(topic -> topic.restoreFrom().isPresent())
             .findFirst()
             .orElseThrow();
     return produce(first.restoreFrom().orElseThrow(), List.of(first.subject()));
@@ -127,7 +127,7 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
   private static String restoreState(Findings all) {
     StreamsState first =
         all.evidence(ApplicationCheck.STREAMS).stream()
-            .filter(one -> one.directory().isPresent())
+            .filter(state -> state.directory().isPresent())
             .findFirst()
             .orElseThrow();
     return produce(first.directory().orElseThrow(), first.withheld());
@@ -166,7 +166,9 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
         "What these applications write now rests on an incomplete log, and older records cannot be put before it."
             + CORRECTION,
         finding.evidence().stream()
-            .map(one -> "%s: %s.".formatted(ApplicationText.guess(one), stop(one)))
+            .map(
+                recognition ->
+                    "%s: %s.".formatted(ApplicationText.guess(recognition), stop(recognition)))
             .toList());
   }
 
@@ -174,12 +176,12 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
       Finding<ApplicationCheck.TruncatedTopic> finding, Findings all) {
     List<String> lines = new ArrayList<>();
     Set<String> said = new HashSet<>();
-    for (ApplicationCheck.TruncatedTopic one : finding.evidence()) {
+    for (ApplicationCheck.TruncatedTopic topic : finding.evidence()) {
       lines.add(
-          ApplicationText.guess(one.topic())
-              + (one.missing() ? ". It lacks records, or may." : ". Its records are back."));
-      for (TopicKind.OwnerTask step : one.topic().kind().steps(one.missing())) {
-        String words = step(step, one);
+          ApplicationText.guess(topic.topic())
+              + (topic.missing() ? ". It lacks records, or may." : ". Its records are back."));
+      for (TopicKind.OwnerTask step : topic.topic().kind().steps(topic.missing())) {
+        String words = step(step, topic);
         if (said.add(words)) {
           lines.add("- " + words);
         }
@@ -254,26 +256,26 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
 
   private static Description positions(Finding<ApplicationCheck.Position> finding, Findings all) {
     List<String> lines = new ArrayList<>();
-    for (ApplicationCheck.Position one : finding.evidence()) {
+    for (ApplicationCheck.Position position : finding.evidence()) {
       List<String> places = new ArrayList<>();
-      one.divergences().forEach((id, offset) -> places.add(id + " from offset " + offset));
+      position.divergences().forEach((id, offset) -> places.add(id + " from offset " + offset));
       String from = Words.few(places, NAMES);
-      if (one.user().mirror()) {
+      if (position.user().mirror()) {
         lines.add(
             "The mirror between this cluster and %s copies %s. If this cluster is its source, its position may lie in the lost part of %s. After a restart it then skips new records below that position, or copies the partition again if the log is shorter."
-                .formatted(one.user().name(), one.user().topic(), from));
+                .formatted(position.user().name(), position.user().topic(), from));
         lines.add(
             "- Stop its MirrorSourceConnector, note its positions, set each such position to the offset before the one above, and resume it. The target keeps the lost records, so it gets restored ones twice.");
-      } else if (one.possiblyResent()) {
+      } else if (position.possiblyResent()) {
         lines.add(
             "The source connector %s has probably sent its lost records again: the topic has equal ones for %s."
-                .formatted(one.user().name(), from));
+                .formatted(position.user().name(), from));
         lines.add(
             "- Move it back only if those are not the same records. It would send all later ones again.");
       } else {
         lines.add(
             "The source connector %s writes to a topic that lacks records, or may: %s."
-                .formatted(one.user().name(), from));
+                .formatted(position.user().name(), from));
         lines.add(
             "- Read its position with GET /connectors/NAME/offsets. If that is past the first missing record, move it back: PUT /connectors/NAME/stop, PATCH /connectors/NAME/offsets, PUT /connectors/NAME/resume. It then sends all later records again.");
       }
@@ -287,17 +289,17 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
 
   private static Description streams(Finding<StreamsState> finding, Findings all) {
     List<String> lines = new ArrayList<>();
-    for (StreamsState one : finding.evidence()) {
-      one.topics().forEach(topic -> lines.add(ApplicationText.guess(topic) + "."));
+    for (StreamsState state : finding.evidence()) {
+      state.topics().forEach(topic -> lines.add(ApplicationText.guess(topic) + "."));
       String local =
           "move its local state aside on every instance (the folder %s, out of state.dir)"
-              .formatted(one.name());
+              .formatted(state.name());
       lines.add(
-          "- If %s is a Streams application: ".formatted(one.name())
-              + switch (one.advice()) {
+          "- If %s is a Streams application: ".formatted(state.name())
+              + switch (state.advice()) {
                 case RESTORE_STATE ->
                     "keep it stopped, restore %s by name (in the console: ^w in the restore review), and check again. Without these records its state may lack results."
-                        .formatted(Words.few(one.withheld(), NAMES));
+                        .formatted(Words.few(state.withheld(), NAMES));
                 case SKIP_INPUT ->
                     "keep it stopped, and move its group past the restored records. Its state has their results, so it would count them twice.";
                 case START -> "its state fits its commits. Now %s, and start it.".formatted(local);
@@ -319,7 +321,7 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
         "read records twice",
         "These stopped groups had read the restored records before the election. Moving them skips no other record. Leave a group where it is if what it wrote from them was lost too.",
         finding.evidence().stream()
-            .map(one -> one.planned().subject() + ": " + one.planned().change())
+            .map(rewind -> rewind.planned().subject() + ": " + rewind.planned().change())
             .toList());
   }
 }

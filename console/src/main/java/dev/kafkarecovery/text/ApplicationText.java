@@ -93,9 +93,9 @@ public final class ApplicationText {
   private static boolean outOfOrder(RestoreProposal proposal, String topic) {
     return proposal.partitions().stream()
         .anyMatch(
-            one ->
-                one.task().target().topic().equals(topic)
-                    && one.skipped().containsKey(RecordStatus.OUT_OF_ORDER));
+            partition ->
+                partition.task().target().topic().equals(topic)
+                    && partition.skipped().containsKey(RecordStatus.OUT_OF_ORDER));
   }
 
   private static String risk(TopicKind kind) {

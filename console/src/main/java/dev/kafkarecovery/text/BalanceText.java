@@ -39,17 +39,19 @@ public final class BalanceText {
   static List<String> untracked(List<SalvageBalance> balances) {
     Map<String, Long> begun = new TreeMap<>();
     balances.stream()
-        .flatMap(one -> one.untracked().stream())
+        .flatMap(balance -> balance.untracked().stream())
         .forEach(
-            one ->
-                one.directory()
+            untracked ->
+                untracked
+                    .directory()
                     .ifPresent(
-                        directory -> begun.merge(directory, one.offsets().orElse(0), Long::sum)));
+                        directory ->
+                            begun.merge(directory, untracked.offsets().orElse(0), Long::sum)));
     return begun.entrySet().stream()
         .map(
-            one ->
+            entry ->
                 "Before the election, %s were to be saved in %s."
-                    .formatted(Words.count(one.getValue(), "offset"), one.getKey()))
+                    .formatted(Words.count(entry.getValue(), "offset"), entry.getKey()))
         .toList();
   }
 
@@ -61,7 +63,7 @@ public final class BalanceText {
   static List<String> open(List<SalvageBalance> balances, int named) {
     List<String> facts = new ArrayList<>();
     WarningText.copy(
-            balances.stream().flatMap(one -> one.remote().stream()).toList(),
+            balances.stream().flatMap(balance -> balance.remote().stream()).toList(),
             "unless Kafka has deleted them")
         .ifPresent(facts::add);
     if (balances.stream().anyMatch(SalvageBalance::interrupted)) {
@@ -70,13 +72,13 @@ public final class BalanceText {
     }
     balances.stream()
         .flatMap(
-            one ->
-                one
+            balance ->
+                balance
                     .stoppedBy()
                     .map(
                         why ->
                             "Partition %d: the restore stopped: %s."
-                                .formatted(one.partition(), why))
+                                .formatted(balance.partition(), why))
                     .stream())
         .limit(named)
         .forEach(facts::add);

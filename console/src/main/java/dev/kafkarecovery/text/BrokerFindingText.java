@@ -119,8 +119,8 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
     all.evidence(BrokerCheck.SAME_ADDRESS).forEach(broker -> sharing.add(broker.id()));
     Map<String, List<String>> byCause = new TreeMap<>();
     FaultText logs = new FaultText();
-    for (FailedLeader one : finding.evidence()) {
-      PartitionHealth partition = one.partition();
+    for (FailedLeader leader : finding.evidence()) {
+      PartitionHealth partition = leader.partition();
       String cause =
           sharing.contains(partition.leader())
               ? "Broker %d shares its address, so the refusal probably comes from another broker"
@@ -134,7 +134,7 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
                           ? "other replicas are in sync"
                           : "it is the last in-sync replica, so repair it");
       byCause.computeIfAbsent(cause, any -> new ArrayList<>()).add(partition.id().toString());
-      logs.logged(partition.leader(), one.logged());
+      logs.logged(partition.leader(), leader.logged());
     }
     List<String> lines = new ArrayList<>();
     byCause.forEach((cause, names) -> lines.add(cause + ": " + Words.few(names)));
@@ -161,14 +161,14 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
 
   private static Description missingTopics(Finding<MissingTopic> finding, Findings all) {
     List<String> lines = new ArrayList<>();
-    for (MissingTopic one : finding.evidence()) {
+    for (MissingTopic topic : finding.evidence()) {
       lines.add(
           "%s cannot be created: %s is %d, with %s"
               .formatted(
-                  one.name(),
-                  one.setting(),
-                  one.replicas(),
-                  Words.count(one.liveBrokers(), "live broker")));
+                  topic.name(),
+                  topic.setting(),
+                  topic.replicas(),
+                  Words.count(topic.liveBrokers(), "live broker")));
     }
     return new Description(
         finding.is(BrokerCheck.INTERNAL_TOPIC_MISSING)
@@ -182,18 +182,19 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
     Map<String, List<String>> byCause = new LinkedHashMap<>();
     FaultText logs = new FaultText();
     List<TopicPartition> ids = new ArrayList<>();
-    for (UnavailableCoordinator one : finding.evidence()) {
-      ids.add(one.partition().id());
+    for (UnavailableCoordinator coordinator : finding.evidence()) {
+      ids.add(coordinator.partition().id());
       byCause
-          .computeIfAbsent(cause(one, all.health()), any -> new ArrayList<>())
-          .add(one.partition().id().toString());
-      logs.logged(one.partition().leader(), one.logged());
+          .computeIfAbsent(cause(coordinator, all.health()), any -> new ArrayList<>())
+          .add(coordinator.partition().id().toString());
+      logs.logged(coordinator.partition().leader(), coordinator.logged());
     }
     List<String> lines = new ArrayList<>();
     byCause.forEach((cause, names) -> lines.add(Words.few(names) + ": " + cause));
     lines.addAll(logs.lines());
     boolean onlyBehind =
-        finding.evidence().stream().allMatch(one -> one.fault() == CoordinatorFault.BEHIND);
+        finding.evidence().stream()
+            .allMatch(coordinator -> coordinator.fault() == CoordinatorFault.BEHIND);
     String explanation =
         onlyBehind
             ? "These group coordinators show old commits until their next write. A refresh makes that write, for an unused group."
@@ -206,13 +207,13 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
         onlyBehind ? "groups cannot be checked" : internalEffect(ids), explanation, lines);
   }
 
-  private static String cause(UnavailableCoordinator one, ClusterHealth health) {
-    int leader = one.partition().leader();
-    if (one.batch().isPresent()) {
+  private static String cause(UnavailableCoordinator coordinator, ClusterHealth health) {
+    int leader = coordinator.partition().leader();
+    if (coordinator.batch().isPresent()) {
       return "its coordinator cannot load, because "
-          + FaultText.corrupt(one.batch().get(), one.partition(), health);
+          + FaultText.corrupt(coordinator.batch().get(), coordinator.partition(), health);
     }
-    return switch (one.fault()) {
+    return switch (coordinator.fault()) {
       case LOADING ->
           "broker %d says that it is still loading. Kafka does not tell how far it is"
               .formatted(leader);

@@ -30,7 +30,7 @@ public final class ConnectionText {
 
   private static String results(List<Attempt> attempts) {
     Map<Result, Integer> counts = new EnumMap<>(Result.class);
-    attempts.forEach(one -> counts.merge(one.result(), 1, Integer::sum));
+    attempts.forEach(attempt -> counts.merge(attempt.result(), 1, Integer::sum));
     String total = counts.size() == 1 ? " of " + attempts.size() : "";
     List<String> parts = new ArrayList<>();
     counts.forEach((result, count) -> parts.add(count + total + " " + verb(result, count == 1)));
@@ -54,8 +54,9 @@ public final class ConnectionText {
    */
   public static Optional<String> firstReason(ClusterException failure, boolean recovering) {
     return failure.attempts().stream()
-        .filter(one -> !recovering || one.result() != Result.NO_CONNECTION)
-        .filter(one -> one.result() != Result.REFUSED && one.result() != Result.NO_RESPONSE)
+        .filter(attempt -> !recovering || attempt.result() != Result.NO_CONNECTION)
+        .filter(
+            attempt -> attempt.result() != Result.REFUSED && attempt.result() != Result.NO_RESPONSE)
         .findFirst()
         .map(ConnectionText::line);
   }
@@ -67,7 +68,7 @@ public final class ConnectionText {
     }
     List<String> lines = new ArrayList<>();
     lines.add("No answer so far. The console keeps trying these addresses:");
-    failure.attempts().forEach(one -> lines.add("- " + line(one)));
+    failure.attempts().forEach(attempt -> lines.add("- " + line(attempt)));
     return lines;
   }
 

@@ -397,12 +397,12 @@ public final class DecisionText {
     sentences.add(
         decision.partition().replicas().stream()
             .map(
-                one ->
+                replica ->
                     "broker %d: %s"
                         .formatted(
-                            one.broker(),
+                            replica.broker(),
                             ReplicaText.state(
-                                one, Optional.ofNullable(recovery.get(one.broker())))))
+                                replica, Optional.ofNullable(recovery.get(replica.broker())))))
             .collect(Collectors.joining(", ", "No replica is up (", ").")));
     if (decision.brokers().isEmpty()) {
       sentences.add(

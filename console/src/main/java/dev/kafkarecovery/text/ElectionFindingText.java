@@ -109,9 +109,10 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
 
   private static Description oldLeaders(Finding<OldLeader> finding, Findings all) {
     List<String> lines = new ArrayList<>();
-    for (OldLeader one : finding.evidence()) {
+    for (OldLeader leader : finding.evidence()) {
       lines.add(
-          "broker %d: %s".formatted(one.broker(), Words.few(Words.byTopic(one.partitions()))));
+          "broker %d: %s"
+              .formatted(leader.broker(), Words.few(Words.byTopic(leader.partitions()))));
     }
     List<Integer> brokers = finding.evidence().stream().map(OldLeader::broker).toList();
     return new Description(
@@ -149,20 +150,22 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
     List<String> lines = new ArrayList<>();
     long lost = 0;
     boolean exact = true;
-    for (ExternalElection one : elections) {
+    for (ExternalElection election : elections) {
       lines.add(
-          one.id() + ": " + ExternalElectionText.election(one, all.health().cluster().takenAt()));
-      lost += one.lostAtLeast();
-      exact &= one.exact();
+          election.id()
+              + ": "
+              + ExternalElectionText.election(election, all.health().cluster().takenAt()));
+      lost += election.lostAtLeast();
+      exact &= election.exact();
     }
     String effect = (exact ? "" : "at least ") + Words.count(lost, "offset") + " dropped";
     if (lost == 0) {
       effect = exact ? "no loss" : "loss unknown";
     }
     Set<Integer> returned = new TreeSet<>();
-    for (ExternalElection one : elections) {
-      if (one.tails().isEmpty()) {
-        returned.addAll(one.unread());
+    for (ExternalElection election : elections) {
+      if (election.tails().isEmpty()) {
+        returned.addAll(election.unread());
       }
     }
     returned.retainAll(all.health().liveBrokers());

@@ -21,10 +21,10 @@ public final class ExternalElectionText {
   private ExternalElectionText() {}
 
   /** Who was elected and when, what that dropped, and what shows it. */
-  static String election(ExternalElection one, Instant day) {
+  static String election(ExternalElection election, Instant day) {
     String elected = "";
-    if (one.elected().isPresent()) {
-      Elected record = one.elected().get();
+    if (election.elected().isPresent()) {
+      Elected record = election.elected().get();
       elected =
           "broker %d was elected%s%s"
               .formatted(
@@ -38,7 +38,8 @@ public final class ExternalElectionText {
                               record.lastInSync().size() == 1 ? "was" : "were"));
     }
     String source =
-        one.elected()
+        election
+            .elected()
             .map(
                 record ->
                     " (by the %s)"
@@ -47,16 +48,16 @@ public final class ExternalElectionText {
                                 ? "controller's log"
                                 : name(record.source())))
             .orElse("");
-    return (elected.isEmpty() ? "" : elected + source + "; ") + loss(one);
+    return (elected.isEmpty() ? "" : elected + source + "; ") + loss(election);
   }
 
-  private static String loss(ExternalElection one) {
-    if (one.from().isEmpty()) {
+  private static String loss(ExternalElection election) {
+    if (election.from().isEmpty()) {
       return "the loss is unknown until it has a leader";
     }
-    long from = one.from().getAsLong();
-    long lost = one.lostAtLeast();
-    if (!one.located()) {
+    long from = election.from().getAsLong();
+    long lost = election.lostAtLeast();
+    if (!election.located()) {
       return "%s dropped from offset %d or earlier: the leader's log no longer tells where the histories diverge"
           .formatted(
               lost == 0
@@ -66,20 +67,22 @@ public final class ExternalElectionText {
               from);
     }
     if (lost == 0) {
-      return one.exact()
+      return election.exact()
           ? "nothing was dropped"
           : "whatever %s had from offset %d on was dropped"
-              .formatted(one.holdersKnown() ? Words.brokers(one.unread()) : "the old leader", from);
+              .formatted(
+                  election.holdersKnown() ? Words.brokers(election.unread()) : "the old leader",
+                  from);
     }
     String amount =
         "%s%s (%d-%d) %s dropped"
             .formatted(
-                one.exact() ? "" : "at least ",
+                election.exact() ? "" : "at least ",
                 Words.count(lost, "offset"),
                 from,
                 from + lost - 1,
                 lost == 1 ? "was" : "were");
-    Optional<Tail> tail = one.newest().filter(newest -> newest.offsets() == lost);
+    Optional<Tail> tail = election.newest().filter(newest -> newest.offsets() == lost);
     if (tail.isEmpty()) {
       return amount + ", as a group's commit shows";
     }
@@ -105,13 +108,14 @@ public final class ExternalElectionText {
   /** Records that a leader lacks, without a sign that they were committed. */
   static Optional<String> unproven(List<ExternalElection> changes, List<Searched> sources) {
     List<String> tails = new ArrayList<>();
-    for (ExternalElection one : changes) {
-      one.newest()
+    for (ExternalElection election : changes) {
+      election
+          .newest()
           .ifPresent(
               tail ->
                   tails.add(
                       "%s %d-%d of broker %d"
-                          .formatted(one.id(), tail.from(), tail.to() - 1, tail.broker())));
+                          .formatted(election.id(), tail.from(), tail.to() - 1, tail.broker())));
     }
     if (tails.isEmpty()) {
       return Optional.empty();
@@ -129,13 +133,13 @@ public final class ExternalElectionText {
   static Optional<String> searched(List<Searched> sources, Instant day) {
     List<String> read = new ArrayList<>();
     List<String> failed = new ArrayList<>();
-    for (Searched one : sources) {
-      String name = name(one);
-      if (!one.problem().isEmpty()) {
-        failed.add("%s (%s)".formatted(name, one.problem()));
+    for (Searched source : sources) {
+      String name = name(source);
+      if (!source.problem().isEmpty()) {
+        failed.add("%s (%s)".formatted(name, source.problem()));
       }
-      if (one.problem().isEmpty() || one.since().isPresent()) {
-        read.add(name + reach(one, day));
+      if (source.problem().isEmpty() || source.since().isPresent()) {
+        read.add(name + reach(source, day));
       }
     }
     List<String> sentences = new ArrayList<>();
@@ -154,11 +158,11 @@ public final class ExternalElectionText {
         + (source.node() == ElectionTraces.NO_NODE ? "" : " of node " + source.node());
   }
 
-  private static String reach(Searched one, Instant day) {
-    if (one.source() == Source.DISK) {
+  private static String reach(Searched source, Instant day) {
+    if (source.source() == Source.DISK) {
       return "";
     }
-    return one.since().map(since -> " from " + time(since, day)).orElse(" (no times in it)")
-        + one.until().map(until -> " until %s only".formatted(time(until, day))).orElse("");
+    return source.since().map(since -> " from " + time(since, day)).orElse(" (no times in it)")
+        + source.until().map(until -> " until %s only".formatted(time(until, day))).orElse("");
   }
 }

@@ -70,7 +70,7 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
       return UNFINISHED;
     }
     boolean repeats =
-        findings.stream().anyMatch(one -> one.kind().equals(GroupCheck.WILL_REPEAT.code()));
+        findings.stream().anyMatch(finding -> finding.kind().equals(GroupCheck.WILL_REPEAT.code()));
     return CLEAR
         + (repeats
             ? ", but groups would receive restored records twice."

@@ -174,31 +174,34 @@ final class GroupFindingText implements FamilyText<GroupCheck.Step> {
             .formatted(Words.few(unread, 3)));
   }
 
-  private static String divergence(Rewind one) {
-    String commit = "%s: committed %d".formatted(one.planned().subject(), one.commit().offset());
-    if (one.estimated() && !one.certain()) {
-      return commit + " beyond the log end, without a known truncation; would go to " + one.to();
+  private static String divergence(Rewind rewind) {
+    String commit =
+        "%s: committed %d".formatted(rewind.planned().subject(), rewind.commit().offset());
+    if (rewind.estimated() && !rewind.certain()) {
+      return commit + " beyond the log end, without a known truncation; would go to " + rewind.to();
     }
     return commit
         + ", histories diverge at "
-        + one.to()
-        + (one.estimated() ? " (estimated: no journalled election)" : "");
+        + rewind.to()
+        + (rewind.estimated() ? " (estimated: no journalled election)" : "");
   }
 
   private static Description unchecked(Finding<GroupCheck.UncheckedGroup> finding, Findings all) {
     return new Description(
         "unknown",
         "Their positions could not be read. For share groups, compare kafka-share-groups.sh --describe with the lost offsets in the report. One without a start offset may have lost its state in __share_group_state, and then cannot fetch: give it one with kafka-share-groups.sh --reset-offsets.",
-        finding.evidence().stream().map(one -> one.name() + ": " + one.type() + " group").toList());
+        finding.evidence().stream()
+            .map(group -> group.name() + ": " + group.type() + " group")
+            .toList());
   }
 
   private static Description corrupt(Finding<GroupCheck.CorruptCommit> finding, Findings all) {
 
     List<String> lines = new ArrayList<>();
     Map<String, List<String>> byRemedy = new LinkedHashMap<>();
-    for (GroupCheck.CorruptCommit one : finding.evidence()) {
-      Rewind skip = one.skip();
-      if (one.batch().intactCopies().isEmpty()) {
+    for (GroupCheck.CorruptCommit commit : finding.evidence()) {
+      Rewind skip = commit.skip();
+      if (commit.batch().intactCopies().isEmpty()) {
         String offsets =
             skip.distance() == 0
                 ? "from offset " + skip.to()
@@ -208,7 +211,8 @@ final class GroupFindingText implements FamilyText<GroupCheck.Step> {
         PartitionHealth partition = all.health().partition(skip.id()).orElseThrow();
         byRemedy
             .computeIfAbsent(
-                FaultText.corrupt(one.batch(), partition, all.health()), any -> new ArrayList<>())
+                FaultText.corrupt(commit.batch(), partition, all.health()),
+                any -> new ArrayList<>())
             .add(skip.planned().subject());
       }
     }
@@ -228,20 +232,20 @@ final class GroupFindingText implements FamilyText<GroupCheck.Step> {
     return new Description(
         "may read records again",
         "__consumer_offsets was elected with possible data loss. A group that lost all its commits starts where auto.offset.reset says.",
-        finding.evidence().stream().map(one -> one.group() + " " + loss(one)).toList());
+        finding.evidence().stream().map(commits -> commits.group() + " " + loss(commits)).toList());
   }
 
-  private static String loss(LostCommits one) {
-    return switch (one.state()) {
-      case POSSIBLY_LOST -> "may have lost commits in " + one.where();
+  private static String loss(LostCommits commits) {
+    return switch (commits.state()) {
+      case POSSIBLY_LOST -> "may have lost commits in " + commits.where();
       case POSSIBLY_LOST_AND_HIDDEN ->
           "may have lost commits in %s; its latest commits cannot be checked yet, so keep it stopped"
-              .formatted(one.where());
-      case ACKNOWLEDGEMENTS_POSSIBLY_LOST -> "may have lost acknowledgements in " + one.where();
+              .formatted(commits.where());
+      case ACKNOWLEDGEMENTS_POSSIBLY_LOST -> "may have lost acknowledgements in " + commits.where();
       case NO_COMMIT_LEFT ->
           "has no commit left in some partitions: auto.offset.reset decides where it starts";
       case BEHIND_SALVAGED_COMMITS ->
-          "is %d offsets behind its salvaged commits".formatted(one.offsets());
+          "is %d offsets behind its salvaged commits".formatted(commits.offsets());
     };
   }
 
@@ -249,15 +253,17 @@ final class GroupFindingText implements FamilyText<GroupCheck.Step> {
     return new Description(
         "may have skipped records",
         "Their present commits are valid in the new history, so they are not rewound.",
-        finding.evidence().stream().map(one -> one.subject() + ": " + one.detail()).toList());
+        finding.evidence().stream()
+            .map(result -> result.subject() + ": " + result.detail())
+            .toList());
   }
 
   private static Description beforeLogStart(Finding<Rewind> finding, Findings all) {
     List<String> lines = new ArrayList<>();
-    for (Rewind one : finding.evidence()) {
+    for (Rewind rewind : finding.evidence()) {
       lines.add(
           "%s: missed offsets %d-%d"
-              .formatted(one.planned().subject(), one.commit().offset(), one.to() - 1));
+              .formatted(rewind.planned().subject(), rewind.commit().offset(), rewind.to() - 1));
     }
     return new Description(
         "missed " + Words.count(-distance(finding.evidence()), "offset"),
@@ -267,10 +273,10 @@ final class GroupFindingText implements FamilyText<GroupCheck.Step> {
 
   private static Description oldEpoch(Finding<Rewind> finding, Findings all) {
     List<String> lines = new ArrayList<>();
-    for (Rewind one : finding.evidence()) {
+    for (Rewind rewind : finding.evidence()) {
       lines.add(
           "%s: committed %d, its epoch ends at %d"
-              .formatted(one.planned().subject(), one.commit().offset(), one.to()));
+              .formatted(rewind.planned().subject(), rewind.commit().offset(), rewind.to()));
     }
     return new Description(
         "may repeat records or fail",

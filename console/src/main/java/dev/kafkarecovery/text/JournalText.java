@@ -43,7 +43,7 @@ public final class JournalText {
   /** For scripts, which never inherit a declaration. */
   public static String suggestLost(List<Declarations.Lost> lost, Set<Integer> given) {
     Set<Integer> all = new TreeSet<>(given);
-    lost.forEach(one -> all.add(one.broker()));
+    lost.forEach(declared -> all.add(declared.broker()));
     return "%s If that still holds, add %s".formatted(declared(lost), lostOption(all));
   }
 
@@ -78,15 +78,17 @@ public final class JournalText {
     }
     Map<Boolean, Long> leaders =
         resumed.choices().all().stream()
-            .flatMap(one -> one.designated().stream())
+            .flatMap(choice -> choice.designated().stream())
             .collect(
                 Collectors.groupingBy(
-                    one -> one.source() == LeaderChoice.Source.OVERRIDE, Collectors.counting()));
+                    named -> named.source() == LeaderChoice.Source.OVERRIDE,
+                    Collectors.counting()));
     Optional.ofNullable(leaders.get(true))
         .ifPresent(count -> parts.add(Words.count(count, "override")));
     Optional.ofNullable(leaders.get(false))
         .ifPresent(count -> parts.add(Words.count(count, "planned leader")));
-    long notes = resumed.choices().all().stream().filter(one -> !one.note().isEmpty()).count();
+    long notes =
+        resumed.choices().all().stream().filter(choice -> !choice.note().isEmpty()).count();
     if (notes > 0) {
       parts.add(Words.count(notes, "note"));
     }
@@ -130,15 +132,15 @@ public final class JournalText {
     }
     return swaps.entrySet().stream()
         .map(
-            one ->
+            entry ->
                 "%s %s from %s, broker %d instead of %d: %s."
                     .formatted(
-                        Words.count(one.getValue().size(), "leader"),
-                        one.getValue().size() == 1 ? "differs" : "differ",
-                        source(one.getKey().earlier().source()),
-                        one.getKey().leader(),
-                        one.getKey().earlier().leader(),
-                        Words.partitions(one.getValue())))
+                        Words.count(entry.getValue().size(), "leader"),
+                        entry.getValue().size() == 1 ? "differs" : "differ",
+                        source(entry.getKey().earlier().source()),
+                        entry.getKey().leader(),
+                        entry.getKey().earlier().leader(),
+                        Words.partitions(entry.getValue())))
         .toList();
   }
 

@@ -20,15 +20,16 @@ public final class LogRecoveryTable {
   public LogRecoveryTable(
       List<Broker> brokers, List<Decision> decisions, Map<Integer, BrokerRecovery> recovery) {
     Map<Integer, Integer> counts = new HashMap<>();
-    decisions.forEach(one -> one.bringsBack().ifPresent(id -> counts.merge(id, 1, Integer::sum)));
+    decisions.forEach(
+        decision -> decision.bringsBack().ifPresent(id -> counts.merge(id, 1, Integer::sum)));
     rows =
         brokers.stream()
             .map(
-                one ->
+                broker ->
                     new Row(
-                        one,
-                        counts.getOrDefault(one.id(), 0),
-                        Optional.ofNullable(recovery.get(one.id()))))
+                        broker,
+                        counts.getOrDefault(broker.id(), 0),
+                        Optional.ofNullable(recovery.get(broker.id()))))
             .sorted(
                 Comparator.comparing((Row row) -> row.broker().serving())
                     .thenComparing(row -> -row.bringsBack()))
@@ -52,16 +53,16 @@ public final class LogRecoveryTable {
     for (Row row : rows) {
       String absent = row.broker().serving() ? "-" : Words.UNKNOWN;
       Optional<BrokerRecovery> known =
-          row.recovery().filter(one -> one.state() != BrokerRecovery.State.UNKNOWN);
+          row.recovery().filter(node -> node.state() != BrokerRecovery.State.UNKNOWN);
       table.row(
           String.valueOf(row.broker().id()),
           RecoveryText.state(row.broker(), row.recovery()),
           known
-              .filter(one -> one.logsLeft().isPresent())
-              .map(one -> Words.number(one.logsLeft().getAsInt()))
+              .filter(node -> node.logsLeft().isPresent())
+              .map(node -> Words.number(node.logsLeft().getAsInt()))
               .orElse(absent),
-          known.flatMap(one -> one.timeLeft().asOptional()).map(Words::about).orElse(absent),
-          known.map(one -> Words.number(one.restarts())).orElse(absent),
+          known.flatMap(node -> node.timeLeft().asOptional()).map(Words::about).orElse(absent),
+          known.map(node -> Words.number(node.restarts())).orElse(absent),
           row.broker().live() ? "-" : Words.number(row.bringsBack()),
           row.recovery()
               .map(BrokerRecovery::detail)

@@ -28,7 +28,7 @@ public final class MetadataLogText {
     }
     List<MetadataLog.Content> readable =
         ranked.stream().flatMap(log -> log.content().asOptional().stream()).toList();
-    if (readable.stream().allMatch(one -> one.endOffset() == 0)) {
+    if (readable.stream().allMatch(content -> content.endOffset() == 0)) {
       lines.add("None of these logs can be used: they are empty or unreadable.");
       return lines;
     }

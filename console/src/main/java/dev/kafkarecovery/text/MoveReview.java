@@ -77,7 +77,7 @@ final class MoveReview {
       int fewest =
           moves.stream()
               .filter(ReplicaMove::lowersReplicationFactor)
-              .mapToInt(one -> one.to().size())
+              .mapToInt(move -> move.to().size())
               .min()
               .orElseThrow();
       warnings.add(
@@ -91,15 +91,15 @@ final class MoveReview {
     }
     if (moves.stream()
         .anyMatch(
-            one ->
-                !one.partition().capped()
-                    && one.to().size() < one.partition().minIsr().orElse(0))) {
+            move ->
+                !move.partition().capped()
+                    && move.to().size() < move.partition().minIsr().orElse(0))) {
       warnings.add(
           "Before Kafka 3.7, a partition with fewer replicas than min.insync.replicas still refuses acks=all: lower min ISR too.");
     }
     Set<Integer> kept = new TreeSet<>();
     moves.forEach(
-        one -> one.to().stream().filter(one.partition().down()::contains).forEach(kept::add));
+        move -> move.to().stream().filter(move.partition().down()::contains).forEach(kept::add));
     if (!kept.isEmpty()) {
       warnings.add(
           "Replicas stay on %s (down, not declared lost). Kafka may not complete those moves until they are back."
@@ -138,10 +138,10 @@ final class MoveReview {
   private void warnOfReassignments() {
     List<String> replaced =
         names(
-            one ->
-                !one.resumed()
-                    && one.partition().reassignment().inFlight()
-                    && !one.partlySent(one.partition()));
+            move ->
+                !move.resumed()
+                    && move.partition().reassignment().inFlight()
+                    && !move.partlySent(move.partition()));
     if (!replaced.isEmpty()) {
       warnings.add(
           "Replaces reassignments in flight that have a lost broker as a target, and keeps their other targets: %s. Tell whoever began them."
@@ -167,7 +167,7 @@ final class MoveReview {
           "Keep the throttle above the producers' rate. A lower one can stall the copy, and delay acks=all writes to these partitions.");
     }
     if (moves.stream()
-        .allMatch(one -> one.added().isEmpty() && one.toCopy(one.partition()).isEmpty())) {
+        .allMatch(move -> move.added().isEmpty() && move.toCopy(move.partition()).isEmpty())) {
       remarks.add("No new replica is created, so nothing is copied.");
     } else {
       OptionalLong bytes = ReplicaMove.bytes(moves);
@@ -176,7 +176,7 @@ final class MoveReview {
               .formatted(
                   bytes.isPresent() ? Words.size(bytes.getAsLong()) : "unknown", throttle()));
     }
-    if (moves.stream().anyMatch(one -> one.firstStep().isPresent())) {
+    if (moves.stream().anyMatch(move -> move.firstStep().isPresent())) {
       remarks.add(
           "Blocked partitions first get only the replicas that min ISR needs, so writes resume sooner. Keep this running for the rest, or run it again later.");
     }
@@ -222,6 +222,6 @@ final class MoveReview {
   }
 
   private List<String> names(Predicate<ReplicaMove> wanted) {
-    return moves.stream().filter(wanted).map(one -> one.id().toString()).toList();
+    return moves.stream().filter(wanted).map(move -> move.id().toString()).toList();
   }
 }

@@ -16,7 +16,7 @@ public record Notice(String headline, List<String> sentences, List<TopicPartitio
   }
 
   static List<String> sentences(List<Notice> notices) {
-    return notices.stream().flatMap(one -> one.sentences.stream()).toList();
+    return notices.stream().flatMap(notice -> notice.sentences.stream()).toList();
   }
 
   /** The sentences, then a line for each topic. */

@@ -56,12 +56,15 @@ final class OffsetsReview {
           warnings,
           remarks);
     }
-    if (rewinds.stream().anyMatch(one -> !one.certain())) {
+    if (rewinds.stream().anyMatch(rewind -> !rewind.certain())) {
       warnings.add(
           "Uncertain commits may be valid. If so, their groups process up to %s twice."
               .formatted(
                   Words.count(
-                      rewinds.stream().filter(one -> !one.certain()).mapToLong(Rewind::again).sum(),
+                      rewinds.stream()
+                          .filter(rewind -> !rewind.certain())
+                          .mapToLong(Rewind::again)
+                          .sum(),
                       "record")));
     }
     partitions(rewinds, Rewind::estimated)
@@ -94,7 +97,11 @@ final class OffsetsReview {
 
   private static Optional<String> partitions(List<Rewind> rewinds, Predicate<Rewind> wanted) {
     return Optional.of(
-            rewinds.stream().filter(wanted).map(one -> one.id().toString()).distinct().toList())
+            rewinds.stream()
+                .filter(wanted)
+                .map(rewind -> rewind.id().toString())
+                .distinct()
+                .toList())
         .filter(ids -> !ids.isEmpty())
         .map(Words::few);
   }

@@ -53,17 +53,17 @@ public final class OutageText {
 
   /** The verdict on a stopped broker and how new its logs are, for its row. */
   public Optional<String> note(int broker) {
-    StartAdvice one = advice.get(broker);
-    if (one == null) {
+    StartAdvice node = advice.get(broker);
+    if (node == null) {
       return Optional.empty();
     }
-    if (running.contains(broker) && !one.warns()) {
+    if (running.contains(broker) && !node.warns()) {
       return Optional.of("it has not answered");
     }
-    if (one.verdict().has(StartRisk.Kind.BEING_READ)) {
+    if (node.verdict().has(StartRisk.Kind.BEING_READ)) {
       return Optional.of("its disk is being read");
     }
-    String verdict = VerdictText.withoutCluster(one);
+    String verdict = VerdictText.withoutCluster(node);
     return Optional.of(ranked(broker) ? logs(broker) + "; " + verdict : verdict);
   }
 

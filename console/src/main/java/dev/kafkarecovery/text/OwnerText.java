@@ -27,8 +27,8 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
     Optional<Instant> since =
         topic.outages().stream()
             .filter(
-                one ->
-                    one.external().stream()
+                outage ->
+                    outage.external().stream()
                         .allMatch(
                             found ->
                                 found
@@ -40,7 +40,7 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
     if (since.isEmpty()) {
       return List.of();
     }
-    List<String> numbers = topic.latest().stream().map(one -> "" + one.partition()).toList();
+    List<String> numbers = topic.latest().stream().map(outage -> "" + outage.partition()).toList();
     String begin =
         "%s %s could not be read or written%s from %s or earlier"
             .formatted(
@@ -50,7 +50,8 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
                 time(since.get()));
     Optional<Instant> led = IncidentReport.ended(topic.latest());
     if (led.isEmpty()) {
-      long without = topic.latest().stream().filter(one -> one.backOnlineAt().isEmpty()).count();
+      long without =
+          topic.latest().stream().filter(outage -> outage.backOnlineAt().isEmpty()).count();
       return List.of(
           "%s. Not seen with a leader since: %s."
               .formatted(begin, Words.count(without, "partition")));
@@ -111,7 +112,7 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
     List<Impact> lossy = new ArrayList<>();
     for (Outage outage : topic.outages()) {
       if (outage.partition() == partition) {
-        outage.impact().filter(one -> !one.loss().none()).ifPresent(lossy::add);
+        outage.impact().filter(impact -> !impact.loss().none()).ifPresent(lossy::add);
       }
     }
     if (lossy.size() != 1

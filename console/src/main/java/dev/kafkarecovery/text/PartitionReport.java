@@ -30,7 +30,7 @@ public final class PartitionReport {
   /** {@code 42 of 47 partitions are offline on prod-eu-1, 2026-12-17 04:04:31Z}. */
   public static String heading(
       ClusterSnapshot snapshot, Targets targets, List<Decision> decisions) {
-    long offline = decisions.stream().filter(one -> one.partition().offline()).count();
+    long offline = decisions.stream().filter(decision -> decision.partition().offline()).count();
     int all = targets.listed().map(Set::size).orElse(snapshot.totalPartitions());
     if (snapshot.quorum().isPresent()) {
       long stranded =
@@ -83,7 +83,7 @@ public final class PartitionReport {
               String leaders =
                   Words.few(
                       group.stream()
-                          .flatMap(one -> one.leader().stream().boxed())
+                          .flatMap(decision -> decision.leader().stream().boxed())
                           .collect(Collectors.toCollection(TreeSet::new))
                           .stream()
                           .map(String::valueOf)
@@ -188,23 +188,23 @@ public final class PartitionReport {
                       .orElseGet(() -> RecoveryText.state(broker, known)),
                   known
                       .filter(BrokerRecovery::comingBack)
-                      .map(one -> ", " + RecoveryText.timeLeft(one))
+                      .map(node -> ", " + RecoveryText.timeLeft(node))
                       .or(
                           () ->
                               known
                                   .filter(BrokerRecovery::willNotStart)
-                                  .map(one -> ": " + one.start().why()))
+                                  .map(node -> ": " + node.start().why()))
                       .orElse(""),
                   benefit.isEmpty() ? "" : "; " + benefit));
       known
           .filter(
-              one ->
-                  (one.timeLeft().isUnknown(Reason.UNREACHABLE)
-                          || (one.timeLeft().isUnknown(Reason.NOT_LIVE)
-                              && one.state() == BrokerRecovery.State.UNKNOWN
-                              && !one.willNotStart()))
-                      && !one.detail().isEmpty())
-          .ifPresent(one -> lines.add("  " + one.detail()));
+              node ->
+                  (node.timeLeft().isUnknown(Reason.UNREACHABLE)
+                          || (node.timeLeft().isUnknown(Reason.NOT_LIVE)
+                              && node.state() == BrokerRecovery.State.UNKNOWN
+                              && !node.willNotStart()))
+                      && !node.detail().isEmpty())
+          .ifPresent(node -> lines.add("  " + node.detail()));
     }
     return lines;
   }

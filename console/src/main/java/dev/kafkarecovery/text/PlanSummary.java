@@ -49,8 +49,10 @@ public final class PlanSummary {
   public Optional<String> abandoned() {
     List<String> partitions =
         elections.stream()
-            .filter(one -> one.basis().filter(seen -> seen.loss().abandoned() > 0).isPresent())
-            .map(one -> one.id().toString())
+            .filter(
+                election ->
+                    election.basis().filter(seen -> seen.loss().abandoned() > 0).isPresent())
+            .map(election -> election.id().toString())
             .toList();
     return partitions.isEmpty()
         ? Optional.empty()

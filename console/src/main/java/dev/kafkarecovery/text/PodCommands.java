@@ -26,7 +26,10 @@ record PodCommands(NodePod pod) {
 
   private Optional<List<String>> pausing() {
     return pod.operator()
-        .map(one -> List.of("annotate", "--overwrite", one.resource(), one.pause() + "=true"));
+        .map(
+            operator ->
+                List.of(
+                    "annotate", "--overwrite", operator.resource(), operator.pause() + "=true"));
   }
 
   private List<String> setting(String image) {
@@ -50,7 +53,7 @@ record PodCommands(NodePod pod) {
   /** Empty without an operator. */
   Optional<String> resume() {
     return pod.operator()
-        .map(one -> kubectl(List.of("annotate", one.resource(), one.pause() + "-")));
+        .map(operator -> kubectl(List.of("annotate", operator.resource(), operator.pause() + "-")));
   }
 
   /** The words before a command that reads its files. */

@@ -81,7 +81,7 @@ public final class ProposalText {
         "ALL REPLICAS ARE LOST for %s: %s."
             .formatted(
                 Words.count(elections.size(), "partition"),
-                Words.few(elections.stream().map(one -> one.id().toString()).toList())),
+                Words.few(elections.stream().map(election -> election.id().toString()).toList())),
         "They are recreated empty on live brokers. Data loss: %s. A lost broker that returns may delete its copies."
             .formatted(DecisionText.loss(summary.total())));
   }
@@ -206,7 +206,7 @@ public final class ProposalText {
     }
     List<String> unread =
         elections.stream()
-            .map(one -> one.id().topic())
+            .map(election -> election.id().topic())
             .distinct()
             .filter(topic -> !clients.minIsr().containsKey(topic))
             .toList();
@@ -216,7 +216,7 @@ public final class ProposalText {
               "min.insync.replicas of %s is unknown".formatted(Words.count(unread.size(), "topic")),
               "min.insync.replicas of %s is unknown: acks=all writes may fail afterwards."
                   .formatted(Words.few(unread, 3)),
-              ids(one -> !clients.minIsr().containsKey(one.id().topic()))));
+              ids(election -> !clients.minIsr().containsKey(election.id().topic()))));
     }
   }
 
@@ -280,15 +280,15 @@ public final class ProposalText {
     List<Notice> notices = new ArrayList<>();
     Map<Outage.Choice, List<TopicPartition>> choices = new LinkedHashMap<>();
     int overrides = 0;
-    for (PlannedElection one : elections) {
-      OptionalInt recommended = proposal.overrides(one);
+    for (PlannedElection election : elections) {
+      OptionalInt recommended = proposal.overrides(election);
       overrides += recommended.isPresent() ? 1 : 0;
-      if (recommended.isPresent() || !one.note().isEmpty()) {
+      if (recommended.isPresent() || !election.note().isEmpty()) {
         choices
             .computeIfAbsent(
-                new Outage.Choice(one.leader(), recommended, one.note(), ""),
+                new Outage.Choice(election.leader(), recommended, election.note(), ""),
                 any -> new ArrayList<>())
-            .add(one.id());
+            .add(election.id());
       }
     }
     if (!choices.isEmpty()) {
@@ -304,11 +304,11 @@ public final class ProposalText {
                           choices.values().stream().mapToInt(List::size).sum(), "partition"),
               choices.entrySet().stream()
                   .map(
-                      one ->
+                      entry ->
                           "%s: %s"
                               .formatted(
-                                  Words.partitions(one.getValue()),
-                                  ImpactText.choice(one.getKey())))
+                                  Words.partitions(entry.getValue()),
+                                  ImpactText.choice(entry.getKey())))
                   .toList(),
               List.of()));
     }
@@ -319,7 +319,7 @@ public final class ProposalText {
                     new Notice(
                         "Abandoned records become visible again",
                         sentence,
-                        ids(one -> one.loss().revived() > 0))));
+                        ids(election -> election.loss().revived() > 0))));
     summary
         .abandoned()
         .ifPresent(
@@ -328,7 +328,7 @@ public final class ProposalText {
                     new Notice(
                         DecisionText.capital(summary.abandonedRecords()) + " truncated too",
                         sentence,
-                        ids(one -> one.loss().abandoned() > 0))));
+                        ids(election -> election.loss().abandoned() > 0))));
     return notices;
   }
 
@@ -382,7 +382,7 @@ public final class ProposalText {
     Set<TopicPartition> planned = proposal.partitions();
     List<TopicPartition> others =
         proposal.snapshot().partitions().stream()
-            .filter(one -> one.offline() && !planned.contains(one.id()))
+            .filter(partition -> partition.offline() && !planned.contains(partition.id()))
             .map(PartitionState::id)
             .toList();
     if (!others.isEmpty()) {
@@ -398,8 +398,8 @@ public final class ProposalText {
   /** The elections that are not sent because the cluster no longer allows them. */
   public List<String> rejected() {
     return proposal.unsent().stream()
-        .filter(one -> !one.code().outcome().success())
-        .map(one -> "%s: %s".formatted(one.id(), ResultText.clause(one)))
+        .filter(result -> !result.code().outcome().success())
+        .map(result -> "%s: %s".formatted(result.id(), ResultText.clause(result)))
         .toList();
   }
 
@@ -434,7 +434,9 @@ public final class ProposalText {
             .column(proposal.newReplicas().isEmpty() ? "NEW LEADER" : "REPLICAS", Align.RIGHT)
             .column("DATA LOSS", Align.LEFT)
             .column("NOTE", Align.LEFT);
-    elections.forEach(one -> table.row(one.id().toString(), leader(one), loss(one), one.note()));
+    elections.forEach(
+        election ->
+            table.row(election.id().toString(), leader(election), loss(election), election.note()));
     return table;
   }
 

@@ -75,7 +75,8 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
     lines.add(AdviceLine.detail("To undo, before it has started:"));
     lines.add(
         AdviceLine.commented(
-            pod.map(one -> one.once(/* asRoot= */ false, undo)).orElse(there + undo)));
+            pod.map(podCommands -> podCommands.once(/* asRoot= */ false, undo))
+                .orElse(there + undo)));
     return lines;
   }
 

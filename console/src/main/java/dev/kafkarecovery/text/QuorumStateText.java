@@ -19,9 +19,10 @@ record QuorumStateText(QuorumAdvice advice) {
     List<AdviceLine> lines = new ArrayList<>(List.of(AdviceLine.of(headline())));
     Optional<QuorumState> state = advice.plan().state();
     Set<Integer> shown = new TreeSet<>(advice.plan().step().nodes());
-    shown.addAll(state.map(one -> one.voters().keySet()).orElse(evidence.files().keySet()));
+    shown.addAll(
+        state.map(quorumState -> quorumState.voters().keySet()).orElse(evidence.files().keySet()));
     state
-        .filter(one -> !one.active())
+        .filter(quorumState -> !quorumState.active())
         .flatMap(QuorumState::source)
         .ifPresent(log -> shown.add(log.node()));
     shown.forEach(node -> lines.add(AdviceLine.detail(node(node))));

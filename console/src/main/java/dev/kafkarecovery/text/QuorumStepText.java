@@ -163,7 +163,7 @@ public final class QuorumStepText {
   private List<AdviceLine> holdStopped(Collection<Integer> nodes) {
     Set<AdviceLine> lines = new LinkedHashSet<>();
     for (int node : new TreeSet<>(nodes)) {
-      Optional<NodePod> pod = pod(node).filter(one -> one.state() != NodePod.State.HELD);
+      Optional<NodePod> pod = pod(node).filter(nodePod -> nodePod.state() != NodePod.State.HELD);
       if (pod.isPresent() && !advice.evidence().running().contains(node)) {
         lines.add(AdviceLine.detail("Kubernetes restarts a stopped pod by itself. To hold it:"));
         lines.addAll(PodText.hold(pod.get()));

@@ -98,14 +98,15 @@ public final class RecoveryText {
    */
   public static String benefit(
       Optional<StartBenefit> gain, Optional<StartAdvice> advice, boolean starting) {
-    String warning = advice.map(one -> VerdictText.warning(one, starting)).orElse("");
+    String warning = advice.map(node -> VerdictText.warning(node, starting)).orElse("");
     if (!warning.isEmpty()) {
       return warning;
     }
-    boolean safe = advice.filter(one -> one.outcome().kind() == StartVerdict.Kind.SAFE).isPresent();
+    boolean safe =
+        advice.filter(node -> node.outcome().kind() == StartVerdict.Kind.SAFE).isPresent();
     int bringsBack = gain.map(StartBenefit::bringsBack).orElse(0);
     int better = gain.map(StartBenefit::better).orElse(0);
-    boolean startNow = advice.filter(one -> one.step() == StartAdvice.Need.START).isPresent();
+    boolean startNow = advice.filter(node -> node.step() == StartAdvice.Need.START).isPresent();
     if (bringsBack > 0) {
       return (startNow ? "safe to start: " : "")
           + "brings back "

@@ -68,7 +68,7 @@ public final class RemedyScript {
     List<String> lines = new ArrayList<>();
     lines.add("refuse() { echo \"Nothing was changed: $1. %s.\" >&2; exit 1; }".formatted(AGAIN));
     lines.add(SAME.formatted(""));
-    if (remedy.preconditions().stream().anyMatch(one -> one.stamp().isEmpty())) {
+    if (remedy.preconditions().stream().anyMatch(precondition -> precondition.stamp().isEmpty())) {
       lines.add("absent() { if [ -e \"$1\" ]; then refuse \"$1 exists\"; fi; }");
     }
     lines.add(

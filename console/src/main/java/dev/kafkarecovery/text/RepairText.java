@@ -27,8 +27,8 @@ public final class RepairText {
   /** A line for each change that would be sent. */
   public static List<String> planned(List<RepairResult> changes) {
     return changes.stream()
-        .filter(one -> one.status() == Status.PLANNED)
-        .map(one -> one.subject() + ": " + one.change())
+        .filter(result -> result.status() == Status.PLANNED)
+        .map(result -> result.subject() + ": " + result.change())
         .toList();
   }
 
@@ -37,13 +37,13 @@ public final class RepairText {
     record Cause(Status status, String detail) {}
     Map<Cause, List<String>> subjects = new LinkedHashMap<>();
     results.stream()
-        .filter(one -> !one.success() && one.status() != Status.PLANNED)
+        .filter(result -> !result.success() && result.status() != Status.PLANNED)
         .forEach(
-            one ->
+            result ->
                 subjects
                     .computeIfAbsent(
-                        new Cause(one.status(), one.detail()), any -> new ArrayList<>())
-                    .add(one.subject()));
+                        new Cause(result.status(), result.detail()), any -> new ArrayList<>())
+                    .add(result.subject()));
     List<String> lines = new ArrayList<>();
     subjects.forEach(
         (cause, names) ->
@@ -60,16 +60,16 @@ public final class RepairText {
   public static List<String> totals(List<RepairResult> results) {
     Map<RepairResult.Action, Map<Status, Integer>> counts = new TreeMap<>();
     results.forEach(
-        one ->
+        result ->
             counts
-                .computeIfAbsent(one.action(), any -> new TreeMap<>())
-                .merge(one.status(), 1, Integer::sum));
+                .computeIfAbsent(result.action(), any -> new TreeMap<>())
+                .merge(result.status(), 1, Integer::sum));
     List<String> lines = new ArrayList<>();
     counts.forEach(
         (action, byStatus) ->
             lines.add(
                 byStatus.entrySet().stream()
-                    .map(one -> Words.number(one.getValue()) + " " + word(one.getKey()))
+                    .map(entry -> Words.number(entry.getValue()) + " " + word(entry.getKey()))
                     .collect(Collectors.joining(", ", title(action) + ": ", "."))));
     return lines;
   }
@@ -177,16 +177,16 @@ public final class RepairText {
     Stream.of("time", "by", "repair", "of", "change", "result")
         .forEach(title -> table.column(title, Align.LEFT));
     for (RepairHistory.Entry entry : report.repairs()) {
-      RepairResult one = entry.result();
+      RepairResult result = entry.result();
       table.row(
           Words.time(entry.at(), report.begunAt()),
           entry.by(),
-          one.what() instanceof RepairChange.Reset reset && reset.to() > reset.from()
+          result.what() instanceof RepairChange.Reset reset && reset.to() > reset.from()
               ? "skip"
-              : word(one.action()),
-          one.subject(),
-          one.change(),
-          word(one.status()) + (one.detail().isEmpty() ? "" : ": " + one.detail()));
+              : word(result.action()),
+          result.subject(),
+          result.change(),
+          word(result.status()) + (result.detail().isEmpty() ? "" : ": " + result.detail()));
     }
     return table;
   }

@@ -177,8 +177,8 @@ final class ReplicaFindingText implements FamilyText<Step> {
   private static String stalled(Finding<Affected> finding) {
     boolean onlyThrottled =
         finding.evidence().stream()
-            .flatMap(one -> one.stalled().stream())
-            .allMatch(one -> one.cause() == StalledFollower.Cause.THROTTLED);
+            .flatMap(partition -> partition.stalled().stream())
+            .allMatch(follower -> follower.cause() == StalledFollower.Cause.THROTTLED);
     return onlyThrottled
         ? "These replicas are throttled, and were not seen to advance. They copy in bursts, so they catch up only if the rate is high enough."
         : "These replicas are live, but outside the ISR and not advancing, so waiting does not help.";
@@ -191,8 +191,10 @@ final class ReplicaFindingText implements FamilyText<Step> {
   private static Description highWatermarks(Finding<Affected> finding, Findings all) {
     List<Affected> partitions = finding.evidence();
     boolean hidesCommits =
-        partitions.stream().anyMatch(one -> one.id().topic().equals(ClusterHealth.OFFSETS));
-    boolean hasFollowers = partitions.stream().anyMatch(one -> one.partition().isr().size() > 1);
+        partitions.stream()
+            .anyMatch(partition -> partition.id().topic().equals(ClusterHealth.OFFSETS));
+    boolean hasFollowers =
+        partitions.stream().anyMatch(partition -> partition.partition().isr().size() > 1);
     return new Description(
         hidesCommits ? "some groups not checked" : "last records unreadable",
         "Consumers cannot read the last records until the next write, or until another replica joins the ISR. In __consumer_offsets this also hides the latest commits from this check: keep the groups stored there stopped, because they may need a rewind."
@@ -229,19 +231,20 @@ final class ReplicaFindingText implements FamilyText<Step> {
 
   private static Description uploads(Finding<TieredReplicas.Affected> finding, Findings all) {
     List<String> lines = new ArrayList<>();
-    for (TieredReplicas.Affected one : finding.evidence()) {
+    for (TieredReplicas.Affected partition : finding.evidence()) {
       String missing =
-          one.missingOffsets() == 0
+          partition.missingOffsets() == 0
               ? "has deleted nothing too early yet"
               : "lacks offsets %d-%d, which are not uploaded"
-                  .formatted(one.uploadedEnd(), one.localStart() - 1);
+                  .formatted(partition.uploadedEnd(), partition.localStart() - 1);
       String restart =
-          switch (one.uploadOffset()) {
+          switch (partition.uploadOffset()) {
             case STALE -> "restart it";
             case NOT_REPORTED -> "restart it, unless you have since it truncated";
             case CORRECT -> "it needs no restart";
           };
-      lines.add("%s: broker %d %s; %s".formatted(one.id(), one.broker(), missing, restart));
+      lines.add(
+          "%s: broker %d %s; %s".formatted(partition.id(), partition.broker(), missing, restart));
     }
     return new Description(
         "unreadable if they lead",
@@ -260,11 +263,11 @@ final class ReplicaFindingText implements FamilyText<Step> {
   private static List<String> lines(Finding<Affected> finding, Findings all) {
     List<StalledFollower> stalled = new ArrayList<>();
     Map<String, List<String>> topics = new LinkedHashMap<>();
-    for (Affected one : finding.evidence()) {
-      stalled.addAll(one.stalled());
+    for (Affected partition : finding.evidence()) {
+      stalled.addAll(partition.stalled());
       topics
-          .computeIfAbsent(one.id().topic(), any -> new ArrayList<>())
-          .add("" + one.id().partition());
+          .computeIfAbsent(partition.id().topic(), any -> new ArrayList<>())
+          .add("" + partition.id().partition());
     }
     List<String> lines = causes(stalled, all);
     topics.forEach(
@@ -282,13 +285,13 @@ final class ReplicaFindingText implements FamilyText<Step> {
   private static List<String> causes(List<StalledFollower> followers, Findings all) {
     FaultText logs = new FaultText();
     Map<String, List<String>> partitions = new LinkedHashMap<>();
-    for (StalledFollower one : followers) {
-      if (one.cause() != StalledFollower.Cause.REMOVED) {
-        logs.logged(one.broker(), one.logged());
+    for (StalledFollower follower : followers) {
+      if (follower.cause() != StalledFollower.Cause.REMOVED) {
+        logs.logged(follower.broker(), follower.logged());
       }
       partitions
-          .computeIfAbsent(cause(one, all), any -> new ArrayList<>())
-          .add(one.id().toString());
+          .computeIfAbsent(cause(follower, all), any -> new ArrayList<>())
+          .add(follower.id().toString());
     }
     List<String> lines = new ArrayList<>();
     partitions.forEach((cause, ids) -> lines.add(Words.few(ids) + ": " + cause));
@@ -296,35 +299,35 @@ final class ReplicaFindingText implements FamilyText<Step> {
     return lines;
   }
 
-  private static String cause(StalledFollower one, Findings all) {
+  private static String cause(StalledFollower follower, Findings all) {
     String link =
         "an expired certificate, wrong credentials or the network of the inter-broker listener";
-    return switch (one.cause()) {
+    return switch (follower.cause()) {
       case CORRUPT_BATCH ->
           "broker %d cannot copy it, because %s"
               .formatted(
-                  one.broker(),
+                  follower.broker(),
                   FaultText.corrupt(
-                      one.batch().orElseThrow(),
-                      all.health().partition(one.id()).orElseThrow(),
+                      follower.batch().orElseThrow(),
+                      all.health().partition(follower.id()).orElseThrow(),
                       all.health()));
       case THROTTLED ->
           "broker %d is throttled (%s). Raise the rate with kafka-configs.sh"
-              .formatted(one.broker(), one.detail());
+              .formatted(follower.broker(), follower.detail());
       case UNREADABLE ->
           "broker %d does not tell its log end (%s). Its log tells why"
-              .formatted(one.broker(), one.detail());
+              .formatted(follower.broker(), follower.detail());
       case NO_CONNECTION ->
           "broker %d probably cannot connect to broker %d: %s. Its log tells which"
-              .formatted(one.broker(), one.leader(), link);
+              .formatted(follower.broker(), follower.leader(), link);
       case FAILED ->
           "broker %d copies nothing here, but is in sync in other partitions of broker %d. Look for \"marked as failed\" in its log. Idle partitions stay in sync without a connection, so look for connection errors too. With tiered storage it may only wait for __remote_log_metadata"
-              .formatted(one.broker(), one.leader());
+              .formatted(follower.broker(), follower.leader());
       case UNCLEAR ->
           "broker %d probably cannot connect to broker %d: %s. If its log says \"marked as failed\" instead, use replicas --recreate %d"
-              .formatted(one.broker(), one.leader(), link, one.broker());
+              .formatted(follower.broker(), follower.leader(), link, follower.broker());
       case REMOVED ->
-          "broker %d was removed to be recreated, and not added again".formatted(one.broker());
+          "broker %d was removed to be recreated, and not added again".formatted(follower.broker());
     };
   }
 

@@ -202,7 +202,7 @@ public final class ReplicaText {
     boolean longer =
         partition.replicas().stream()
             .filter(Replica::online)
-            .flatMap(one -> one.log().asOptional().stream())
+            .flatMap(replica -> replica.log().asOptional().stream())
             .allMatch(log -> log.endOffset() < end);
     return "Broker %d has loaded this log up to %s (provisional)%s."
         .formatted(

@@ -42,9 +42,10 @@ public record ReportText(IncidentReport report, String cluster) {
     if (latest.isEmpty()) {
       return "0 partitions were seen offline.";
     }
-    long online = latest.stream().filter(one -> one.backOnlineAt().isPresent()).count();
-    long offline = latest.stream().filter(one -> one.state() == Outage.State.OFFLINE).count();
-    long unverified = latest.stream().filter(one -> one.state() == Outage.State.UNVERIFIED).count();
+    long online = latest.stream().filter(outage -> outage.backOnlineAt().isPresent()).count();
+    long offline = latest.stream().filter(outage -> outage.state() == Outage.State.OFFLINE).count();
+    long unverified =
+        latest.stream().filter(outage -> outage.state() == Outage.State.UNVERIFIED).count();
     return "%s of %s%s %s a leader again%s."
             .formatted(
                 Words.number(online),
@@ -66,7 +67,7 @@ public record ReportText(IncidentReport report, String cluster) {
 
   /** Nobody was watching when others elected. */
   private String foundLater() {
-    return report.latest().stream().anyMatch(one -> one.external().isPresent())
+    return report.latest().stream().anyMatch(outage -> outage.external().isPresent())
         ? " or earlier"
         : "";
   }
@@ -333,11 +334,11 @@ public record ReportText(IncidentReport report, String cluster) {
             DataLoss.sum(
                     report.topics().stream().flatMap(TopicText::impacts).map(Impact::loss).toList())
                 .gone());
-    report.declaredLost().forEach(one -> lost.add(one.broker()));
+    report.declaredLost().forEach(declared -> lost.add(declared.broker()));
     Set<Integer> holding = new TreeSet<>(lost);
     report.declaredLost().stream()
-        .filter(one -> !one.holds())
-        .forEach(one -> holding.remove(one.broker()));
+        .filter(declared -> !declared.holds())
+        .forEach(declared -> holding.remove(declared.broker()));
     if (!lost.isEmpty()) {
       notes.add(
           "Declared lost: %s.%s"

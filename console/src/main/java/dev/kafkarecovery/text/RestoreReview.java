@@ -178,24 +178,24 @@ public record RestoreReview(RestoreProposal proposal) {
   private List<String> preview(Instant now) {
     List<PartitionReview.Sample> samples =
         proposal.partitions().stream()
-            .flatMap(one -> one.samples().stream())
-            .filter(one -> one.sent() || RecordStatus.OPTIONAL.contains(one.status()))
-            .sorted(Comparator.comparingInt(one -> one.position().partition().partition()))
+            .flatMap(partition -> partition.samples().stream())
+            .filter(sample -> sample.sent() || RecordStatus.OPTIONAL.contains(sample.status()))
+            .sorted(Comparator.comparingInt(sample -> sample.position().partition().partition()))
             .limit(PREVIEW_ROWS)
             .toList();
     TextTable table = new TextTable().column("PARTITION", Align.LEFT).column("OFFSET", Align.RIGHT);
     Stream.of("WRITTEN", "ACTION", "KEY", "VALUE")
         .forEach(title -> table.column(title, Align.LEFT));
-    for (PartitionReview.Sample one : samples) {
+    for (PartitionReview.Sample sample : samples) {
       table.row(
-          one.position().partition().toString(),
-          String.valueOf(one.position().offset()),
-          one.timestampMs() < 0
+          sample.position().partition().toString(),
+          String.valueOf(sample.position().offset()),
+          sample.timestampMs() < 0
               ? Words.UNKNOWN
-              : Words.time(Instant.ofEpochMilli(one.timestampMs()), now),
-          one.sent() ? "restore" : "leave out",
-          bytes(one.key(), 16),
-          one.valueHidden() ? "(not shown)" : bytes(one.value(), 100));
+              : Words.time(Instant.ofEpochMilli(sample.timestampMs()), now),
+          sample.sent() ? "restore" : "leave out",
+          bytes(sample.key(), 16),
+          sample.valueHidden() ? "(not shown)" : bytes(sample.value(), 100));
     }
     return samples.isEmpty() ? List.of() : table.lines();
   }

@@ -56,8 +56,8 @@ public final class RestoreText {
     }
     List<String> recreated =
         proposal.partitions().stream()
-            .filter(one -> one.records() > 0 && one.task().recreated())
-            .map(one -> one.task().target().topic())
+            .filter(partition -> partition.records() > 0 && partition.task().recreated())
+            .map(partition -> partition.task().target().topic())
             .distinct()
             .toList();
     if (!recreated.isEmpty()) {
@@ -67,13 +67,14 @@ public final class RestoreText {
     }
     List<String> renumbered =
         proposal.partitions().stream()
-            .filter(one -> one.records() > 0)
+            .filter(partition -> partition.records() > 0)
             .flatMap(
-                one ->
-                    one.task().sources().stream()
+                partition ->
+                    partition.task().sources().stream()
                         .filter(
-                            source -> source.id().partition() != one.task().target().partition())
-                        .map(source -> source.id() + " to " + one.task().target()))
+                            source ->
+                                source.id().partition() != partition.task().target().partition())
+                        .map(source -> source.id() + " to " + partition.task().target()))
             .toList();
     if (!renumbered.isEmpty()) {
       lines.add(
@@ -83,7 +84,7 @@ public final class RestoreText {
     List<String> overfull =
         proposal.partitions().stream()
             .filter(PartitionReview::exceedsRetention)
-            .map(one -> one.task().target().toString())
+            .map(partition -> partition.task().target().toString())
             .toList();
     if (!overfull.isEmpty()) {
       lines.add(
@@ -98,7 +99,8 @@ public final class RestoreText {
     if (proposal.blockers().isEmpty()) {
       return List.of();
     }
-    boolean counted = proposal.partitions().stream().allMatch(one -> one.blocked().isPresent());
+    boolean counted =
+        proposal.partitions().stream().allMatch(partition -> partition.blocked().isPresent());
     List<String> lines = new ArrayList<>();
     lines.add(
         "Cannot be restored now: %s of %s."
@@ -106,7 +108,7 @@ public final class RestoreText {
                 counted
                     ? Words.count(
                         proposal.partitions().stream()
-                            .mapToLong(one -> one.blocked().orElseThrow())
+                            .mapToLong(partition -> partition.blocked().orElseThrow())
                             .sum(),
                         "record")
                     : "records",
@@ -120,10 +122,10 @@ public final class RestoreText {
       Map<TopicPartition, RestoreBlocker> blockers, Function<Cause, String> advice) {
     Map<Cause, Map<String, List<String>>> grouped = new EnumMap<>(Cause.class);
     blockers.forEach(
-        (id, one) ->
+        (id, blocker) ->
             grouped
-                .computeIfAbsent(one.cause(), any -> new LinkedHashMap<>())
-                .computeIfAbsent(one.detail(), any -> new ArrayList<>())
+                .computeIfAbsent(blocker.cause(), any -> new LinkedHashMap<>())
+                .computeIfAbsent(blocker.detail(), any -> new ArrayList<>())
                 .add(id.toString()));
     List<String> lines = new ArrayList<>();
     grouped.forEach(
@@ -131,7 +133,8 @@ public final class RestoreText {
           details.entrySet().stream()
               .limit(BLOCKERS_SHOWN)
               .forEach(
-                  one -> lines.add("%s: %s.".formatted(Words.few(one.getValue()), one.getKey())));
+                  entry ->
+                      lines.add("%s: %s.".formatted(Words.few(entry.getValue()), entry.getKey())));
           if (details.size() > BLOCKERS_SHOWN) {
             lines.add(
                 "... and %s more like these."

@@ -155,28 +155,28 @@ public final class ResultText {
   public static List<Notice> causes(List<ElectionResult> results, String outcome) {
     Map<String, List<ElectionResult>> causes = new TreeMap<>();
     results.stream()
-        .filter(one -> !one.code().outcome().success())
+        .filter(result -> !result.code().outcome().success())
         .forEach(
-            one ->
+            result ->
                 causes
                     .computeIfAbsent(
-                        (one.code().sent() || one.leader().isPresent() ? "to check" : outcome)
+                        (result.code().sent() || result.leader().isPresent() ? "to check" : outcome)
                             + ": "
-                            + cause(one),
+                            + cause(result),
                         any -> new ArrayList<>())
-                    .add(one));
+                    .add(result));
     return causes.entrySet().stream()
-        .sorted(Comparator.comparing(one -> -one.getValue().size()))
+        .sorted(Comparator.comparing(entry -> -entry.getValue().size()))
         .map(
-            one ->
+            entry ->
                 new Notice(
-                    Words.number(one.getValue().size()) + " " + one.getKey(),
+                    Words.number(entry.getValue().size()) + " " + entry.getKey(),
                     "%s: %s."
                         .formatted(
-                            (one.getValue().size() == 1 ? "" : "For example ")
-                                + one.getValue().get(0).id(),
-                            clause(one.getValue().get(0))),
-                    one.getValue().stream().map(ElectionResult::id).toList()))
+                            (entry.getValue().size() == 1 ? "" : "For example ")
+                                + entry.getValue().get(0).id(),
+                            clause(entry.getValue().get(0))),
+                    entry.getValue().stream().map(ElectionResult::id).toList()))
         .toList();
   }
 
@@ -245,15 +245,16 @@ public final class ResultText {
   private static String cost(ElectionResult result, String status) {
     Optional<DataLoss> loss = result.election().basis().map(Basis::loss);
     String lost =
-        loss.filter(one -> !one.none())
-            .map(one -> "; " + status + ": " + DecisionText.loss(one))
+        loss.filter(dataLoss -> !dataLoss.none())
+            .map(dataLoss -> "; " + status + ": " + DecisionText.loss(dataLoss))
             .orElse("");
-    return loss.filter(one -> one.abandoned() > 0)
+    return loss.filter(dataLoss -> dataLoss.abandoned() > 0)
         .map(
-            one ->
+            dataLoss ->
                 "%s; %s truncated from other replicas"
                     .formatted(
-                        lost, DecisionText.records(one, one.abandoned(), "abandoned record")))
+                        lost,
+                        DecisionText.records(dataLoss, dataLoss.abandoned(), "abandoned record")))
         .orElse(lost);
   }
 
@@ -286,7 +287,8 @@ public final class ResultText {
       return "broker %d was in sync and is leader again; no loss was seen".formatted(leader);
     }
     boolean compared =
-        seen.replicas().stream().anyMatch(one -> one.broker() != leader && one.log().isKnown());
+        seen.replicas().stream()
+            .anyMatch(replica -> replica.broker() != leader && replica.log().isKnown());
     return compared && loss.none()
         ? "broker %d is leader again with all records".formatted(leader)
         : "broker %d was in sync and is leader again".formatted(leader);

@@ -99,7 +99,7 @@ public final class SegmentText {
             segment.segmentId(),
             offsets(List.of(segment.offsets())),
             segment.epochs().stream()
-                .map(one -> String.valueOf(one.epoch()))
+                .map(range -> String.valueOf(range.epoch()))
                 .collect(Collectors.joining(",")),
             Words.number(segment.bytes()),
             state(segment.state()));
@@ -139,7 +139,8 @@ public final class SegmentText {
     List<String> lines = new ArrayList<>();
     survey.refused().stream()
         .limit(REFUSED_NAMED)
-        .forEach(one -> lines.add("%s is not used: %s.".formatted(one.file(), one.why())));
+        .forEach(
+            refused -> lines.add("%s is not used: %s.".formatted(refused.file(), refused.why())));
     if (survey.refused().size() > REFUSED_NAMED) {
       lines.add(
           "Not used either: %s."

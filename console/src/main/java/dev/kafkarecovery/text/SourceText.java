@@ -50,29 +50,29 @@ public final class SourceText {
             .flatMap(trial -> trial.readings().stream())
             .sorted(
                 Comparator.comparing(
-                        (BrokerRecovery one) -> one.state() == BrokerRecovery.State.UNKNOWN)
-                    .thenComparing(one -> !one.timeLeft().isUnknown(Reason.UNSUPPORTED))
+                        (BrokerRecovery node) -> node.state() == BrokerRecovery.State.UNKNOWN)
+                    .thenComparing(node -> !node.timeLeft().isUnknown(Reason.UNSUPPORTED))
                     .thenComparingInt(BrokerRecovery::broker))
-            .map(one -> reading(one, shell))
+            .map(node -> reading(node, shell))
             .toList();
     List<String> lines = new ArrayList<>(readings);
     trials.forEach(trial -> lines.addAll(trial.problems()));
     return lines.isEmpty() ? List.of("These addresses match no broker of this cluster.") : lines;
   }
 
-  private static String reading(BrokerRecovery one, boolean shell) {
-    if (shell && !one.sourceFailed() && !one.willNotStart() && !one.comingBack()) {
+  private static String reading(BrokerRecovery node, boolean shell) {
+    if (shell && !node.sourceFailed() && !node.willNotStart() && !node.comingBack()) {
       // The trial does not know where the live brokers have their files, so it may find none.
-      return "Broker %d: the shell works. f shows what is found there.".formatted(one.broker());
+      return "Broker %d: the shell works. f shows what is found there.".formatted(node.broker());
     }
-    return !one.start().equals(BrokerStart.NONE) && !one.sourceFailed()
-        ? DecisionText.capital(StartText.line(one))
+    return !node.start().equals(BrokerStart.NONE) && !node.sourceFailed()
+        ? DecisionText.capital(StartText.line(node))
         : "Broker %d: %s"
             .formatted(
-                one.broker(),
-                one.state() == BrokerRecovery.State.UNKNOWN || one.sourceFailed()
-                    ? one.detail()
-                    : RecoveryText.state(one));
+                node.broker(),
+                node.state() == BrokerRecovery.State.UNKNOWN || node.sourceFailed()
+                    ? node.detail()
+                    : RecoveryText.state(node));
   }
 
   public static String offerToSave(Path file) {

@@ -98,37 +98,40 @@ public record StartText(Advice advice, String connection) {
   public List<AdviceLine> all() {
     List<AdviceLine> lines = new ArrayList<>();
     List<Integer> unread = new ArrayList<>();
-    for (StartAdvice one : advice.shownNodes().values()) {
-      BrokerStart start = advice.start(one.node());
+    for (StartAdvice node : advice.shownNodes().values()) {
+      BrokerStart start = advice.start(node.node());
       boolean hasDisk = start.verdict().isPresent() || start.pending();
-      boolean warns = one.warns() || advice.nodesTo(Action.HOLD_POD).contains(one.node());
+      boolean warns = node.warns() || advice.nodesTo(Action.HOLD_POD).contains(node.node());
       boolean known =
-          hasDisk || start.pod().isPresent() || one.verdict().has(StartRisk.Kind.SAVED_EARLIER);
-      if (one.remedy().isPresent()) {
+          hasDisk || start.pod().isPresent() || node.verdict().has(StartRisk.Kind.SAVED_EARLIER);
+      if (node.remedy().isPresent()) {
         lines.add(AdviceLine.of(""));
-        lines.add(AdviceLine.of(VerdictText.beforeRemedy(one.node())));
+        lines.add(AdviceLine.of(VerdictText.beforeRemedy(node.node())));
       }
       // A warning stands above the faults, and a start below them.
-      boolean faultsFirst = one.remedy().isPresent() || one.outcome().startable();
+      boolean faultsFirst = node.remedy().isPresent() || node.outcome().startable();
       if (faultsFirst) {
-        faults("Broker " + one.node(), start, lines);
+        faults("Broker " + node.node(), start, lines);
       }
-      one.remedy().ifPresent(remedy -> remedy(remedy, lines));
-      if (warns || one.faulty() || !start.faults().isEmpty() || (known && !starting(one.node()))) {
+      node.remedy().ifPresent(remedy -> remedy(remedy, lines));
+      if (warns
+          || node.faulty()
+          || !start.faults().isEmpty()
+          || (known && !starting(node.node()))) {
         lines.add(AdviceLine.of(""));
-        lines.addAll(VerdictText.lines(one, advice.unsaved()));
-        start.pod().ifPresent(pod -> lines.addAll(PodText.afterVerdict(advice, one, pod)));
+        lines.addAll(VerdictText.lines(node, advice.unsaved()));
+        start.pod().ifPresent(pod -> lines.addAll(PodText.afterVerdict(advice, node, pod)));
         if (!faultsFirst) {
-          faults("Broker " + one.node(), start, lines);
+          faults("Broker " + node.node(), start, lines);
         }
-      } else if (!starting(one.node())) {
-        unread.add(one.node());
+      } else if (!starting(node.node())) {
+        unread.add(node.node());
       } else {
         start.pod().ifPresent(pod -> lines.addAll(PodText.whileStarting(pod)));
       }
       start
           .notes()
-          .forEach(note -> lines.add(AdviceLine.of("Broker %d: %s".formatted(one.node(), note))));
+          .forEach(note -> lines.add(AdviceLine.of("Broker %d: %s".formatted(node.node(), note))));
     }
     if (!unread.isEmpty()) {
       lines.add(AdviceLine.of(""));

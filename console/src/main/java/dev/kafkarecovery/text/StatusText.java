@@ -55,8 +55,8 @@ public final class StatusText {
             Map.entry(failed, " failed"),
             Map.entry(stuck, " cannot lead"),
             Map.entry(past, " failed earlier"))
-        .filter(one -> one.getKey() > 0)
-        .map(one -> Words.number(one.getKey()) + one.getValue())
+        .filter(entry -> entry.getKey() > 0)
+        .map(entry -> Words.number(entry.getKey()) + entry.getValue())
         .collect(Collectors.joining(", "));
   }
 }

@@ -70,11 +70,11 @@ record TopicText(IncidentReport report) {
             outage
                 .external()
                 .map(
-                    one ->
-                        (one.elected().isPresent()
+                    election ->
+                        (election.elected().isPresent()
                                 ? "unclean election by somebody else: "
                                 : "its leader lacks committed records: ")
-                            + ExternalElectionText.election(one, report.begunAt())
+                            + ExternalElectionText.election(election, report.begunAt())
                             + "."),
         facts);
     byPartitions(
@@ -134,7 +134,7 @@ record TopicText(IncidentReport report) {
     table.accept(!topic.saved().isEmpty() || !copies(topic).isEmpty(), () -> salvage(topic));
     table.accept(
         topic.balances().stream()
-            .anyMatch(one -> !one.statuses().isEmpty() || !one.remote().isEmpty()),
+            .anyMatch(balance -> !balance.statuses().isEmpty() || !balance.remote().isEmpty()),
         () -> BalanceText.ranges(topic.balances()));
     return lines;
   }
@@ -314,7 +314,7 @@ record TopicText(IncidentReport report) {
             .anyMatch(
                 check ->
                     check.findings().stream()
-                        .noneMatch(one -> HIDING_COMMITS.contains(one.kind())));
+                        .noneMatch(finding -> HIDING_COMMITS.contains(finding.kind())));
   }
 
   static String lowered(List<RepairChange.Move> moves) {
@@ -419,13 +419,16 @@ record TopicText(IncidentReport report) {
                         first -> span.lastWrite().map(last -> time(first) + " to " + time(last)))
                     .orElse("unknown"),
                 what);
-    topic.saved().forEach(one -> row.accept(one.span(), "saved in " + one.directory()));
-    copies(topic).forEach(one -> row.accept(one.span(), "restored to " + one.topic()));
+    topic.saved().forEach(saved -> row.accept(saved.span(), "saved in " + saved.directory()));
+    copies(topic)
+        .forEach(restored -> row.accept(restored.span(), "restored to " + restored.topic()));
     return table;
   }
 
   private static List<IncidentEvent.Restored> copies(Topic topic) {
-    return topic.restored().stream().filter(one -> !one.topic().equals(topic.topic())).toList();
+    return topic.restored().stream()
+        .filter(restored -> !restored.topic().equals(topic.topic()))
+        .toList();
   }
 
   private String time(Instant moment) {

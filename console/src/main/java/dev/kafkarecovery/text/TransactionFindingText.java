@@ -115,10 +115,10 @@ final class TransactionFindingText implements FamilyText<TransactionCheck.Step> 
 
   private static List<String> lines(Finding<BlockingTransaction> finding, Findings all) {
     List<String> lines = new ArrayList<>();
-    for (BlockingTransaction one : finding.evidence()) {
-      String line = one.planned().subject() + ": " + one.planned().change();
-      if (one.needsFencing()) {
-        OpenTransaction.Coordinated known = one.open().coordinated().orElseThrow();
+    for (BlockingTransaction transaction : finding.evidence()) {
+      String line = transaction.planned().subject() + ": " + transaction.planned().change();
+      if (transaction.needsFencing()) {
+        OpenTransaction.Coordinated known = transaction.open().coordinated().orElseThrow();
         Instant timeout = Instant.ofEpochMilli(known.startedMs() + known.timeoutMs());
         line += "; times out at " + Words.time(timeout, all.health().cluster().takenAt()) + "Z";
       }

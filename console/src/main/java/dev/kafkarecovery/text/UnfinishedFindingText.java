@@ -126,7 +126,7 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
   }
 
   private static Description settings(Finding<RepairEvent.Setting> finding, Findings all) {
-    long lowered = finding.evidence().stream().filter(one -> one.key().isMinIsr()).count();
+    long lowered = finding.evidence().stream().filter(setting -> setting.key().isMinIsr()).count();
     String effect = "min ISR lowered, throttled";
     if (lowered == 0) {
       effect = "replication is throttled";

@@ -70,8 +70,11 @@ public final class WarningText {
               .collect(Collectors.toMap(PlannedElection::id, PlannedElection::leader));
       copy(
               snapshot.partitions().stream()
-                  .filter(one -> tiered.contains(one.id()))
-                  .flatMap(one -> RemoteRange.of(one, leaders.getOrDefault(one.id(), -1)).stream())
+                  .filter(partition -> tiered.contains(partition.id()))
+                  .flatMap(
+                      partition ->
+                          RemoteRange.of(partition, leaders.getOrDefault(partition.id(), -1))
+                              .stream())
                   .toList(),
               "first")
           .ifPresent(remote::add);

@@ -185,10 +185,10 @@ public final class Words {
                     .add(String.valueOf(id.partition())));
     return topics.entrySet().stream()
         .map(
-            one ->
-                one.getKey()
-                    + (one.getValue().size() == 1 ? "-" : ": ")
-                    + String.join(", ", one.getValue()))
+            entry ->
+                entry.getKey()
+                    + (entry.getValue().size() == 1 ? "-" : ": ")
+                    + String.join(", ", entry.getValue()))
         .toList();
   }
 

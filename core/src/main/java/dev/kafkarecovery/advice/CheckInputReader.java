@@ -96,7 +96,7 @@ final class CheckInputReader {
     incident
         .declarations(health.cluster())
         .holding(health.cluster())
-        .forEach(one -> lost.add(one.broker()));
+        .forEach(declared -> lost.add(declared.broker()));
     OfflineBrokers offline = new OfflineBrokers(failedDirs(health), unsaved, stopped, lost);
     return new CheckInput(
         health,
@@ -129,11 +129,13 @@ final class CheckInputReader {
   private static void addUnread(ClusterHealth health, FindingList found) {
     List<TopicPartition> silent = new ArrayList<>();
     List<TopicPartition> withoutMinIsr = new ArrayList<>();
-    for (PartitionHealth one : health.partitions().values()) {
-      if (one.service() == Service.UNKNOWN && one.error().isEmpty()) {
-        silent.add(one.id());
-      } else if (one.served() && one.minIsr().isEmpty() && !one.satisfies(Integer.MAX_VALUE)) {
-        withoutMinIsr.add(one.id());
+    for (PartitionHealth partition : health.partitions().values()) {
+      if (partition.service() == Service.UNKNOWN && partition.error().isEmpty()) {
+        silent.add(partition.id());
+      } else if (partition.served()
+          && partition.minIsr().isEmpty()
+          && !partition.satisfies(Integer.MAX_VALUE)) {
+        withoutMinIsr.add(partition.id());
       }
     }
     health.unknown().forEach(found::unknown);
@@ -155,7 +157,7 @@ final class CheckInputReader {
   private Map<Integer, List<String>> failedDirs(ClusterHealth health) throws InterruptedException {
     Set<Integer> live = health.liveBrokers();
     Map<Integer, List<String>> failed = new TreeMap<>();
-    if (health.where(one -> !Collections.disjoint(one.down(), live)).isEmpty()) {
+    if (health.where(partition -> !Collections.disjoint(partition.down(), live)).isEmpty()) {
       return failed;
     }
     Map<Integer, DiskUsage> disks =

@@ -109,16 +109,18 @@ public final class ClusterCheck implements RepairInput.Recheck {
     if (found.has(BrokerCheck.COORDINATOR_UNAVAILABLE)) {
       return true;
     }
-    for (BlockingTransaction one : found.openTransactions()) {
-      boolean olderThanElection = one.age().compareTo(BlockingTransaction.Age.EARLIER) >= 0;
-      if (one.blocks() && !olderThanElection) {
+    for (BlockingTransaction transaction : found.openTransactions()) {
+      boolean olderThanElection = transaction.age().compareTo(BlockingTransaction.Age.EARLIER) >= 0;
+      if (transaction.blocks() && !olderThanElection) {
         return true;
       }
     }
-    for (PartitionHealth one : found.health().partitions().values()) {
+    for (PartitionHealth partition : found.health().partitions().values()) {
       boolean followersMayAdvanceIt =
-          one.service() == Service.STALLED && !one.belowMinIsr() && one.isr().size() > 1;
-      if (one.service() == Service.UNKNOWN || followersMayAdvanceIt) {
+          partition.service() == Service.STALLED
+              && !partition.belowMinIsr()
+              && partition.isr().size() > 1;
+      if (partition.service() == Service.UNKNOWN || followersMayAdvanceIt) {
         return true;
       }
     }
@@ -153,9 +155,9 @@ public final class ClusterCheck implements RepairInput.Recheck {
   /** A failure to journal the findings becomes one of them. */
   private void journalIfChanged(CheckInput evidence, FindingList found) {
     List<FindingSummary> summaries = new ArrayList<>();
-    for (FindingSummary one :
+    for (FindingSummary finding :
         found.toFindings(evidence, UnfinishedCheck.Step.AWAIT_ANSWERS).summaries()) {
-      summaries.add(one.shortened(NAMES_IN_JOURNAL));
+      summaries.add(finding.shortened(NAMES_IN_JOURNAL));
     }
     Optional<RepairHistory.LastCheck> last = evidence.history().lastCheck();
     if (last.isEmpty() || !last.get().findings().equals(summaries)) {

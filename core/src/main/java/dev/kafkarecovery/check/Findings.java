@@ -90,7 +90,7 @@ public record Findings(
   /** What could not be read from this source. */
   public List<String> unread(Unread.Source source) {
     return evidence(Unread.UNKNOWN).stream()
-        .filter(one -> one.source() == source)
+        .filter(unread -> unread.source() == source)
         .map(Unread::what)
         .toList();
   }

@@ -16,6 +16,8 @@ public interface Repair extends Operation<MoveProgress, RepairOutcome> {
   }
 
   default long planned() {
-    return changes().stream().filter(one -> one.status() == RepairResult.Status.PLANNED).count();
+    return changes().stream()
+        .filter(result -> result.status() == RepairResult.Status.PLANNED)
+        .count();
   }
 }

@@ -9,6 +9,6 @@ public record RepairOutcome(List<RepairResult> results) implements Outcome {
   @Override
   public boolean complete() {
     return results.stream()
-        .allMatch(one -> one.success() || one.status() == RepairResult.Status.PLANNED);
+        .allMatch(result -> result.success() || result.status() == RepairResult.Status.PLANNED);
   }
 }

@@ -64,13 +64,13 @@ public final class RepairRun {
         why = e.getMessage() + "; run it again once that is fixed";
       }
       List<RepairResult> ended = new ArrayList<>();
-      for (RepairResult one : run.results.values()) {
+      for (RepairResult result : run.results.values()) {
         ended.add(
-            one.status() == Status.PLANNED
-                ? one.skipped(why)
-                : one.status() == Status.UNVERIFIED && one.detail().isEmpty()
-                    ? one.as(Status.UNVERIFIED, why)
-                    : one);
+            result.status() == Status.PLANNED
+                ? result.skipped(why)
+                : result.status() == Status.UNVERIFIED && result.detail().isEmpty()
+                    ? result.as(Status.UNVERIFIED, why)
+                    : result);
       }
       return new RepairOutcome(ended);
     }
@@ -105,7 +105,8 @@ public final class RepairRun {
 
   /** Journals changes that are about to be sent, with what is needed to undo them. */
   public void sending(List<RepairResult> changes, List<? extends RepairEvent> events) {
-    List<RepairResult> open = changes.stream().map(one -> one.as(Status.UNVERIFIED, "")).toList();
+    List<RepairResult> open =
+        changes.stream().map(result -> result.as(Status.UNVERIFIED, "")).toList();
     write(open, events);
     open.forEach(this::remember);
   }

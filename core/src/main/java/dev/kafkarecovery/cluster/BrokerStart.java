@@ -55,14 +55,14 @@ public record BrokerStart(
    * @param hasItsFiles whether the disk was read there, so that the remedy has to run there too
    */
   public BrokerStart in(NodePod place, boolean hasItsFiles) {
-    Optional<Remedy> there = hasItsFiles ? remedy.flatMap(one -> one.in(place)) : remedy;
+    Optional<Remedy> there = hasItsFiles ? remedy.flatMap(remedy -> remedy.in(place)) : remedy;
     return new BrokerStart(
         faults, loadedEnds, notes, diskChecked, pending, verdict, there, Optional.of(place));
   }
 
   /** Whether its verdict says that a process runs on its disk. */
   public boolean running() {
-    return verdict.filter(one -> one.has(StartRisk.Kind.RUNNING)).isPresent();
+    return verdict.filter(verdict -> verdict.has(StartRisk.Kind.RUNNING)).isPresent();
   }
 
   /** The first fault and how many more there are; empty if there is none. */

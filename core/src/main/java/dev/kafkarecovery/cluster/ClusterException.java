@@ -50,7 +50,7 @@ public final class ClusterException extends RuntimeException {
   public ClusterException(Kind kind, List<Attempt> attempts) {
     super(
         attempts.stream()
-            .map(one -> one.address() + ": " + one.detail())
+            .map(attempt -> attempt.address() + ": " + attempt.detail())
             .collect(Collectors.joining("; ", "no broker could be reached: ", "")));
     this.kind = kind;
     this.attempts = List.copyOf(attempts);

@@ -57,7 +57,7 @@ public record ClusterHealth(
   /** The brokers that have offline replicas of partitions with a leader. */
   public Set<Integer> downBrokers() {
     Set<Integer> down = new TreeSet<>();
-    where(one -> !one.offline()).forEach(one -> down.addAll(one.down()));
+    where(partition -> !partition.offline()).forEach(partition -> down.addAll(partition.down()));
     return down;
   }
 
@@ -89,7 +89,8 @@ public record ClusterHealth(
   public Optional<PartitionHealth> shareState(String group, TopicPartition id) {
     return partition(id)
         .flatMap(
-            one -> coordinator(SHARE_STATE, group + ":" + one.topicId() + ":" + id.partition()));
+            partition ->
+                coordinator(SHARE_STATE, group + ":" + partition.topicId() + ":" + id.partition()));
   }
 
   public static int coordinatorIndex(String key, int partitions) {

@@ -34,7 +34,7 @@ public record ClusterPaths(String clusterId, List<Node> nodes) {
   }
 
   public Optional<Node> node(int id) {
-    return nodes.stream().filter(one -> one.id() == id).findFirst();
+    return nodes.stream().filter(node -> node.id() == id).findFirst();
   }
 
   /** Replaces what was known of that node. */

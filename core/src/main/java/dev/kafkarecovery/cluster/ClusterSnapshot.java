@@ -145,8 +145,8 @@ public record ClusterSnapshot(
                         gap.kind() == MissingEvidence.Kind.BROKER_LOGS
                             && gap.subject().equals(String.valueOf(broker.id())))
             || partitions.stream()
-                .flatMap(one -> one.replica(broker.id()).stream())
-                .anyMatch(one -> one.online() && !one.silent()));
+                .flatMap(partition -> partition.replica(broker.id()).stream())
+                .anyMatch(replica -> replica.online() && !replica.silent()));
   }
 
   public Set<Integer> liveIds() {

@@ -35,24 +35,24 @@ public record Controllers(
   /** The directory ID of each voter. */
   public Map<Integer, String> voters() {
     Map<Integer, String> voters = new TreeMap<>();
-    members.forEach(one -> voters.put(one.id(), one.directoryId()));
+    members.forEach(member -> voters.put(member.id(), member.directoryId()));
     return voters;
   }
 
   /** The voters that do not follow the leader. */
   public List<Member> missing() {
-    return members.stream().filter(one -> !one.following()).toList();
+    return members.stream().filter(member -> !member.following()).toList();
   }
 
   /** The missing voters whose nodes run with another directory ID, and so only observe. */
   public List<Member> replaced() {
     return missing().stream()
-        .filter(one -> !one.directoryId().isEmpty() && observes(one.id()))
+        .filter(member -> !member.directoryId().isEmpty() && observes(member.id()))
         .toList();
   }
 
   public boolean observes(int node) {
-    return observers.stream().anyMatch(one -> one.id() == node && one.following());
+    return observers.stream().anyMatch(member -> member.id() == node && member.following());
   }
 
   /** How many more voters may fail before the quorum is lost. */

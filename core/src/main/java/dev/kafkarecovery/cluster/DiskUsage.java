@@ -48,9 +48,9 @@ public record DiskUsage(
       long total = dir.totalBytes().orElse(0);
       volumes.stream()
           .filter(
-              one ->
-                  one.totalBytes == total
-                      && Math.abs(one.usableBytes - usable)
+              volume ->
+                  volume.totalBytes == total
+                      && Math.abs(volume.usableBytes - usable)
                           <= Math.min(SAME_FREE_BYTES, total / 20))
           .findFirst()
           .ifPresentOrElse(

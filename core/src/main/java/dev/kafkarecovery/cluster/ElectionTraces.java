@@ -105,7 +105,8 @@ public record ElectionTraces(
 
   /** Whether one of these sources shows every unclean election within its reach. */
   public static boolean anyCurrentMetadataLog(List<Searched> sources) {
-    return sources.stream().anyMatch(one -> one.source() == Source.METADATA_LOG && one.current());
+    return sources.stream()
+        .anyMatch(source -> source.source() == Source.METADATA_LOG && source.current());
   }
 
   public static ElectionTraces of(Searched only) {

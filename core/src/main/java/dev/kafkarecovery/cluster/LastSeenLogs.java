@@ -121,7 +121,7 @@ public final class LastSeenLogs {
     Function<Replica, Optional<LastSeen>> remembered =
         replica -> all.log(replica.broker()).filter(seen -> !seen.log().equals(LastSeen.NO_LOG));
     if (partition.replicas().stream()
-        .allMatch(one -> one.log().isKnown() || remembered.apply(one).isEmpty())) {
+        .allMatch(replica -> replica.log().isKnown() || remembered.apply(replica).isEmpty())) {
       return partition;
     }
     return partition.mapReplicas(

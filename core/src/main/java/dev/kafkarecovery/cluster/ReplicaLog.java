@@ -74,7 +74,7 @@ public record ReplicaLog(
     }
     // If a later epoch ends at 0, so did this one.
     List<EpochEnd> earlier =
-        epochs.stream().filter(one -> one.epoch() <= epoch || one.endOffset() == 0).toList();
+        epochs.stream().filter(end -> end.epoch() <= epoch || end.endOffset() == 0).toList();
     // Where the log begins later, records were deleted, and nobody knows which there were.
     return earlier.stream()
         .findFirst()

@@ -134,25 +134,25 @@ final class ReadBatch {
 
   private void fetch(List<Wanted> round) {
     round.sort(
-        Comparator.comparing((Wanted one) -> one.part().tail())
-            .thenComparing(one -> one.part().most()));
+        Comparator.comparing((Wanted read) -> read.part().tail())
+            .thenComparing(read -> read.part().most()));
     StringBuilder script = new StringBuilder("cd " + ShellHost.quote(root));
     append(
         script, round, part -> "%s -q -c %d".formatted(part.tail() ? "tail" : "head", part.most()));
     // The end of a file that has grown has the expected length, and other bytes.
     append(script, round, part -> "stat -L -c %s");
     String sizes =
-        round.stream().map(one -> one.part().size() + "\n").collect(Collectors.joining());
-    int expected = round.stream().mapToInt(one -> one.part().length()).sum();
+        round.stream().map(read -> read.part().size() + "\n").collect(Collectors.joining());
+    int expected = round.stream().mapToInt(read -> read.part().length()).sum();
     Shell.Reply reply = host.run(script.toString(), expected + sizes.length());
     ByteBuffer output = reply.output();
     if (reply.status() == 0
         && output.remaining() == expected + sizes.length()
         && output.slice(expected, sizes.length()).equals(StandardCharsets.US_ASCII.encode(sizes))) {
-      for (Wanted one : round) {
-        byte[] bytes = new byte[one.part().length()];
+      for (Wanted read : round) {
+        byte[] bytes = new byte[read.part().length()];
         output.get(bytes);
-        one.job().parts.put(one.part(), Optional.of(ByteBuffer.wrap(bytes)));
+        read.job().parts.put(read.part(), Optional.of(ByteBuffer.wrap(bytes)));
       }
     } else if (round.size() == 1) {
       round.get(0).job().parts.put(round.get(0).part(), Optional.empty());
@@ -170,14 +170,14 @@ final class ReadBatch {
   private void append(StringBuilder script, List<Wanted> round, Function<Part, String> utility) {
     String current = "";
     int begun = 0;
-    for (Wanted one : round) {
-      String next = utility.apply(one.part());
+    for (Wanted read : round) {
+      String next = utility.apply(read.part());
       if (!next.equals(current) || script.length() - begun > LONGEST_COMMAND) {
         current = next;
         begun = script.length();
         script.append(" && ").append(next);
       }
-      script.append(' ').append(ShellHost.quote(root.relativize(one.part().file())));
+      script.append(' ').append(ShellHost.quote(root.relativize(read.part().file())));
     }
   }
 }

@@ -41,21 +41,23 @@ public final class Declarations {
     } else if (event instanceof IncidentEvent.BrokerSeen seen && seen.change().serving()) {
       int broker = seen.change().broker();
       lost.computeIfPresent(
-          broker, (id, one) -> one.at().isAfter(seen.change().at()) ? one : one.ended());
+          broker,
+          (id, declaration) ->
+              declaration.at().isAfter(seen.change().at()) ? declaration : declaration.ended());
       disks.values().removeIf(disk -> disk.broker() == broker);
     }
   }
 
   /** What was decided before this time is no longer resumed. */
   void end(Instant before) {
-    lost.replaceAll((id, one) -> one.at().isAfter(before) ? one : one.ended());
+    lost.replaceAll((id, declared) -> declared.at().isAfter(before) ? declared : declared.ended());
     disks.values().removeIf(disk -> !disk.at().isAfter(before));
   }
 
   /** What was decided before this time belongs to an earlier incident. */
   void forget(Instant before) {
     end(before);
-    lost.values().removeIf(one -> !one.at().isAfter(before));
+    lost.values().removeIf(declared -> !declared.at().isAfter(before));
   }
 
   /** Every declaration of the incident, by broker. */
@@ -66,7 +68,9 @@ public final class Declarations {
   /** Those that still hold: their brokers are not seen to serve. */
   public List<Lost> holding(ClusterSnapshot now) {
     return all().stream()
-        .filter(one -> one.holds() && now.broker(one.broker()).filter(now::responds).isEmpty())
+        .filter(
+            declared ->
+                declared.holds() && now.broker(declared.broker()).filter(now::responds).isEmpty())
         .toList();
   }
 

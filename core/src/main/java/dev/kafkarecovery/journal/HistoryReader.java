@@ -244,7 +244,7 @@ final class HistoryReader {
     switch (event) {
       case JournalReader.HISTORY -> {
         run.hasEvents = true;
-        line.path("events").forEach(one -> events.add(Json.value(one, IncidentEvent.class)));
+        line.path("events").forEach(json -> events.add(Json.value(json, IncidentEvent.class)));
       }
       case JournalReader.MEMORY -> memory = true;
       case "run-started" -> run.early = new EarlyRun(line.has("emptyReplicas"));

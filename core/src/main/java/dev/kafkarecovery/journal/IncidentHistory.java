@@ -339,7 +339,7 @@ public final class IncidentHistory {
   private boolean isNewLoss(ExternalElection found) {
     boolean known =
         repairs.external().of(found.id()).stream()
-            .anyMatch(one -> one.proven() && one.sameAs(found));
+            .anyMatch(election -> election.proven() && election.sameAs(found));
     return !known && !found.impact().loss().none();
   }
 
@@ -428,10 +428,10 @@ public final class IncidentHistory {
       boolean notSent =
           outages.getOrDefault(partition.id(), List.of()).stream()
               .anyMatch(
-                  one ->
-                      one.spans(divergence.epoch())
-                          && (one.state() == Outage.State.OFFLINE
-                              || one.state() == Outage.State.RETURNED));
+                  tracker ->
+                      tracker.spans(divergence.epoch())
+                          && (tracker.state() == Outage.State.OFFLINE
+                              || tracker.state() == Outage.State.RETURNED));
       if (ofTopic && !notSent) {
         own.add(divergence);
       }
@@ -465,7 +465,10 @@ public final class IncidentHistory {
                 !begun.equals(Instant.MAX)
                     && (now.takenAt().isBefore(last.plus(QUIET))
                         || now.partitions().stream()
-                            .anyMatch(one -> one.offline() && knows(one.id(), one.leaderEpoch()))));
+                            .anyMatch(
+                                partition ->
+                                    partition.offline()
+                                        && knows(partition.id(), partition.leaderEpoch()))));
   }
 
   /** The declarations as of this snapshot. Those of an incident that is over have ended. */
@@ -514,7 +517,7 @@ public final class IncidentHistory {
     Map<TopicPartition, List<LogTail>> tails = unsaved.checked();
     var savable = unsaved.savable(externalElections(), uptimes);
     concerned.addAll(tails.keySet());
-    externalElections().forEach(one -> concerned.add(one.id()));
+    externalElections().forEach(election -> concerned.add(election.id()));
     for (TopicPartition id : concerned) {
       PartitionLedger ledger = salvage.of(id);
       List<Outage> own = outages(id);
@@ -527,8 +530,8 @@ public final class IncidentHistory {
       boolean mayHaveSavedAbandoned =
           balance.untracked().isPresent()
               && own.stream()
-                  .flatMap(one -> one.impact().stream())
-                  .anyMatch(one -> one.loss().abandoned() > 0);
+                  .flatMap(outage -> outage.impact().stream())
+                  .anyMatch(impact -> impact.loss().abandoned() > 0);
       if (!balance.statuses().isEmpty()
           || !balance.gone().isEmpty()
           || !balance.remote().isEmpty()

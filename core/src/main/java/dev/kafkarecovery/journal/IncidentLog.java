@@ -95,7 +95,7 @@ public final class IncidentLog {
     Instant now = now();
     return partitions.stream()
         .filter(PartitionState::offline)
-        .map(one -> sighting(one.id(), one.leaderEpoch(), now))
+        .map(partition -> sighting(partition.id(), partition.leaderEpoch(), now))
         .toList();
   }
 
@@ -192,11 +192,12 @@ public final class IncidentLog {
     if (!ended.isEmpty()) {
       Map<TopicPartition, Leadership> shown = cluster.leaders(ended, timeLimit);
       Map<TopicPartition, Integer> leaders = new HashMap<>();
-      shown.forEach((id, one) -> one.leader().ifPresent(leader -> leaders.put(id, leader)));
+      shown.forEach(
+          (id, leadership) -> leadership.leader().ifPresent(leader -> leaders.put(id, leader)));
       Set<TopicPartition> served = cluster.served(leaders, timeLimit);
       for (TopicPartition id : ended) {
-        Leadership one = shown.get(id);
-        if (one == null) {
+        Leadership leadership = shown.get(id);
+        if (leadership == null) {
           news.add(
               new Settled(
                   id,
@@ -207,7 +208,8 @@ public final class IncidentLog {
                   Optional.empty()));
         } else if (served.contains(id)) {
           news.add(
-              new Settled(id, now(), ResultCode.HAS_LEADER, one.leader(), "", Optional.empty()));
+              new Settled(
+                  id, now(), ResultCode.HAS_LEADER, leadership.leader(), "", Optional.empty()));
         }
       }
     }

@@ -82,7 +82,8 @@ public record OtherLeader(int broker, ResultCode code, PartitionState seen, Part
   private DataLoss loss(PartitionState logs) {
     DataLoss loss = DataLoss.of(logs, broker, Set.of());
     boolean compared =
-        logs.replicas().stream().anyMatch(one -> one.broker() != broker && one.log().isKnown());
+        logs.replicas().stream()
+            .anyMatch(replica -> replica.broker() != broker && replica.log().isKnown());
     // A broker that returns without any offset may have a new disk.
     boolean suspect =
         code == ResultCode.CAME_BACK_WITH_LOSS

@@ -138,11 +138,11 @@ final class OutageTracker {
     }
     Optional<Decided> own =
         sent.filter(
-            one ->
+            decision ->
                 settled.code() == ResultCode.ELECTED
                     // Leadership may have moved since a run was killed.
                     || (accepted && settled.impact().isEmpty() && !settled.code().sent())
-                    || settled.leader().equals(OptionalInt.of(one.leader())));
+                    || settled.leader().equals(OptionalInt.of(decision.leader())));
     endedAsDecided = own.isPresent();
     if (own.isPresent()) {
       state = own.get().empty() ? State.RECREATED_EMPTY : State.ELECTED;
@@ -165,7 +165,10 @@ final class OutageTracker {
         since,
         backOnlineAt,
         result.map(Settled::leader).orElse(OptionalInt.empty()),
-        decided.map(one -> new Outage.Choice(one.leader(), one.overrides(), one.note(), decidedBy)),
+        decided.map(
+            decision ->
+                new Outage.Choice(
+                    decision.leader(), decision.overrides(), decision.note(), decidedBy)),
         result.map(Settled::code),
         result.map(Settled::detail).orElse(""),
         impact,

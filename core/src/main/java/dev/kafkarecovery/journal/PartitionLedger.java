@@ -159,7 +159,7 @@ final class PartitionLedger {
 
   void returnedWhole(int broker) {
     remote.returnedWhole();
-    savedInOutage.stream().filter(one -> one.span().broker() == broker).forEach(kept::add);
+    savedInOutage.stream().filter(saved -> saved.span().broker() == broker).forEach(kept::add);
   }
 
   /** Another election may truncate what was restored so far. */
@@ -188,8 +188,8 @@ final class PartitionLedger {
     StatusLayers layers = new StatusLayers();
     accounts.stream()
         .limit(accounts.size() - beforeElection)
-        .filter(one -> one.topic().equals(topic))
-        .forEach(one -> layers.addBelow(one.statuses()));
+        .filter(accounted -> accounted.topic().equals(topic))
+        .forEach(accounted -> layers.addBelow(accounted.statuses()));
     return layers.toList().stream()
         .filter(range -> range.status() == RecordStatus.RESTORED)
         .toList();
@@ -225,8 +225,8 @@ final class PartitionLedger {
       return List.of();
     }
     return saved.stream()
-        .filter(one -> one.span().records() > 0)
-        .map(one -> new Saved(one.span(), one.directory()))
+        .filter(saved -> saved.span().records() > 0)
+        .map(saved -> new Saved(saved.span(), saved.directory()))
         .distinct()
         .toList();
   }
@@ -234,8 +234,8 @@ final class PartitionLedger {
   private StatusLayers accountsOf(String topic) {
     StatusLayers layers = new StatusLayers();
     accounts.stream()
-        .filter(one -> one.topic().equals(topic))
-        .forEach(one -> layers.addBelow(one.statuses()));
+        .filter(accounted -> accounted.topic().equals(topic))
+        .forEach(accounted -> layers.addBelow(accounted.statuses()));
     return layers;
   }
 
@@ -319,19 +319,21 @@ final class PartitionLedger {
             Comparator.<Saved, Boolean>comparing(kept::contains)
                 .thenComparingLong(PartitionLedger::end)
                 .reversed())
-        .forEach(one -> layers.addBelow(statusesWhenSaved(one)));
+        .forEach(saved -> layers.addBelow(statusesWhenSaved(saved)));
     return layers.toList();
   }
 
-  private List<StatusRange> statusesWhenSaved(Saved one) {
+  private List<StatusRange> statusesWhenSaved(Saved saved) {
     List<StatusRange> statuses =
-        one.detail()
+        saved
+            .detail()
             .map(SavedContent.Detail::statuses)
             .orElseGet(
                 () ->
                     whole(
-                        id.internal() ? RecordStatus.INTERNAL : RecordStatus.PENDING, one.span()));
-    return kept.contains(one)
+                        id.internal() ? RecordStatus.INTERNAL : RecordStatus.PENDING,
+                        saved.span()));
+    return kept.contains(saved)
         ? statuses.stream().map(range -> range.withStatus(RecordStatus.NOT_TRUNCATED)).toList()
         : statuses;
   }
@@ -343,14 +345,17 @@ final class PartitionLedger {
         .max();
   }
 
-  private static long end(Saved one) {
-    return covered(one).stream().mapToLong(Offsets::to).reduce(one.span().toOffset(), Math::max);
+  private static long end(Saved saved) {
+    return covered(saved).stream()
+        .mapToLong(Offsets::to)
+        .reduce(saved.span().toOffset(), Math::max);
   }
 
-  private static List<Offsets> covered(Saved one) {
-    return one.detail()
+  private static List<Offsets> covered(Saved saved) {
+    return saved
+        .detail()
         .map(SavedContent.Detail::covered)
-        .orElseGet(() -> List.of(new Offsets(one.span().fromOffset(), one.span().toOffset())));
+        .orElseGet(() -> List.of(new Offsets(saved.span().fromOffset(), saved.span().toOffset())));
   }
 
   /** The unsaved offsets that the leader lacks, unless an election has counted its loss. */
@@ -437,7 +442,7 @@ final class PartitionLedger {
     List<Saved> own = new ArrayList<>(saved);
     own.removeIf(event -> !lastEpoch(event).stream().allMatch(epochs));
     List<Offsets> covered = new ArrayList<>();
-    own.forEach(one -> covered.addAll(covered(one)));
+    own.forEach(saved -> covered.addAll(covered(saved)));
     for (StatusRange range : statuses) {
       if (own.isEmpty()
           && range.status() != RecordStatus.ABANDONED
@@ -497,10 +502,10 @@ final class PartitionLedger {
   Optional<String> directoryOf(StatusRange range) {
     return saved.stream()
         .filter(
-            one ->
-                one.span().broker() == range.broker()
-                    && one.span().fromOffset() < range.toOffset()
-                    && range.fromOffset() < one.span().toOffset())
+            saved ->
+                saved.span().broker() == range.broker()
+                    && saved.span().fromOffset() < range.toOffset()
+                    && range.fromOffset() < saved.span().toOffset())
         .reduce(
             (earlier, later) ->
                 later.span().fromOffset()

@@ -70,7 +70,7 @@ public final class SalvageLedger {
     } else if (event instanceof IncidentEvent.Dismissed done && done.work() == Unfinished.RECORDS) {
       Path named = Path.of(done.subject());
       restorable().stream()
-          .filter(one -> one.equals(named) || root(one).equals(named))
+          .filter(path -> path.equals(named) || root(path).equals(named))
           .forEach(dismissed::add);
     } else if (event instanceof IncidentEvent.Decided decided && !decided.impact().loss().none()) {
       Optional.ofNullable(partitions.get(decided.id())).ifPresent(PartitionLedger::elected);
@@ -167,7 +167,7 @@ public final class SalvageLedger {
                 earlier.values().stream().flatMap(PartitionLedger::events)),
             directories(earlier).stream()
                 .filter(dismissed::contains)
-                .map(one -> new IncidentEvent.Dismissed(Unfinished.RECORDS, one.toString())))
+                .map(path -> new IncidentEvent.Dismissed(Unfinished.RECORDS, path.toString())))
         .toList();
   }
 
@@ -209,7 +209,7 @@ public final class SalvageLedger {
                     "the end of the salvage of broker %d, which was killed or is still running. Save its disk again"
                         ::formatted),
             partitions.values().stream()
-                .filter(one -> one.untracked().isPresent())
+                .filter(ledger -> ledger.untracked().isPresent())
                 .limit(1)
                 .map(
                     any ->
@@ -224,7 +224,7 @@ public final class SalvageLedger {
 
   private static List<Path> directories(Map<TopicPartition, PartitionLedger> ledgers) {
     return ledgers.values().stream()
-        .flatMap(one -> one.directories().stream())
+        .flatMap(ledger -> ledger.directories().stream())
         .distinct()
         .map(Path::of)
         .toList();
@@ -238,7 +238,7 @@ public final class SalvageLedger {
     return Stream.concat(
             directories(earlier).stream().filter(needed::contains), directories().stream())
         .distinct()
-        .filter(one -> !dismissed.contains(one))
+        .filter(path -> !dismissed.contains(path))
         .toList();
   }
 
@@ -247,7 +247,7 @@ public final class SalvageLedger {
     if (segments(id).isEmpty()) {
       return Optional.empty();
     }
-    return of(id).directoryBefore(offset).map(Path::of).filter(one -> !dismissed.contains(one));
+    return of(id).directoryBefore(offset).map(Path::of).filter(path -> !dismissed.contains(path));
   }
 
   /** The records of a partition that were restored to a topic since its last election. */
@@ -268,12 +268,13 @@ public final class SalvageLedger {
     partitions
         .values()
         .forEach(
-            one ->
-                one.statuses().stream()
+            ledger ->
+                ledger.statuses().stream()
                     .filter(
                         range ->
                             dismissed.isEmpty()
-                                || one.directoryOf(range)
+                                || ledger
+                                    .directoryOf(range)
                                     .map(Path::of)
                                     .filter(dismissed::contains)
                                     .isEmpty())
@@ -323,8 +324,8 @@ public final class SalvageLedger {
 
   public boolean anySavedFrom(int broker) {
     return partitions.values().stream()
-        .flatMap(one -> one.saved().stream())
-        .anyMatch(one -> one.span().broker() == broker);
+        .flatMap(ledger -> ledger.saved().stream())
+        .anyMatch(saved -> saved.span().broker() == broker);
   }
 
   /**
@@ -353,18 +354,18 @@ public final class SalvageLedger {
     for (TopicPartition id : tiered()) {
       of(id)
           .saved()
-          .forEach(one -> segmentsBefore(id, one.span().fromOffset()).ifPresent(first::add));
+          .forEach(saved -> segmentsBefore(id, saved.span().fromOffset()).ifPresent(first::add));
     }
     return pending.entrySet().stream()
         .sorted(
-            Comparator.comparing((Map.Entry<Path, ?> one) -> !first.contains(one.getKey()))
+            Comparator.comparing((Map.Entry<Path, ?> entry) -> !first.contains(entry.getKey()))
                 .thenComparing(Map.Entry::getKey))
         .map(
-            one ->
+            entry ->
                 new Unrestored(
-                    one.getKey(),
-                    one.getValue().values().stream().mapToLong(Long::longValue).sum(),
-                    one.getValue().keySet()))
+                    entry.getKey(),
+                    entry.getValue().values().stream().mapToLong(Long::longValue).sum(),
+                    entry.getValue().keySet()))
         .toList();
   }
 

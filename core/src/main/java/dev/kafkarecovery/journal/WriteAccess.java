@@ -87,7 +87,7 @@ public final class WriteAccess {
   public Optional<Instant> allWritableAt() {
     Optional<Instant> last = Optional.empty();
     for (IncidentReport.Topic topic : report.topics()) {
-      if (topic.latest().stream().allMatch(one -> one.state() == Outage.State.DELETED)) {
+      if (topic.latest().stream().allMatch(outage -> outage.state() == Outage.State.DELETED)) {
         continue;
       }
       Optional<Instant> writable = of(topic).writableAt();
@@ -99,7 +99,7 @@ public final class WriteAccess {
     return last;
   }
 
-  private static Instant later(Instant one, Instant other) {
-    return one.isAfter(other) ? one : other;
+  private static Instant later(Instant instant, Instant other) {
+    return instant.isAfter(other) ? instant : other;
   }
 }

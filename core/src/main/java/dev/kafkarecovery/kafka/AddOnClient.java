@@ -165,10 +165,10 @@ public final class AddOnClient implements RecoverySource {
                                 AddOnClient::start))));
     Map<Integer, Map<TopicPartition, Observed<ReplicaLog>>> logs = new HashMap<>();
     Deadline deadline = Deadline.after(timeLimit);
-    for (var one : asked.entrySet()) {
+    for (var entry : asked.entrySet()) {
       Observed<Map<TopicPartition, Observed<ReplicaLog>>> answer =
-          BrokerClient.await(one.getValue(), deadline);
-      answer.asOptional().ifPresent(known -> logs.put(one.getKey(), known));
+          BrokerClient.await(entry.getValue(), deadline);
+      answer.asOptional().ifPresent(known -> logs.put(entry.getKey(), known));
       // That nobody answers for a broker that is down is no news.
       answer
           .why()
@@ -177,7 +177,7 @@ public final class AddOnClient implements RecoverySource {
               why ->
                   gaps.add(
                       new MissingEvidence(
-                          MissingEvidence.Kind.PROGRESS, "" + one.getKey(), why.detail())));
+                          MissingEvidence.Kind.PROGRESS, "" + entry.getKey(), why.detail())));
     }
     return partitions.stream().map(partition -> withLogs(partition, logs)).toList();
   }

@@ -147,7 +147,10 @@ record AssignmentRules(
             inFlight.map(
                 all ->
                     Optional.ofNullable(all.get(partition.id()))
-                        .map(one -> new Reassignment(one.adding(), one.removing(), completion))
+                        .map(
+                            reassignment ->
+                                new Reassignment(
+                                    reassignment.adding(), reassignment.removing(), completion))
                         .orElse(Reassignment.NONE)));
     return restricted.isEmpty() && cordonBlocks
         ? moving

@@ -228,8 +228,8 @@ final class BrokerClient implements AutoCloseable {
     Map<Integer, CompletableFuture<Observed<T>>> asked = new TreeMap<>();
     brokers.forEach((id, node) -> asked.put(id, ask(node, conversation.apply(id), deadline)));
     Map<Integer, Observed<T>> answers = new TreeMap<>();
-    for (Map.Entry<Integer, CompletableFuture<Observed<T>>> one : asked.entrySet()) {
-      answers.put(one.getKey(), await(one.getValue(), deadline));
+    for (Map.Entry<Integer, CompletableFuture<Observed<T>>> entry : asked.entrySet()) {
+      answers.put(entry.getKey(), await(entry.getValue(), deadline));
     }
     return answers;
   }
@@ -303,9 +303,9 @@ final class BrokerClient implements AutoCloseable {
     }
     Observed<T> last = Observed.unknown(Reason.NOT_RESPONDING, "");
     for (String address : List.copyOf(asked.keySet())) {
-      CompletableFuture<Observed<T>> one = asked.get(address);
-      if (one != null && one.isDone()) {
-        last = one.join();
+      CompletableFuture<Observed<T>> future = asked.get(address);
+      if (future != null && future.isDone()) {
+        last = future.join();
         if (last.isKnown()) {
           prefer(peer(address).node);
           return last;
@@ -356,7 +356,7 @@ final class BrokerClient implements AutoCloseable {
 
   private ClusterException.Attempt attempt(String address, Observed.Unknown<?> why) {
     if (why.reason() == Reason.UNREACHABLE
-        && tunnel().filter(one -> one.refused(address)).isPresent()) {
+        && tunnel().filter(tunnel -> tunnel.refused(address)).isPresent()) {
       return new ClusterException.Attempt(address, Result.REFUSED, "refuses connections");
     }
     Result result =

@@ -91,11 +91,11 @@ record BrokerStorage(
         topic
             .partitions()
             .forEach(
-                one ->
-                    (one.isFutureKey() ? storage.future : storage.replicas)
+                partition ->
+                    (partition.isFutureKey() ? storage.future : storage.replicas)
                         .put(
-                            new TopicPartition(topic.name(), one.partitionIndex()),
-                            new Replica.Storage(dir.logDir(), one.partitionSize())));
+                            new TopicPartition(topic.name(), partition.partitionIndex()),
+                            new Replica.Storage(dir.logDir(), partition.partitionSize())));
       }
     }
     return storage;

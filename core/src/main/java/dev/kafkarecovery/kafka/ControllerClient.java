@@ -136,10 +136,10 @@ final class ControllerClient {
     }
     Map<TopicPartition, Reassignment> reassignments = new HashMap<>();
     for (var topic : data.topics()) {
-      for (var one : topic.partitions()) {
+      for (var reassignment : topic.partitions()) {
         reassignments.put(
-            new TopicPartition(topic.name(), one.partitionIndex()),
-            new Reassignment(one.addingReplicas(), one.removingReplicas()));
+            new TopicPartition(topic.name(), reassignment.partitionIndex()),
+            new Reassignment(reassignment.addingReplicas(), reassignment.removingReplicas()));
       }
     }
     return Observed.known(reassignments);
@@ -165,9 +165,12 @@ final class ControllerClient {
             topic
                 .partitionResult()
                 .forEach(
-                    one ->
+                    result ->
                         answers.add(
-                            topic.topic(), one.partitionId(), one.errorCode(), one.errorMessage()));
+                            topic.topic(),
+                            result.partitionId(),
+                            result.errorCode(),
+                            result.errorMessage()));
           }
           return answers;
         });
@@ -214,12 +217,12 @@ final class ControllerClient {
             topic
                 .partitions()
                 .forEach(
-                    one ->
+                    partitionResponse ->
                         answers.add(
                             topic.name(),
-                            one.partitionIndex(),
-                            one.errorCode(),
-                            one.errorMessage()));
+                            partitionResponse.partitionIndex(),
+                            partitionResponse.errorCode(),
+                            partitionResponse.errorMessage()));
           }
           return answers;
         });

@@ -78,8 +78,8 @@ final class DependentsReader {
                 || partitions.stream()
                     .allMatch(state -> nodes.keySet().containsAll(state.brokers(Replica::online))));
     Map<TopicPartition, Map<Integer, Integer>> open = new HashMap<>();
-    for (var one : asked.entrySet()) {
-      Optional<ProducerStates> answer = BrokerClient.await(one.getValue(), deadline).asOptional();
+    for (var entry : asked.entrySet()) {
+      Optional<ProducerStates> answer = BrokerClient.await(entry.getValue(), deadline).asOptional();
       complete &= answer.filter(found -> found.unread().isEmpty()).isPresent();
       answer.ifPresent(
           found ->
@@ -88,7 +88,7 @@ final class DependentsReader {
                   .forEach(
                       transaction ->
                           open.computeIfAbsent(transaction.id(), any -> new TreeMap<>())
-                              .merge(one.getKey(), 1, Integer::sum)));
+                              .merge(entry.getKey(), 1, Integer::sum)));
     }
     return new AffectedClients(committed, open, complete);
   }

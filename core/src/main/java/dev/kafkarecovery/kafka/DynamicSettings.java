@@ -82,13 +82,13 @@ record DynamicSettings(AdminCalls calls, Duration timeLimit) {
     Map<SettingKey, Answer> results = new HashMap<>();
     for (var chunk : Chunks.of(values.entrySet(), PER_CALL)) {
       Map<ConfigResource, Collection<AlterConfigOp>> operations = new HashMap<>();
-      for (var one : chunk) {
+      for (var entry : chunk) {
         operations
-            .computeIfAbsent(resource(one.getKey()), any -> new ArrayList<>())
+            .computeIfAbsent(resource(entry.getKey()), any -> new ArrayList<>())
             .add(
                 new AlterConfigOp(
-                    new ConfigEntry(one.getKey().key(), one.getValue().orElse("")),
-                    one.getValue().isPresent()
+                    new ConfigEntry(entry.getKey().key(), entry.getValue().orElse("")),
+                    entry.getValue().isPresent()
                         ? AlterConfigOp.OpType.SET
                         : AlterConfigOp.OpType.DELETE));
       }
@@ -99,8 +99,8 @@ record DynamicSettings(AdminCalls calls, Duration timeLimit) {
               .incrementalAlterConfigs(
                   operations, new AlterConfigsOptions().timeoutMs(AdminCalls.millis(deadline)))
               .values();
-      for (var one : chunk) {
-        SettingKey key = one.getKey();
+      for (var entry : chunk) {
+        SettingKey key = entry.getKey();
         results.put(
             key,
             AdminCalls.answer(

@@ -261,15 +261,15 @@ record GroupReader(Leaders leaders, Duration timeLimit) {
     }
     Map<TopicPartition, GroupCommit> commits = new TreeMap<>();
     for (var topic : group.topics()) {
-      for (var one : topic.partitions()) {
-        if (one.errorCode() == Errors.NONE.code() && one.committedOffset() >= 0) {
-          int epoch = one.committedLeaderEpoch();
+      for (var partitions : topic.partitions()) {
+        if (partitions.errorCode() == Errors.NONE.code() && partitions.committedOffset() >= 0) {
+          int epoch = partitions.committedLeaderEpoch();
           commits.put(
-              new TopicPartition(topic.name(), one.partitionIndex()),
+              new TopicPartition(topic.name(), partitions.partitionIndex()),
               new GroupCommit(
-                  one.committedOffset(),
+                  partitions.committedOffset(),
                   epoch < 0 ? OptionalInt.empty() : OptionalInt.of(epoch),
-                  Objects.requireNonNullElse(one.metadata(), "")));
+                  Objects.requireNonNullElse(partitions.metadata(), "")));
         }
       }
     }

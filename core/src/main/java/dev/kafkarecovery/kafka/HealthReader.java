@@ -68,17 +68,18 @@ record HealthReader(
       } else if (error != Errors.NONE && error != Errors.UNKNOWN_TOPIC_OR_PARTITION) {
         unknown.add("Topic %s could not be described (%s).".formatted(name, error.name()));
       }
-      for (var one : topic.partitions()) {
-        boolean offline = one.leaderId() < 0 && one.errorCode() != Errors.LISTENER_NOT_FOUND.code();
+      for (var partition : topic.partitions()) {
+        boolean offline =
+            partition.leaderId() < 0 && partition.errorCode() != Errors.LISTENER_NOT_FOUND.code();
         found.add(
             new PartitionHealth(
-                new TopicPartition(name, one.partitionIndex()),
+                new TopicPartition(name, partition.partitionIndex()),
                 topicId,
-                one.leaderId(),
-                one.leaderEpoch(),
-                shared.computeIfAbsent(one.replicaNodes(), List::copyOf),
-                shared.computeIfAbsent(one.isrNodes(), List::copyOf),
-                shared.computeIfAbsent(one.offlineReplicas(), List::copyOf),
+                partition.leaderId(),
+                partition.leaderEpoch(),
+                shared.computeIfAbsent(partition.replicaNodes(), List::copyOf),
+                shared.computeIfAbsent(partition.isrNodes(), List::copyOf),
+                shared.computeIfAbsent(partition.offlineReplicas(), List::copyOf),
                 Reassignment.NONE,
                 OptionalInt.empty(),
                 /* capped= */ true,
@@ -90,14 +91,14 @@ record HealthReader(
         .forEach(id -> all.putIfAbsent(id, new Broker(id, "", 0, "", Broker.State.NOT_LIVE)));
     found.sort(Comparator.comparing(PartitionHealth::id));
     Map<TopicPartition, PartitionHealth> partitions = new LinkedHashMap<>();
-    found.forEach(one -> partitions.put(one.id(), one));
+    found.forEach(partition -> partitions.put(partition.id(), partition));
     boolean listed = !seen.has(MissingEvidence.Kind.CONTROLLER);
     if (listed) {
       // A reassignment completes when all replicas are in sync, so only the others can have one.
       var inFlight =
           cluster.reassignments(
               found.stream()
-                  .filter(one -> one.offline() || one.underReplicated())
+                  .filter(partition -> partition.offline() || partition.underReplicated())
                   .map(PartitionHealth::id)
                   .collect(Collectors.toSet()),
               timeLimit);
@@ -107,7 +108,8 @@ record HealthReader(
               moves ->
                   moves.forEach(
                       (id, move) ->
-                          partitions.computeIfPresent(id, (same, one) -> one.with(move))));
+                          partitions.computeIfPresent(
+                              id, (same, partition) -> partition.with(move))));
       inFlight
           .why()
           .ifPresent(
@@ -131,7 +133,7 @@ record HealthReader(
         partitions,
         listed,
         seen.brokers().stream()
-            .filter(one -> one.live() && !one.serving())
+            .filter(broker -> broker.live() && !broker.serving())
             .map(Broker::id)
             .collect(Collectors.toSet()),
         unknown);
@@ -142,7 +144,9 @@ record HealthReader(
       throws InterruptedException {
     List<PartitionHealth> waiting =
         partitions.values().stream()
-            .filter(one -> !Collections.disjoint(one.reassignment().adding(), one.down()))
+            .filter(
+                partition ->
+                    !Collections.disjoint(partition.reassignment().adding(), partition.down()))
             .toList();
     if (waiting.isEmpty()) {
       return;
@@ -156,12 +160,14 @@ record HealthReader(
         versions.zkMigrationReady()
             ? Optional.empty()
             : Optional.of(AssignmentRules.completion(versions));
-    for (PartitionHealth one : waiting) {
+    for (PartitionHealth partition : waiting) {
       partitions.put(
-          one.id(),
-          one.with(
+          partition.id(),
+          partition.with(
               new Reassignment(
-                  one.reassignment().adding(), one.reassignment().removing(), completion)));
+                  partition.reassignment().adding(),
+                  partition.reassignment().removing(),
+                  completion)));
     }
   }
 
@@ -189,7 +195,9 @@ record HealthReader(
                   .asOptional()
                   .ifPresent(
                       described -> {
-                        described.partitions().forEach(one -> partitions.put(one.id(), one));
+                        described
+                            .partitions()
+                            .forEach(partition -> partitions.put(partition.id(), partition));
                         tiered.addAll(described.tieredTopics());
                       });
               answer

@@ -99,8 +99,13 @@ record InternalTopics(Leaders leaders, AdminCalls calls, Deadline deadline) {
             Observed.Reason.NOT_AUTHORIZED, "it needs DESCRIBE_CONFIGS on the cluster");
       }
       result.configs().stream()
-          .filter(one -> one.value() != null && FACTORS.containsValue(one.name()))
-          .forEach(one -> values.put(one.name(), Integer.valueOf(one.value().strip())));
+          .filter(
+              resourceResult ->
+                  resourceResult.value() != null && FACTORS.containsValue(resourceResult.name()))
+          .forEach(
+              resourceResult ->
+                  values.put(
+                      resourceResult.name(), Integer.valueOf(resourceResult.value().strip())));
     }
     int live = (int) leaders.health().cluster().brokers().stream().filter(Broker::live).count();
     return absent.stream()

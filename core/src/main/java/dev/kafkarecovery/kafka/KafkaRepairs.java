@@ -72,7 +72,7 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
         new MetadataReader.ClusterMetadata(
             seen.clusterId(),
             -1,
-            seen.brokers().stream().collect(Collectors.toMap(Broker::id, one -> one)),
+            seen.brokers().stream().collect(Collectors.toMap(Broker::id, broker -> broker)),
             seen.totalPartitions(),
             List.of(),
             health.partitions().keySet().stream()
@@ -137,9 +137,11 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
       throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
     Map<Integer, List<TopicPartition>> held = new HashMap<>();
-    for (PartitionHealth one : health.where(one -> partitions.contains(one.id()))) {
-      one.replicas()
-          .forEach(id -> held.computeIfAbsent(id, any -> new ArrayList<>()).add(one.id()));
+    for (PartitionHealth partition :
+        health.where(partition -> partitions.contains(partition.id()))) {
+      partition
+          .replicas()
+          .forEach(id -> held.computeIfAbsent(id, any -> new ArrayList<>()).add(partition.id()));
     }
     return usage(
         health,
@@ -268,8 +270,8 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
                   offsets.entrySet().stream()
                       .collect(
                           Collectors.toMap(
-                              one -> AdminCalls.toKafka(one.getKey()),
-                              one -> one.getValue().offset())),
+                              entry -> AdminCalls.toKafka(entry.getKey()),
+                              entry -> entry.getValue().offset())),
                   new AlterShareGroupOffsetsOptions().timeoutMs(AdminCalls.millis(deadline)))
               .all(),
           "READ permission on the group or its topics",
@@ -279,9 +281,10 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
         offsets.entrySet().stream()
             .collect(
                 Collectors.toMap(
-                    one -> AdminCalls.toKafka(one.getKey()),
-                    one ->
-                        new OffsetAndMetadata(one.getValue().offset(), one.getValue().metadata())));
+                    entry -> AdminCalls.toKafka(entry.getKey()),
+                    entry ->
+                        new OffsetAndMetadata(
+                            entry.getValue().offset(), entry.getValue().metadata())));
     return AdminCalls.answer(
         calls
             .admin()

@@ -133,15 +133,15 @@ final class KafkaTopicClient implements TopicClient {
           new TopicInfo(
               topic.topicId().toString(),
               topic.partitions().stream()
-                  .sorted(Comparator.comparingInt(one -> one.partitionIndex()))
+                  .sorted(Comparator.comparingInt(partition -> partition.partitionIndex()))
                   .map(
-                      one ->
+                      partition ->
                           new PartitionInfo(
-                              one.leaderId() < 0
+                              partition.leaderId() < 0
                                   ? OptionalInt.empty()
-                                  : OptionalInt.of(one.leaderId()),
-                              one.replicaNodes().size(),
-                              one.isrNodes().size()))
+                                  : OptionalInt.of(partition.leaderId()),
+                              partition.replicaNodes().size(),
+                              partition.isrNodes().size()))
                   .toList(),
               configs.getOrDefault(topic.name(), Map.of()),
               denied,
@@ -170,8 +170,8 @@ final class KafkaTopicClient implements TopicClient {
         configs.put(
             topic.resourceName(),
             topic.configs().stream()
-                .filter(one -> one.value() != null)
-                .collect(Collectors.toMap(one -> one.name(), one -> one.value())));
+                .filter(result -> result.value() != null)
+                .collect(Collectors.toMap(result -> result.name(), result -> result.value())));
       }
     }
     return configs;
@@ -324,8 +324,9 @@ final class KafkaTopicClient implements TopicClient {
       check(data.errorCode(), null);
       if (data.abortedTransactions() != null) {
         data.abortedTransactions().stream()
-            .filter(one -> one.firstOffset() < offset)
-            .forEach(one -> aborted.put(one.producerId(), one.firstOffset()));
+            .filter(transaction -> transaction.firstOffset() < offset)
+            .forEach(
+                transaction -> aborted.put(transaction.producerId(), transaction.firstOffset()));
       }
     }
     return aborted;
@@ -385,14 +386,14 @@ final class KafkaTopicClient implements TopicClient {
     answer
         .activeProducers()
         .forEach(
-            one ->
+            state ->
                 producers.put(
-                    one.producerId(),
+                    state.producerId(),
                     new ProducerState(
-                        one.lastSequence(),
-                        one.currentTxnStartOffset() < 0
+                        state.lastSequence(),
+                        state.currentTxnStartOffset() < 0
                             ? OptionalLong.empty()
-                            : OptionalLong.of(one.currentTxnStartOffset()))));
+                            : OptionalLong.of(state.currentTxnStartOffset()))));
     return producers;
   }
 

@@ -73,7 +73,7 @@ final class LeaderReader {
     var fetch = broker.requestVersions(deadline).apiVersion(ApiKeys.FETCH.id);
     boolean capped = fetch != null && fetch.maxVersion() >= CAPPING_FETCH;
     Map<String, Map<String, String>> configs =
-        configs(led.stream().map(one -> one.id().topic()).collect(Collectors.toSet()));
+        configs(led.stream().map(partition -> partition.id().topic()).collect(Collectors.toSet()));
     Map<String, Integer> minIsr = minIsr(configs);
     List<PartitionHealth> described = new ArrayList<>();
     Map<TopicPartition, Long> trailing = new HashMap<>();
@@ -86,32 +86,36 @@ final class LeaderReader {
       var watermarks =
           highWatermarks(
               chunk.stream()
-                  .filter(one -> one.isr().size() == 1 || one.underReplicated())
+                  .filter(partition -> partition.isr().size() == 1 || partition.underReplicated())
                   .map(PartitionHealth::id)
                   .filter(id -> service(ends.get(id), stable.get(id)) == Service.UNSTABLE)
                   .toList());
-      for (PartitionHealth one : chunk) {
-        Integer minimum = minIsr.get(one.id().topic());
-        var watermark = watermarks.get(one.id());
+      for (PartitionHealth partition : chunk) {
+        Integer minimum = minIsr.get(partition.id().topic());
+        var watermark = watermarks.get(partition.id());
         Service service =
             watermark == null
-                ? service(ends.get(one.id()), stable.get(one.id()))
-                : byHighWatermark(ends.get(one.id()), watermark);
+                ? service(ends.get(partition.id()), stable.get(partition.id()))
+                : byHighWatermark(ends.get(partition.id()), watermark);
         PartitionHealth answered =
-            one.answered(
+            partition.answered(
                 minimum == null ? OptionalInt.empty() : OptionalInt.of(minimum), capped, service);
         described.add(
             service == Service.UNKNOWN
-                ? answered.refusing(refusal(stable.get(one.id())))
+                ? answered.refusing(refusal(stable.get(partition.id())))
                 : answered);
         if (service == Service.STALLED && mayWaitForFollower(answered)) {
-          trailing.put(one.id(), watermark == null ? -1 : watermark.offset());
+          trailing.put(partition.id(), watermark == null ? -1 : watermark.offset());
         }
       }
     }
     Map<TopicPartition, Service> watched = watch(trailing);
     described.replaceAll(
-        one -> one.answered(one.minIsr(), capped, watched.getOrDefault(one.id(), one.service())));
+        partition ->
+            partition.answered(
+                partition.minIsr(),
+                capped,
+                watched.getOrDefault(partition.id(), partition.service())));
     return new Described(described, uploading(configs));
   }
 
@@ -304,16 +308,16 @@ final class LeaderReader {
             new OffsetForLeaderTopicCollection(topics.values().iterator()));
     for (var topic :
         broker.send(request, OffsetsForLeaderEpochResponse.class, deadline).data().topics()) {
-      for (var one : topic.partitions()) {
-        TopicPartition id = new TopicPartition(topic.topic(), one.partition());
+      for (var offset : topic.partitions()) {
+        TopicPartition id = new TopicPartition(topic.topic(), offset.partition());
         LeaderLog log = logs.get(id);
-        if (one.errorCode() != Errors.NONE.code()) {
+        if (offset.errorCode() != Errors.NONE.code()) {
           logs.remove(id);
-        } else if (log != null && one.endOffset() >= 0) {
+        } else if (log != null && offset.endOffset() >= 0) {
           log.epochs()
               .put(
                   Objects.requireNonNull(epochs.get(id)),
-                  new EpochEnd(one.leaderEpoch(), one.endOffset()));
+                  new EpochEnd(offset.leaderEpoch(), offset.endOffset()));
         }
       }
     }
@@ -352,7 +356,10 @@ final class LeaderReader {
         broker.send(RawRequests.of(request), ListOffsetsResponse.class, deadline).topics()) {
       topic
           .partitions()
-          .forEach(one -> answers.put(new TopicPartition(topic.name(), one.partitionIndex()), one));
+          .forEach(
+              response ->
+                  answers.put(
+                      new TopicPartition(topic.name(), response.partitionIndex()), response));
     }
     return answers;
   }

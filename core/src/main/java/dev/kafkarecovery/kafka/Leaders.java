@@ -28,8 +28,9 @@ record Leaders(BrokerClient brokers, ClusterHealth health) {
   Map<Integer, Node> nodes() {
     Map<Integer, Node> nodes = new TreeMap<>();
     health.cluster().brokers().stream()
-        .filter(one -> one.live() && !health.silent().contains(one.id()))
-        .forEach(one -> nodes.put(one.id(), new Node(one.id(), one.host(), one.port())));
+        .filter(broker -> broker.live() && !health.silent().contains(broker.id()))
+        .forEach(
+            broker -> nodes.put(broker.id(), new Node(broker.id(), broker.host(), broker.port())));
     return nodes;
   }
 

@@ -79,7 +79,9 @@ final class MetadataReader {
       Map<Integer, Node> nodes = new TreeMap<>();
       brokers.values().stream()
           .filter(Broker::live)
-          .forEach(one -> nodes.put(one.id(), new Node(one.id(), one.host(), one.port())));
+          .forEach(
+              broker ->
+                  nodes.put(broker.id(), new Node(broker.id(), broker.host(), broker.port())));
       return nodes;
     }
   }
@@ -144,10 +146,11 @@ final class MetadataReader {
         .flatMap(
             topic ->
                 topic.partitions().stream()
-                    .filter(one -> one.leaderId() == leader)
+                    .filter(partition -> partition.leaderId() == leader)
                     .map(
-                        one ->
-                            new TopicPartition(String.valueOf(topic.name()), one.partitionIndex())))
+                        partition ->
+                            new TopicPartition(
+                                String.valueOf(topic.name()), partition.partitionIndex())))
         .sorted()
         .toList();
   }
@@ -155,8 +158,8 @@ final class MetadataReader {
   /** The leader epoch of every partition without a leader. */
   Map<TopicPartition, Integer> offlineEpochs() throws BrokerException, InterruptedException {
     return found(metadata(Optional.empty()), Targets.ALL_OFFLINE).stream()
-        .filter(one -> one.metadata().errorCode() != Errors.LISTENER_NOT_FOUND.code())
-        .collect(Collectors.toMap(Found::id, one -> one.metadata().leaderEpoch()));
+        .filter(found -> found.metadata().errorCode() != Errors.LISTENER_NOT_FOUND.code())
+        .collect(Collectors.toMap(Found::id, found -> found.metadata().leaderEpoch()));
   }
 
   /** The partitions of which a node has a replica. */
@@ -192,10 +195,10 @@ final class MetadataReader {
       throws BrokerException, InterruptedException {
     Map<TopicPartition, Leadership> leaders = new HashMap<>();
     MetadataResponseData metadata = metadata(Optional.of(topics(partitions)));
-    for (Found one : found(metadata, Targets.of(partitions))) {
-      MetadataResponsePartition partition = one.metadata();
+    for (Found found : found(metadata, Targets.of(partitions))) {
+      MetadataResponsePartition partition = found.metadata();
       leaders.put(
-          one.id(),
+          found.id(),
           new Leadership(
               leader(partition),
               partition.leaderEpoch(),
@@ -284,18 +287,19 @@ final class MetadataReader {
   private static Map<Integer, Broker> brokers(
       MetadataResponseData metadata, List<DescribeClusterBroker> described) {
     Map<Integer, Broker> brokers = new TreeMap<>();
-    for (var one : metadata.brokers()) {
-      String rack = Optional.ofNullable(one.rack()).orElse("");
+    for (var broker : metadata.brokers()) {
+      String rack = Optional.ofNullable(broker.rack()).orElse("");
       brokers.put(
-          one.nodeId(), new Broker(one.nodeId(), one.host(), one.port(), rack, Broker.State.LIVE));
+          broker.nodeId(),
+          new Broker(broker.nodeId(), broker.host(), broker.port(), rack, Broker.State.LIVE));
     }
-    for (DescribeClusterBroker one : described) {
+    for (DescribeClusterBroker broker : described) {
       // One that was unfenced between the two answers was fenced at the first.
-      if (one.isFenced() || !brokers.containsKey(one.brokerId())) {
-        String rack = Optional.ofNullable(one.rack()).orElse("");
+      if (broker.isFenced() || !brokers.containsKey(broker.brokerId())) {
+        String rack = Optional.ofNullable(broker.rack()).orElse("");
         brokers.put(
-            one.brokerId(),
-            new Broker(one.brokerId(), one.host(), one.port(), rack, Broker.State.FENCED));
+            broker.brokerId(),
+            new Broker(broker.brokerId(), broker.host(), broker.port(), rack, Broker.State.FENCED));
       }
     }
     return brokers;
@@ -320,7 +324,9 @@ final class MetadataReader {
               String name = String.valueOf(topic.name());
               topic
                   .partitions()
-                  .forEach(one -> all.put(new TopicPartition(name, one.partitionIndex()), one));
+                  .forEach(
+                      partition ->
+                          all.put(new TopicPartition(name, partition.partitionIndex()), partition));
             }
             DescribeTopicPartitionsResponseData.Cursor next = data.nextCursor();
             if (next == null) {
@@ -418,8 +424,8 @@ final class MetadataReader {
   /** Those of these topics that the user may not describe. */
   List<String> refused(Set<String> topics) throws BrokerException, InterruptedException {
     return metadata(Optional.of(topics)).topics().stream()
-        .filter(one -> one.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code())
-        .map(one -> String.valueOf(one.name()))
+        .filter(topic -> topic.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code())
+        .map(topic -> String.valueOf(topic.name()))
         .sorted()
         .toList();
   }

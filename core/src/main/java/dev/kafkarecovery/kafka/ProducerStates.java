@@ -33,7 +33,7 @@ record ProducerStates(
     Map<TopicPartition, String> unread,
     Map<Long, Integer> newest,
     Map<TopicPartition, Long> lastWriteMs) {
-  static final Predicate<OpenTransaction> OPEN = one -> one.startOffset() >= 0;
+  static final Predicate<OpenTransaction> OPEN = transaction -> transaction.startOffset() >= 0;
   private static final int PARTITIONS_PER_REQUEST = 1_000;
 
   private ProducerStates() {
@@ -94,9 +94,11 @@ record ProducerStates(
         topic
             .partitions()
             .forEach(
-                one ->
+                response ->
                     states.take(
-                        new TopicPartition(topic.name(), one.partitionIndex()), one, wanted));
+                        new TopicPartition(topic.name(), response.partitionIndex()),
+                        response,
+                        wanted));
       }
     }
     return states;
@@ -133,7 +135,7 @@ record ProducerStates(
             id,
             any ->
                 answer.activeProducers().stream()
-                    .mapToLong(one -> one.lastTimestamp())
+                    .mapToLong(producerState -> producerState.lastTimestamp())
                     .max()
                     .orElseThrow());
       }

@@ -95,7 +95,7 @@ record QuorumReader(BrokerClient brokers, BrokerDisks disks) {
             .map(log -> log.voterDirectories().keySet())
             .orElse(Set.of());
     List<Voter> voters =
-        controllers.stream().filter(one -> ids.contains(one.id().orElse(-1))).toList();
+        controllers.stream().filter(voter -> ids.contains(voter.id().orElse(-1))).toList();
     return !ids.isEmpty() && voters.size() == ids.size() ? voters : controllers;
   }
 
@@ -135,7 +135,11 @@ record QuorumReader(BrokerClient brokers, BrokerDisks disks) {
       }
       result
           .configs()
-          .forEach(one -> settings.put(one.name(), Objects.requireNonNullElse(one.value(), "")));
+          .forEach(
+              resourceResult ->
+                  settings.put(
+                      resourceResult.name(),
+                      Objects.requireNonNullElse(resourceResult.value(), "")));
     }
     return settings;
   }
@@ -146,11 +150,11 @@ record QuorumReader(BrokerClient brokers, BrokerDisks disks) {
         .matcher(settings.getOrDefault(key, ""))
         .results()
         .map(
-            one ->
+            match ->
                 new Node(
-                    one.group(1) == null ? -1 : Integer.parseInt(one.group(1)),
-                    one.group(2),
-                    Integer.parseInt(one.group(3))))
+                    match.group(1) == null ? -1 : Integer.parseInt(match.group(1)),
+                    match.group(2),
+                    Integer.parseInt(match.group(3))))
         .toList();
   }
 
@@ -180,7 +184,7 @@ record QuorumReader(BrokerClient brokers, BrokerDisks disks) {
     if (dynamic) {
       nodes =
           probes.stream()
-              .map(one -> one.join().registered())
+              .map(future -> future.join().registered())
               .filter(all -> !all.isEmpty())
               .findFirst()
               .orElse(nodes);

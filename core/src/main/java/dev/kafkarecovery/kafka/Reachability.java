@@ -110,14 +110,14 @@ final class Reachability {
     /** Why each broker that has answered no request did not, by ID. */
     Map<Integer, String> failures() throws InterruptedException {
       Map<Integer, String> failures = new TreeMap<>();
-      for (Map.Entry<Node, Probe> one : probes.entrySet()) {
-        Probe probe = one.getValue();
+      for (Map.Entry<Node, Probe> entry : probes.entrySet()) {
+        Probe probe = entry.getValue();
         if (probe.failedBefore().isEmpty() && !probe.patience().passed()) {
           var unused = BrokerClient.await(probe.answer(), probe.patience());
         }
-        if (!brokers.answeredSince(one.getKey(), began)) {
+        if (!brokers.answeredSince(entry.getKey(), began)) {
           failures.put(
-              one.getKey().id(),
+              entry.getKey().id(),
               probe.failure().orElse("no response within " + probe.patience().allowedText()));
         }
       }

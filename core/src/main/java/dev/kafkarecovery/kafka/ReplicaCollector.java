@@ -80,7 +80,8 @@ final class ReplicaCollector {
                                 MissingEvidence.Kind.BROKER_LOGS, "" + id, why.detail()))));
     // Without a live replica, other brokers' directories matter: as a hint, and for new replicas.
     boolean stranded =
-        partitions.stream().anyMatch(one -> one.replicas().stream().noneMatch(Replica::online));
+        partitions.stream()
+            .anyMatch(partition -> partition.replicas().stream().noneMatch(Replica::online));
     readStorage(
         byBroker,
         live.keySet().stream()
@@ -90,7 +91,7 @@ final class ReplicaCollector {
                         || (stranded && !answers.containsKey(id)))
             .toList());
     int logDirs =
-        storage.values().stream().mapToInt(one -> one.directories().size()).max().orElse(0);
+        storage.values().stream().mapToInt(storage -> storage.directories().size()).max().orElse(0);
     return compare(
         disks.addLogs(
             partitions.stream()

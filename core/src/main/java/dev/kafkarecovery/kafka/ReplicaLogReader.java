@@ -481,7 +481,7 @@ final class ReplicaLogReader {
     FetchTopic topic = topic(id.topic(), topicId).setPartitions(List.of(partition));
     Optional<PartitionData> data =
         fetch(List.of(topic), maxBytes).data().responses().stream()
-            .flatMap(one -> one.partitions().stream())
+            .flatMap(response -> response.partitions().stream())
             .findFirst();
     if (data.isEmpty()) {
       return Observed.unknown(Reason.FAILED, "it is missing from the response");

@@ -119,8 +119,10 @@ public final class SecretValues {
 
   private static List<Throwable> chain(Throwable failure) {
     List<Throwable> chain = new ArrayList<>();
-    for (Throwable one = failure; one != null && chain.size() < MAX_CAUSES; one = one.getCause()) {
-      chain.add(one);
+    for (Throwable cause = failure;
+        cause != null && chain.size() < MAX_CAUSES;
+        cause = cause.getCause()) {
+      chain.add(cause);
     }
     return chain;
   }

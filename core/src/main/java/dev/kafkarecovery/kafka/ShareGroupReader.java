@@ -59,7 +59,7 @@ record ShareGroupReader(Leaders leaders, Duration timeLimit) {
                     .value()
                     .asOptional()
                     .orElse(List.of())
-                    .forEach(one -> answers.put(one.groupId(), one)));
+                    .forEach(group -> answers.put(group.groupId(), group)));
     for (GroupListing group : groups) {
       var answer = answers.get(group.groupId());
       if (answer == null || answer.errorCode() != Errors.NONE.code()) {
@@ -98,13 +98,13 @@ record ShareGroupReader(Leaders leaders, Duration timeLimit) {
     Map<TopicPartition, GroupCommit> starts = new TreeMap<>();
     Set<TopicPartition> unset = new TreeSet<>();
     for (var topic : answer.topics()) {
-      for (var one : topic.partitions()) {
-        TopicPartition id = new TopicPartition(topic.topicName(), one.partitionIndex());
-        boolean failed = one.errorCode() != Errors.NONE.code();
-        if (failed || one.startOffset() < 0) {
+      for (var partition : topic.partitions()) {
+        TopicPartition id = new TopicPartition(topic.topicName(), partition.partitionIndex());
+        boolean failed = partition.errorCode() != Errors.NONE.code();
+        if (failed || partition.startOffset() < 0) {
           unset.add(id);
         } else {
-          starts.put(id, new GroupCommit(one.startOffset(), OptionalInt.empty(), ""));
+          starts.put(id, new GroupCommit(partition.startOffset(), OptionalInt.empty(), ""));
         }
         if (failed && leaders.health().partition(id).filter(PartitionHealth::served).isPresent()) {
           found.unchecked().put(group.groupId(), ConsumerGroups.SHARE);

@@ -41,12 +41,15 @@ record TieredReplicaReader(Leaders leaders, Duration timeLimit) {
       return TieredReplicas.NONE;
     }
     List<PartitionHealth> tiered =
-        health.where(one -> one.leader() >= 0 && health.tieredTopics().contains(one.id().topic()));
+        health.where(
+            partition ->
+                partition.leader() >= 0 && health.tieredTopics().contains(partition.id().topic()));
     Map<TopicPartition, TieredReplicas> results = judge(tiered);
     List<PartitionHealth> suspects =
         tiered.stream()
             .filter(
-                one -> !results.getOrDefault(one.id(), TieredReplicas.NONE).affected().isEmpty())
+                partition ->
+                    !results.getOrDefault(partition.id(), TieredReplicas.NONE).affected().isEmpty())
             .toList();
     if (!suspects.isEmpty()) {
       Thread.sleep(SETTLING.toMillis());
@@ -67,12 +70,12 @@ record TieredReplicaReader(Leaders leaders, Duration timeLimit) {
       throws InterruptedException {
     Map<Integer, List<TopicPartition>> followed = new HashMap<>();
     Map<Integer, List<TopicPartition>> led = new HashMap<>();
-    for (PartitionHealth one : partitions) {
-      for (int broker : one.replicas()) {
-        if (broker == one.leader()) {
-          led.computeIfAbsent(broker, any -> new ArrayList<>()).add(one.id());
-        } else if (!one.down().contains(broker)) {
-          followed.computeIfAbsent(broker, any -> new ArrayList<>()).add(one.id());
+    for (PartitionHealth partition : partitions) {
+      for (int broker : partition.replicas()) {
+        if (broker == partition.leader()) {
+          led.computeIfAbsent(broker, any -> new ArrayList<>()).add(partition.id());
+        } else if (!partition.down().contains(broker)) {
+          followed.computeIfAbsent(broker, any -> new ArrayList<>()).add(partition.id());
         }
       }
     }
@@ -81,10 +84,11 @@ record TieredReplicaReader(Leaders leaders, Duration timeLimit) {
     ask(followed, /* leading= */ false, offsets);
     ask(led, /* leading= */ true, offsets);
     Map<TopicPartition, TieredReplicas> results = new TreeMap<>();
-    for (PartitionHealth one : partitions) {
+    for (PartitionHealth partition : partitions) {
       results.put(
-          one.id(),
-          UploadOffsets.judge(one.id(), one.leader(), offsets.getOrDefault(one.id(), Map.of())));
+          partition.id(),
+          UploadOffsets.judge(
+              partition.id(), partition.leader(), offsets.getOrDefault(partition.id(), Map.of())));
     }
     return results;
   }

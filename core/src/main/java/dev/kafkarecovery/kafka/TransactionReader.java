@@ -61,7 +61,7 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
         ProducerStates.read(leaders, partitions, ProducerStates.OPEN, Deadline.after(timeLimit));
     List<OpenTransaction> before = first.found();
     Set<Long> producers = new HashSet<>(first.newest().keySet());
-    before.forEach(one -> producers.add(one.producerId()));
+    before.forEach(transaction -> producers.add(transaction.producerId()));
     List<TopicPartition> states =
         leaders.health().topic(ClusterHealth.TRANSACTIONS).stream()
             .map(PartitionHealth::id)
@@ -105,10 +105,10 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
         ProducerStates.read(
             leaders, first.lastWriteMs().keySet(), ProducerStates.OPEN, Deadline.after(timeLimit));
     first.unread().putAll(second.unread());
-    for (OpenTransaction one : second.found()) {
-      Coordinated found = known.get(one.producerId());
-      if (keys.contains(one.key())) {
-        still.add(one.with(found == null ? otherwise : Observed.known(Optional.of(found))));
+    for (OpenTransaction transaction : second.found()) {
+      Coordinated found = known.get(transaction.producerId());
+      if (keys.contains(transaction.key())) {
+        still.add(transaction.with(found == null ? otherwise : Observed.known(Optional.of(found))));
       }
     }
     still.sort(
@@ -120,10 +120,12 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
         stuck,
         known.entrySet().stream()
             .map(
-                one ->
+                entry ->
                     new ProducerEpochs(
-                        one.getKey(), one.getValue(), first.newest().getOrDefault(one.getKey(), 0)))
-            .filter(one -> one.rolledBack() || stuck.contains(one.name()))
+                        entry.getKey(),
+                        entry.getValue(),
+                        first.newest().getOrDefault(entry.getKey(), 0)))
+            .filter(epochs -> epochs.rolledBack() || stuck.contains(epochs.name()))
             .sorted(Comparator.comparing(ProducerEpochs::name))
             .toList(),
         second.lastWriteMs());
@@ -139,17 +141,19 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
     long since = leaders.health().cluster().takenAt().minus(RECENT).toEpochMilli();
     Set<TopicPartition> written =
         known.values().stream()
-            .filter(one -> !one.finished() && one.startedMs() < since)
-            .flatMap(one -> one.partitions().stream())
+            .filter(coordinated -> !coordinated.finished() && coordinated.startedMs() < since)
+            .flatMap(coordinated -> coordinated.partitions().stream())
             .collect(Collectors.toSet());
     Map<Long, Integer> suspects = new HashMap<>();
     ProducerStates.read(
             leaders,
             written,
-            one -> mayRefuseMarker(one, known.get(one.producerId()), since),
+            transaction -> mayRefuseMarker(transaction, known.get(transaction.producerId()), since),
             Deadline.after(timeLimit))
         .found()
-        .forEach(one -> suspects.merge(one.producerId(), one.producerEpoch(), Math::max));
+        .forEach(
+            transaction ->
+                suspects.merge(transaction.producerId(), transaction.producerEpoch(), Math::max));
     // A coordinator also gives up on a marker that was fenced, whatever epoch the partition shows.
     known.forEach(
         (producer, state) -> {
@@ -159,9 +163,9 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
         });
     if (suspects.entrySet().stream()
         .anyMatch(
-            one ->
-                Objects.requireNonNull(known.get(one.getKey())).producerEpoch()
-                    == one.getValue())) {
+            entry ->
+                Objects.requireNonNull(known.get(entry.getKey())).producerEpoch()
+                    == entry.getValue())) {
       Thread.sleep(LASTING.toMillis());
     }
     Set<String> stuck = new TreeSet<>();
@@ -236,12 +240,12 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
     Map<String, TopicPartition> probes = leaders.health().probes(led);
     Map<TopicPartition, CoordinatorFault> faults = new HashMap<>();
     boolean restricted = false;
-    for (var one : describe(broker, List.copyOf(probes.keySet()), deadline)) {
-      TopicPartition id = probes.remove(one.transactionalId());
-      boolean denied = one.errorCode() == Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code();
+    for (var state : describe(broker, List.copyOf(probes.keySet()), deadline)) {
+      TopicPartition id = probes.remove(state.transactionalId());
+      boolean denied = state.errorCode() == Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code();
       restricted |= denied;
-      if (id != null && !denied && one.errorCode() != Errors.TRANSACTIONAL_ID_NOT_FOUND.code()) {
-        faults.put(id, ErrorCodes.coordinatorFault(one.errorCode()));
+      if (id != null && !denied && state.errorCode() != Errors.TRANSACTIONAL_ID_NOT_FOUND.code()) {
+        faults.put(id, ErrorCodes.coordinatorFault(state.errorCode()));
       }
     }
     probes.values().forEach(id -> faults.put(id, CoordinatorFault.NO_ANSWER));
@@ -273,27 +277,28 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
           .forEach(state -> ids.add(state.transactionalId()));
     }
     Map<Long, Coordinated> byProducer = new HashMap<>();
-    for (var one : describe(broker, List.copyOf(ids), deadline)) {
-      if (one.errorCode() != Errors.NONE.code()) {
+    for (var state : describe(broker, List.copyOf(ids), deadline)) {
+      if (state.errorCode() != Errors.NONE.code()) {
         // It may have expired since it was listed.
-        complete &= one.errorCode() == Errors.TRANSACTIONAL_ID_NOT_FOUND.code();
+        complete &= state.errorCode() == Errors.TRANSACTIONAL_ID_NOT_FOUND.code();
         continue;
       }
       Set<TopicPartition> partitions = new HashSet<>();
-      one.topics()
+      state
+          .topics()
           .forEach(
               topic ->
                   topic
                       .partitions()
                       .forEach(index -> partitions.add(new TopicPartition(topic.topic(), index))));
       byProducer.put(
-          one.producerId(),
+          state.producerId(),
           new Coordinated(
-              one.transactionalId(),
-              one.transactionState(),
-              one.producerEpoch(),
-              one.transactionStartTimeMs(),
-              one.transactionTimeoutMs(),
+              state.transactionalId(),
+              state.transactionState(),
+              state.producerEpoch(),
+              state.transactionStartTimeMs(),
+              state.transactionTimeoutMs(),
               partitions,
               /* stuck= */ false));
     }

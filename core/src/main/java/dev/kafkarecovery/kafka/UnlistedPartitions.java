@@ -65,8 +65,8 @@ final class UnlistedPartitions {
                 broker -> new MetadataReader(broker, deadline).read(new Targets(known)), deadline)
             .partitions()
             .stream()
-            .filter(one -> one.offline() && !listed.contains(one.id()))
-            .filter(one -> !Collections.disjoint(stopped, one.lastInSync()))
+            .filter(partition -> partition.offline() && !listed.contains(partition.id()))
+            .filter(partition -> !Collections.disjoint(stopped, partition.lastInSync()))
             .toList(),
         known.isEmpty() ? remember : all -> {});
   }

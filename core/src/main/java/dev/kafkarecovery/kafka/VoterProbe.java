@@ -102,7 +102,7 @@ record VoterProbe(Contact contact, List<Node> registered) {
           .data()
           .brokers()
           .stream()
-          .map(one -> new Node(one.brokerId(), one.host(), one.port()))
+          .map(broker -> new Node(broker.brokerId(), broker.host(), broker.port()))
           .sorted(Comparator.comparingInt(Node::id))
           .toList();
     } catch (BrokerException e) {

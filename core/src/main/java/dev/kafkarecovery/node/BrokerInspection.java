@@ -279,7 +279,7 @@ final class BrokerInspection implements AutoCloseable {
   private BrokerRecovery withDisk(BrokerRecovery byLog, Optional<DiskCheck> checked) {
     List<StartFault> logged = byLog.start().faults();
     // What was decided before the log changed is no longer known to hold.
-    Optional<Diagnosis> current = diagnosis.filter(one -> one.logged().equals(logged));
+    Optional<Diagnosis> current = diagnosis.filter(diagnosis -> diagnosis.logged().equals(logged));
     Diagnosis known = current.orElse(Diagnosis.ofLog(logged, List.of()));
     List<StartFault> faults = known.faults();
     List<String> notes = new ArrayList<>(byLog.start().notes());
@@ -294,7 +294,9 @@ final class BrokerInspection implements AutoCloseable {
         known
             .verdict()
             .filter(
-                one -> !one.has(StartRisk.Kind.RUNNING) && !one.has(StartRisk.Kind.DISK_NOT_READ))
+                verdict ->
+                    !verdict.has(StartRisk.Kind.RUNNING)
+                        && !verdict.has(StartRisk.Kind.DISK_NOT_READ))
             .isPresent();
     BrokerStart start =
         new BrokerStart(

@@ -83,7 +83,7 @@ public record Diagnosis(
 
   Diagnosis with(StartVerdict warnings) {
     return new Diagnosis(
-        logged, faults, notes, verdict.map(one -> warnings.with(one.risks())), remedy);
+        logged, faults, notes, verdict.map(verdict -> warnings.with(verdict.risks())), remedy);
   }
 
   /** The verdict on a disk without its node's log; unknown if the disk cannot be read. */

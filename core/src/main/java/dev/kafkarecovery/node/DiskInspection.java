@@ -176,7 +176,7 @@ final class DiskInspection {
           .remedy()
           .map(Remedy::after)
           .or(found::verdict)
-          .ifPresent(one -> warnings = one.warnings());
+          .ifPresent(verdict -> warnings = verdict.warnings());
       return found;
     } finally {
       cluster.ifPresent(Cluster::close);

@@ -97,7 +97,9 @@ final class DiskVerdict {
       return;
     }
     Optional<StorageDirectory> holder =
-        disk.directories().stream().filter(one -> one.metadataFiles().isPresent()).findFirst();
+        disk.directories().stream()
+            .filter(directory -> directory.metadataFiles().isPresent())
+            .findFirst();
     Optional<MetadataRecords> records = disk.metadata().flatMap(MetadataFolder::records);
     if (holder.isEmpty() || !holder.get().metadataFiles().orElseThrow().hasRecords()) {
       boolean hasSnapshot = records.filter(known -> known.endOffset() > 0).isPresent();
@@ -146,7 +148,7 @@ final class DiskVerdict {
       holdsPresentTopics |= hasPresentTopic(evidence.cluster().get(), directory);
     }
     return holdsPresentTopics
-        && known.stream().noneMatch(one -> records.topicIds().contains(one.topicId()));
+        && known.stream().noneMatch(partition -> records.topicIds().contains(partition.topicId()));
   }
 
   private static boolean hasPresentTopic(ClusterView cluster, StorageDirectory directory) {
@@ -281,10 +283,11 @@ final class DiskVerdict {
   private boolean knowsNode(ClusterSnapshot seen) {
     boolean registered =
         seen.broker(disk.node())
-            .filter(one -> one.state() != Broker.State.NOT_REGISTERED)
+            .filter(broker -> broker.state() != Broker.State.NOT_REGISTERED)
             .isPresent();
     return registered
-        || seen.partitions().stream().anyMatch(one -> one.replica(disk.node()).isPresent());
+        || seen.partitions().stream()
+            .anyMatch(partition -> partition.replica(disk.node()).isPresent());
   }
 
   private Map<TopicPartition, Long> damage(List<TopicPartition> partitions) {

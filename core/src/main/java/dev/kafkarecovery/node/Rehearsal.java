@@ -172,7 +172,8 @@ record Rehearsal(List<StartFault> faults, StartVerdict verdict, Optional<Remedy>
     }
     TopicPartition id = copy.partition().orElseThrow();
     for (LogFolder kept : after.logs(id)) {
-      boolean contained = kept.log().filter(one -> StartRisks.contains(one, log.get())).isPresent();
+      boolean contained =
+          kept.log().filter(replicaLog -> StartRisks.contains(replicaLog, log.get())).isPresent();
       if (contained
           && kept.topicId().equals(copy.topicId())
           && !kept.damaged()
@@ -188,7 +189,7 @@ record Rehearsal(List<StartFault> faults, StartVerdict verdict, Optional<Remedy>
     if (partition.isEmpty()) {
       // Its topic was deleted, unless the folder's name is not that of its partition.
       return cluster.snapshot().partitions().stream()
-              .noneMatch(one -> one.topicId().equals(copy.topicId().get()))
+              .noneMatch(state -> state.topicId().equals(copy.topicId().get()))
           && (cluster.partitions().containsKey(id) || copy.name().equals(id.toString()));
     }
     int leader = partition.get().leader().orElse(after.node());
@@ -196,7 +197,7 @@ record Rehearsal(List<StartFault> faults, StartVerdict verdict, Optional<Remedy>
         && partition
             .get()
             .log(leader)
-            .filter(one -> StartRisks.contains(one, log.get()))
+            .filter(replicaLog -> StartRisks.contains(replicaLog, log.get()))
             .isPresent();
   }
 }

@@ -41,7 +41,7 @@ public record StoppedCluster(
   /** Without the node whose log does not give its ID. */
   public StoppedCluster named() {
     return new StoppedCluster(
-        brokers.stream().filter(one -> one.id() != LogSources.UNNAMED).toList(),
+        brokers.stream().filter(broker -> broker.id() != LogSources.UNNAMED).toList(),
         behind,
         controllers,
         problems,
@@ -82,7 +82,7 @@ public record StoppedCluster(
     }
     List<Broker> brokers =
         hosts.entrySet().stream()
-            .map(one -> new Broker(one.getKey(), one.getValue(), 0, "", Broker.State.FENCED))
+            .map(entry -> new Broker(entry.getKey(), entry.getValue(), 0, "", Broker.State.FENCED))
             .toList();
     disks.locate(brokers, end.remaining());
     DiskReplicas replicas = DiskReplicas.of(disks, timeLimit);

@@ -89,7 +89,7 @@ public final class ElectionSearch {
       PartitionHealth partition = health.partition(id).orElseThrow();
       List<ExternalElection> known =
           history.repairs().external().of(id).stream()
-              .filter(one -> one.topicId().equals(partition.topicId()))
+              .filter(election -> election.topicId().equals(partition.topicId()))
               .toList();
       return new ExternalElections(partition, history.ownElections(partition), known);
     }
@@ -166,7 +166,7 @@ public final class ElectionSearch {
     searched.addAll(compareDisks(health, recorded, differing));
     Map<TopicPartition, List<Compared>> disks = disks(health, recorded);
     List<Truncated> truncations =
-        traces.truncations().stream().filter(one -> recent(one.at(), now)).toList();
+        traces.truncations().stream().filter(truncation -> recent(truncation.at(), now)).toList();
 
     Map<TopicPartition, Set<Integer>> epochs = lookups(traced, disks, truncations);
     Map<TopicPartition, LeaderLog> leaders =
@@ -174,10 +174,10 @@ public final class ElectionSearch {
             ? Map.of()
             : context.cluster().repairs().logs(health, epochs, context.settings().checkTimeout());
 
-    for (Truncated one : truncations) {
-      LeaderLog leader = leaders.get(one.id());
+    for (Truncated truncation : truncations) {
+      LeaderLog leader = leaders.get(truncation.id());
       if (leader != null) {
-        traced.of(one.id()).add(one, leader);
+        traced.of(truncation.id()).add(truncation, leader);
       }
     }
     disks.forEach(
@@ -209,7 +209,7 @@ public final class ElectionSearch {
       if (traced
           .health()
           .partition(known.id())
-          .filter(one -> one.topicId().equals(known.topicId()))
+          .filter(partition -> partition.topicId().equals(known.topicId()))
           .isPresent()) {
         var unused = traced.of(known.id());
       }
@@ -233,10 +233,12 @@ public final class ElectionSearch {
         .partitions()
         .forEach((id, elections) -> elections.epochs().forEach(epoch -> want(epochs, id, epoch)));
     disks.forEach((id, logs) -> logs.forEach(disk -> want(epochs, id, disk.log().lastEpoch())));
-    truncations.forEach(one -> want(epochs, one.id(), one.epoch()));
+    truncations.forEach(truncation -> want(epochs, truncation.id(), truncation.epoch()));
     epochs
         .keySet()
-        .removeIf(id -> traced.health().partition(id).filter(one -> !one.offline()).isEmpty());
+        .removeIf(
+            id ->
+                traced.health().partition(id).filter(partition -> !partition.offline()).isEmpty());
     return epochs;
   }
 
@@ -319,7 +321,7 @@ public final class ElectionSearch {
           boolean current =
               health
                   .partition(id)
-                  .filter(one -> one.leaderEpoch() == comparison.leaderEpoch())
+                  .filter(partition -> partition.leaderEpoch() == comparison.leaderEpoch())
                   .isPresent();
           boolean anyTail =
               comparison.logs().stream().anyMatch(disk -> disk.from() < disk.log().endOffset());
@@ -370,16 +372,19 @@ public final class ElectionSearch {
     for (TopicPartition id : recorded) {
       List<SavedRange.Offsets> remote =
           history.salvage().segments(id).map(IncidentEvent.Segments::lost).orElse(List.of());
-      for (SavedRange one : saved.of(id)) {
+      for (SavedRange range : saved.of(id)) {
         // The newest records are never in remote storage, so a range that ends there is no whole
         // log.
         boolean onlySegments =
-            remote.stream().anyMatch(offsets -> offsets.to() >= one.range().to());
+            remote.stream().anyMatch(offsets -> offsets.to() >= range.range().to());
         if (!onlySegments
-            && one.range()
+            && range
+                .range()
                 .topicId()
                 .equals(traced.health().partition(id).orElseThrow().topicId())) {
-          traced.of(id).addSalvaged(one.range().broker(), one.range().from(), one.range().to());
+          traced
+              .of(id)
+              .addSalvaged(range.range().broker(), range.range().from(), range.range().to());
         }
       }
     }

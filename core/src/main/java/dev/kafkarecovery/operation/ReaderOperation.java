@@ -43,7 +43,7 @@ public final class ReaderOperation implements Operation<Void, ReaderOperation.Re
   public record Readers(List<Result> results) implements Outcome {
     @Override
     public boolean complete() {
-      return results.stream().allMatch(one -> one.problem().isEmpty());
+      return results.stream().allMatch(result -> result.problem().isEmpty());
     }
   }
 
@@ -178,7 +178,7 @@ public final class ReaderOperation implements Operation<Void, ReaderOperation.Re
       DebugLog.failure("looking at the readers", e);
     }
     return refusals.entrySet().stream()
-        .allMatch(one -> !one.getValue().isEmpty() || done(one.getKey()));
+        .allMatch(entry -> !entry.getValue().isEmpty() || done(entry.getKey()));
   }
 
   private boolean done(NodePod pod) {

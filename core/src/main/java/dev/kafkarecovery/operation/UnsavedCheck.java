@@ -176,18 +176,18 @@ public record UnsavedCheck(
   private Set<Integer> unread(IncidentHistory history) {
     Instant since = log.now().minus(RECENT);
     Set<Integer> brokers = new TreeSet<>();
-    for (Map.Entry<TopicPartition, Outage> one : history.outages().entrySet()) {
-      Outage outage = one.getValue();
+    for (Map.Entry<TopicPartition, Outage> entry : history.outages().entrySet()) {
+      Outage outage = entry.getValue();
       if (outage.impact().isPresent() && outage.backOnlineAt().orElse(Instant.MAX).isAfter(since)) {
         brokers.addAll(
-            notCollected(history, one.getKey(), outage.impact().get().loss().unreadBrokers()));
+            notCollected(history, entry.getKey(), outage.impact().get().loss().unreadBrokers()));
       }
     }
-    for (ExternalElection one : history.externalElections()) {
-      if (one.foundAt().isAfter(since)) {
-        List<Integer> unread = one.unread();
-        one.elected().ifPresent(elected -> unread.removeAll(elected.rejoined()));
-        brokers.addAll(notCollected(history, one.id(), unread));
+    for (ExternalElection election : history.externalElections()) {
+      if (election.foundAt().isAfter(since)) {
+        List<Integer> unread = election.unread();
+        election.elected().ifPresent(elected -> unread.removeAll(elected.rejoined()));
+        brokers.addAll(notCollected(history, election.id(), unread));
       }
     }
     return brokers;

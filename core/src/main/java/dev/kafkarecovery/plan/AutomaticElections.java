@@ -24,8 +24,8 @@ public final class AutomaticElections {
     for (PartitionState partition : partitions) {
       if (partition.offline() && uncleanTopics.contains(partition.id().topic())) {
         partition.replicas().stream()
-            .filter(one -> !partition.lastInSync().contains(one.broker()))
-            .map(one -> one.online() ? "" : String.valueOf(one.broker()))
+            .filter(replica -> !partition.lastInSync().contains(replica.broker()))
+            .map(replica -> replica.online() ? "" : String.valueOf(replica.broker()))
             .distinct()
             .forEach(
                 subject ->
@@ -34,23 +34,23 @@ public final class AutomaticElections {
     }
     return byStale.entrySet().stream()
         .map(
-            one -> {
+            entry -> {
               List<String> topics =
-                  one.getValue().stream()
+                  entry.getValue().stream()
                       .map(partition -> partition.id().topic())
                       .distinct()
                       .sorted()
                       .toList();
               return new MissingEvidence(
                   MissingEvidence.Kind.UNCLEAN_ELECTION,
-                  one.getKey(),
+                  entry.getKey(),
                   "%s%s; last in sync on %s"
                       .formatted(
                           String.join(", ", topics.subList(0, Math.min(NAMED, topics.size()))),
                           topics.size() > NAMED
                               ? " and %d more".formatted(topics.size() - NAMED)
                               : "",
-                          one.getValue().stream()
+                          entry.getValue().stream()
                               .flatMap(partition -> partition.lastInSync().stream())
                               .distinct()
                               .sorted()

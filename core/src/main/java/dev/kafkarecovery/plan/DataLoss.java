@@ -145,9 +145,10 @@ public record DataLoss(
             ? all.lost.getAsLong() >= read.lost.getAsLong()
             : partition.replicas().stream()
                 .anyMatch(
-                    one ->
-                        one.lastSeen().isPresent()
-                            && ReplicaRanking.hasMore(one, partition.log(broker).orElseThrow()));
+                    replica ->
+                        replica.lastSeen().isPresent()
+                            && ReplicaRanking.hasMore(
+                                replica, partition.log(broker).orElseThrow()));
     return worse ? all : read;
   }
 
@@ -341,7 +342,7 @@ public record DataLoss(
                 declaredLost.contains(id)
                     || partition
                         .replica(id)
-                        .filter(one -> lostRecords(partition, one))
+                        .filter(replica -> lostRecords(partition, replica))
                         .isPresent());
   }
 
@@ -361,10 +362,11 @@ public record DataLoss(
                         partition
                             .log(broker)
                             .filter(
-                                one ->
+                                replicaLog ->
                                     log.empty()
-                                        ? log.endOffset() < one.endOffset()
-                                        : log.endsBefore(one.lastEpoch(), one.endOffset())))
+                                        ? log.endOffset() < replicaLog.endOffset()
+                                        : log.endsBefore(
+                                            replicaLog.lastEpoch(), replicaLog.endOffset())))
                 .isPresent());
   }
 

@@ -63,7 +63,10 @@ public record ElectionResult(
                           basis.loss().covers(DataLoss.of(now, election.leader(), declaredLost)))
                   .isPresent();
       case REASSIGNMENT ->
-          now.reassignment().asOptional().filter(one -> !one.inFlight()).isPresent();
+          now.reassignment()
+              .asOptional()
+              .filter(reassignment -> !reassignment.inFlight())
+              .isPresent();
       case REASSIGNMENT_UNKNOWN -> now.reassignment().isKnown();
       case NO_CONTROLLER -> !cluster.has(MissingEvidence.Kind.CONTROLLER);
       default -> false;
@@ -90,7 +93,7 @@ public record ElectionResult(
   public static ElectionResult notElected(
       PlannedElection election, Optional<PartitionState> before, PartitionState now) {
     OptionalInt leader = now.leader();
-    if (before.filter(one -> !one.topicId().equals(now.topicId())).isPresent()) {
+    if (before.filter(partition -> !partition.topicId().equals(now.topicId())).isPresent()) {
       return new ElectionResult(election, ResultCode.TOPIC_RECREATED, leader, before, "");
     }
     Observed<ReplicaLog> log =
@@ -105,7 +108,8 @@ public record ElectionResult(
     }
     int broker = leader.getAsInt();
     // What was written since it leads is no sign of what it had.
-    Optional<ReplicaLog> began = log.asOptional().flatMap(one -> inherited(before.get(), one));
+    Optional<ReplicaLog> began =
+        log.asOptional().flatMap(replicaLog -> inherited(before.get(), replicaLog));
     Optional<ReplicaLog> had = before.get().log(broker);
     Optional<ReplicaLog> last = before.get().replica(broker).flatMap(Replica::latestLog);
     boolean shrunk = began.isPresent() && last.isPresent() && endsBefore(began.get(), last.get());
@@ -122,8 +126,8 @@ public record ElectionResult(
     boolean shorter =
         own.isPresent()
             && seen.replicas().stream()
-                .flatMap(one -> one.log().asOptional().stream())
-                .anyMatch(one -> endsBefore(own.get(), one));
+                .flatMap(replica -> replica.log().asOptional().stream())
+                .anyMatch(replicaLog -> endsBefore(own.get(), replicaLog));
     boolean lossless =
         !shrunk
             && (seen.lastInSync().contains(broker)
@@ -203,7 +207,7 @@ public record ElectionResult(
         log.map(Observed::known).orElse(Observed.unknown(Reason.NOT_REQUESTED, ""));
     return partition.withReplicas(
         partition.replicas().stream()
-            .map(one -> one.broker() == broker ? one.withLog(known) : one)
+            .map(replica -> replica.broker() == broker ? replica.withLog(known) : replica)
             .toList());
   }
 

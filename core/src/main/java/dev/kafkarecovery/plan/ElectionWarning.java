@@ -64,7 +64,7 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
     elections.forEach(election -> leaders.put(election.id(), election.leader()));
     Set<Integer> unstable =
         snapshot.brokers().stream()
-            .filter(one -> one.uptime().isPresent())
+            .filter(broker -> broker.uptime().isPresent())
             .map(Broker::id)
             .collect(Collectors.toSet());
     Map<Integer, List<LogDirectory>> logDirs = new HashMap<>();
@@ -75,7 +75,7 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
         new TreeMap<>(
             Comparator.comparing(ElectionWarning::kind)
                 .thenComparing(ElectionWarning::broker)
-                .thenComparing(one -> one.directory.map(LogDirectory::path).orElse("")));
+                .thenComparing(warning -> warning.directory.map(LogDirectory::path).orElse("")));
     for (PartitionState partition : snapshot.partitions()) {
       Optional<Replica> leader =
           partition.replica(leaders.getOrDefault(partition.id(), -1)).filter(Replica::online);

@@ -139,7 +139,7 @@ public record ExternalElection(
    * more.
    */
   public boolean holdersKnown() {
-    return elected.stream().noneMatch(one -> one.lastInSync().isEmpty())
+    return elected.stream().noneMatch(election -> election.lastInSync().isEmpty())
         || newest().filter(Tail::whole).isPresent();
   }
 

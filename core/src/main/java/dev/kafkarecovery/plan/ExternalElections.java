@@ -78,9 +78,9 @@ public final class ExternalElections {
     this.partition = partition;
     this.own = own;
     this.known = known;
-    for (ExternalElection one : known) {
-      one.elected().ifPresent(election -> elections.put(election.epoch(), election));
-      tails.addAll(one.tails());
+    for (ExternalElection externalElection : known) {
+      externalElection.elected().ifPresent(election -> elections.put(election.epoch(), election));
+      tails.addAll(externalElection.tails());
     }
   }
 
@@ -107,12 +107,12 @@ public final class ExternalElections {
 
   /** An election of ours accounts for the first record of its outage, and for no other. */
   private boolean isOurs(Elected election) {
-    for (Divergence one : own) {
-      if (one.epoch() == Divergence.NO_EPOCH) {
+    for (Divergence divergence : own) {
+      if (divergence.epoch() == Divergence.NO_EPOCH) {
         return true;
       }
-      if (PartitionState.sameOutage(one.epoch(), election.epoch())) {
-        int first = recordsOfOurs.merge(one.epoch(), election.epoch(), Math::min);
+      if (PartitionState.sameOutage(divergence.epoch(), election.epoch())) {
+        int first = recordsOfOurs.merge(divergence.epoch(), election.epoch(), Math::min);
         if (first == election.epoch()) {
           return true;
         }
@@ -125,10 +125,12 @@ public final class ExternalElections {
    * A line without the former ISR may only show that the leader of an earlier election restarted.
    */
   private boolean mayBeRestart(Elected election) {
-    boolean afterOurs = own.stream().anyMatch(one -> one.epoch() < election.epoch());
+    boolean afterOurs = own.stream().anyMatch(divergence -> divergence.epoch() < election.epoch());
     boolean afterSameLeader =
         elections.values().stream()
-            .anyMatch(one -> one.epoch() < election.epoch() && one.leader() == election.leader());
+            .anyMatch(
+                elected ->
+                    elected.epoch() < election.epoch() && elected.leader() == election.leader());
     return election.lastInSync().isEmpty() && (afterOurs || afterSameLeader);
   }
 
@@ -199,7 +201,10 @@ public final class ExternalElections {
   private Optional<ExternalElection> answered(int epoch) {
     return known.stream()
         .filter(
-            one -> one.epoch() == epoch && one.elected().isPresent() && one.leaderEnd().isPresent())
+            election ->
+                election.epoch() == epoch
+                    && election.elected().isPresent()
+                    && election.leaderEnd().isPresent())
         .findFirst();
   }
 
@@ -275,7 +280,9 @@ public final class ExternalElections {
         lowest =
             Math.min(
                 lowest,
-                answered(earlier.epoch()).map(one -> one.leaderEnd().orElseThrow()).orElse(0L));
+                answered(earlier.epoch())
+                    .map(externalElection -> externalElection.leaderEnd().orElseThrow())
+                    .orElse(0L));
       }
     }
     boolean certain = lowest == end.endOffset() && !isDeleted(lowest, logStart);
@@ -298,9 +305,9 @@ public final class ExternalElections {
     if (match.isEmpty()
         && own.stream()
             .anyMatch(
-                one ->
-                    explains(one.epoch(), one.lowest(), one.leaderEnd(), tail)
-                        && !isOfEarlier(one, tail, explaining))) {
+                divergence ->
+                    explains(divergence.epoch(), divergence.lowest(), divergence.leaderEnd(), tail)
+                        && !isOfEarlier(divergence, tail, explaining))) {
       return;
     }
     Draft draft =
@@ -339,7 +346,11 @@ public final class ExternalElections {
   /** A broker that followed the new leader and stopped again has no tail either. */
   private Tail withoutLoss(Tail disk, Draft draft) {
     boolean judged =
-        known.stream().anyMatch(one -> one.epoch() == draft.epoch && one.tails().contains(disk));
+        known.stream()
+            .anyMatch(
+                externalElection ->
+                    externalElection.epoch() == draft.epoch
+                        && externalElection.tails().contains(disk));
     if (draft.elected.isEmpty() || judged) {
       return disk;
     }

@@ -123,11 +123,11 @@ public final class KeepDown {
   public static List<MissingEvidence> gaps(Collection<PartitionState> unlisted) {
     return of(unlisted, Set.of()).entrySet().stream()
         .map(
-            one ->
+            entry ->
                 new MissingEvidence(
                     MissingEvidence.Kind.KEEP_DOWN,
-                    one.getKey().toString(),
-                    "such as " + one.getValue().get(0)))
+                    entry.getKey().toString(),
+                    "such as " + entry.getValue().get(0)))
         .toList();
   }
 }

@@ -196,7 +196,8 @@ public record OfflineCase(
     boolean seen =
         decision.partition().replicas().stream()
             .anyMatch(
-                one -> one.lastSeen().isPresent() && decision.better().contains(one.broker()));
+                replica ->
+                    replica.lastSeen().isPresent() && decision.better().contains(replica.broker()));
     return naming(
         better,
         decision,
@@ -236,7 +237,7 @@ public record OfflineCase(
     PartitionState partition = decision.partition();
     ReplicaLog elected = partition.log(decision.leader().orElseThrow()).orElseThrow();
     for (int broker : decision.brokers()) {
-      Optional<Replica> read = partition.replica(broker).filter(one -> one.log().isKnown());
+      Optional<Replica> read = partition.replica(broker).filter(replica -> replica.log().isKnown());
       if (read.isEmpty() || !ReplicaRanking.hasMore(read.get(), elected)) {
         return false;
       }

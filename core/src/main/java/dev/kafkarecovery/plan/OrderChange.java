@@ -93,7 +93,7 @@ public record OrderChange(
   /** Replicas whose replacement is an unregistered broker stay. */
   private List<Integer> removing() {
     return reassignment
-        .filter(one -> Collections.disjoint(one.adding(), unregistered()))
+        .filter(reassignment -> Collections.disjoint(reassignment.adding(), unregistered()))
         .map(Reassignment::removing)
         .orElse(List.of());
   }

@@ -134,7 +134,7 @@ public record RecoveryPlanner(
             broker ->
                 partition
                     .replica(broker)
-                    .filter(one -> one.online() || DataLoss.lostRecords(partition, one))
+                    .filter(replica -> replica.online() || DataLoss.lostRecords(partition, replica))
                     .isEmpty())
         .sorted()
         .toList();
@@ -161,11 +161,11 @@ public record RecoveryPlanner(
         loss.none() ? List.of() : partly(partition, loss),
         kind == Kind.NO_REPLICA
             ? partition.brokers(
-                one ->
-                    comingBack(one.broker())
-                        && !awaited.contains(one.broker())
-                        && !declaredLost.contains(one.broker())
-                        && !keepDown(one.broker()))
+                replica ->
+                    comingBack(replica.broker())
+                        && !awaited.contains(replica.broker())
+                        && !declaredLost.contains(replica.broker())
+                        && !keepDown(replica.broker()))
             : best.isEmpty() || loss.none() ? List.of() : better(partition, best.get(), awaited),
         timeLeft(kind, awaited),
         starts.containsValue(StartAdvice.Need.KEEP_DOWN)

@@ -60,7 +60,9 @@ public final class ReplicaRanking {
 
   /** The newest of the logs that are known or were last seen. */
   static Optional<ReplicaLog> newestSeen(PartitionState partition) {
-    return partition.replicas().stream().flatMap(one -> one.latestLog().stream()).min(NEWEST_FIRST);
+    return partition.replicas().stream()
+        .flatMap(replica -> replica.latestLog().stream())
+        .min(NEWEST_FIRST);
   }
 
   /** Whether a replica's log, as it is or was last seen, is newer than this one. */

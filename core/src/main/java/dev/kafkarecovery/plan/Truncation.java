@@ -18,11 +18,11 @@ public final class Truncation {
    * Up to which offset both logs hold the same records, not regarding what was deleted at their
    * starts. Empty if their epochs are not known well enough.
    */
-  public static OptionalLong divergence(ReplicaLog one, ReplicaLog other) {
-    if (one.epochs().isEmpty() || other.epochs().isEmpty()) {
-      return OptionalLong.of(Math.min(one.endOffset(), other.endOffset()));
+  public static OptionalLong divergence(ReplicaLog log, ReplicaLog other) {
+    if (log.epochs().isEmpty() || other.epochs().isEmpty()) {
+      return OptionalLong.of(Math.min(log.endOffset(), other.endOffset()));
     }
-    for (EpochEnd mine : one.epochs()) {
+    for (EpochEnd mine : log.epochs()) {
       for (EpochEnd theirs : other.epochs()) {
         if (mine.epoch() == theirs.epoch()) {
           return OptionalLong.of(Math.min(mine.endOffset(), theirs.endOffset()));
@@ -52,7 +52,7 @@ public final class Truncation {
   /** How many of the offsets that a follower removes are only in tiered storage. */
   public static long offloaded(PartitionState partition, int leader, int follower) {
     Optional<ReplicaLog> log =
-        partition.log(follower).filter(one -> one.localStartOffset().isPresent());
+        partition.log(follower).filter(replicaLog -> replicaLog.localStartOffset().isPresent());
     if (log.isEmpty() || partition.log(leader).isEmpty()) {
       return 0;
     }

@@ -148,7 +148,8 @@ public final class CopiedSegments {
 
   private void takeUnnamed(SegmentCopy file, List<RemoteSegment> sameSize, boolean allListed) {
     List<RemoteSegment> fitting = sameSize.stream().filter(file::fits).toList();
-    long logs = fitting.stream().map(one -> one.topicId() + one.id()).distinct().count();
+    long logs =
+        fitting.stream().map(segment -> segment.topicId() + segment.id()).distinct().count();
     if (!file.whole()) {
       refused.put(
           file.file(),
@@ -224,7 +225,7 @@ public final class CopiedSegments {
   /** The files that were found unusable so far. */
   public List<Refused> refused() {
     return refused.entrySet().stream()
-        .map(one -> new Refused(one.getKey(), one.getValue()))
+        .map(entry -> new Refused(entry.getKey(), entry.getValue()))
         .toList();
   }
 }

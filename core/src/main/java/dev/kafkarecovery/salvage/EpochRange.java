@@ -49,6 +49,7 @@ public record EpochRange(int epoch, long from, long to) {
 
   /** Whether a log with these ranges holds it. */
   public boolean within(List<EpochRange> log) {
-    return log.stream().anyMatch(one -> one.epoch == epoch && one.from <= from && to <= one.to);
+    return log.stream()
+        .anyMatch(range -> range.epoch == epoch && range.from <= from && to <= range.to);
   }
 }

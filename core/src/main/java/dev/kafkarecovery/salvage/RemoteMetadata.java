@@ -38,7 +38,7 @@ public record RemoteMetadata(List<RemoteSegment> segments, List<String> unread) 
     for (PartitionState partition : partitions) {
       List<Replica> readable =
           ReplicaRanking.rank(partition).stream()
-              .filter(one -> one.readable() && one.log().isKnown())
+              .filter(replica -> replica.readable() && replica.log().isKnown())
               .toList();
       if (readable.isEmpty()) {
         Replica best =
@@ -54,7 +54,8 @@ public record RemoteMetadata(List<RemoteSegment> segments, List<String> unread) 
         continue;
       }
       if (partition.offline()
-          && readable.stream().noneMatch(one -> partition.lastInSync().contains(one.broker()))) {
+          && readable.stream()
+              .noneMatch(replica -> partition.lastInSync().contains(replica.broker()))) {
         unread.add(
             "%s is offline, and no replica that was in sync can be read".formatted(partition.id()));
       }

@@ -102,7 +102,7 @@ public record Salvage(
               .formatted(
                   directory,
                   clusters.entrySet().stream()
-                      .map(one -> "%s (cluster %s)".formatted(one.getValue(), one.getKey()))
+                      .map(entry -> "%s (cluster %s)".formatted(entry.getValue(), entry.getKey()))
                       .collect(Collectors.joining(" or "))));
     }
     return new Salvage(directory, parts.get(0).clusterId, parts.get(0).created, ranges);

@@ -199,7 +199,10 @@ public final class Salvager implements RecordSaver, AutoCloseable {
             .filter(other -> !other.empty())
             .reduce(
                 log,
-                (one, other) -> one.endsBefore(other.lastEpoch(), other.endOffset()) ? other : one);
+                (replicaLog, other) ->
+                    replicaLog.endsBefore(other.lastEpoch(), other.endOffset())
+                        ? other
+                        : replicaLog);
     return new SavedRange.Election(
         partition.leaderEpoch(),
         Truncation.divergence(newest, log).orElse(log.endOffset()),

@@ -62,7 +62,7 @@ public record SegmentCopy(
 
   /** Whether this log can have held its batches. */
   boolean within(List<EpochRange> log) {
-    return !epochs.isEmpty() && epochs.stream().allMatch(one -> one.within(log));
+    return !epochs.isEmpty() && epochs.stream().allMatch(range -> range.within(log));
   }
 
   /** Whether it agrees with all that the metadata says of a segment's content. */

@@ -50,7 +50,7 @@ public record PathsFolder(Path folder, Set<String> addresses) {
       return ClusterPaths.NONE;
     }
     return documents.stream()
-        .filter(one -> !Collections.disjoint(one.bootstrapServers(), addresses))
+        .filter(document -> !Collections.disjoint(document.bootstrapServers(), addresses))
         .max(Comparator.comparing(Document::savedAt))
         .map(Document::cluster)
         .orElse(ClusterPaths.NONE);
@@ -87,10 +87,11 @@ public record PathsFolder(Path folder, Set<String> addresses) {
     Path file = folder.resolve(paths.clusterId() + ".json");
     Optional<Document> earlier = read(file);
     Set<String> servers = new TreeSet<>(addresses);
-    earlier.ifPresent(one -> servers.addAll(one.bootstrapServers()));
+    earlier.ifPresent(document -> servers.addAll(document.bootstrapServers()));
     ClusterPaths all =
         new ClusterPaths(
-            paths.clusterId(), earlier.map(one -> one.cluster().nodes()).orElse(List.of()));
+            paths.clusterId(),
+            earlier.map(document -> document.cluster().nodes()).orElse(List.of()));
     for (ClusterPaths.Node node : paths.nodes()) {
       if (absolute(node)) {
         all = all.with(node);

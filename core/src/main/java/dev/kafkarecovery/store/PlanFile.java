@@ -116,15 +116,15 @@ public final class PlanFile {
         Optional.of(plan.declaredLost()).filter(lost -> !lost.isEmpty()),
         plan.elections().stream()
             .map(
-                one ->
+                election ->
                     new Entry(
-                        one.id().topic(),
-                        one.id().partition(),
-                        one.leader(),
-                        Optional.ofNullable(plan.recommended().get(one.id())),
-                        one.basis().map(any -> one.leader()),
-                        one.basis(),
-                        Optional.of(one.note()).filter(note -> !note.isEmpty())))
+                        election.id().topic(),
+                        election.id().partition(),
+                        election.leader(),
+                        Optional.ofNullable(plan.recommended().get(election.id())),
+                        election.basis().map(any -> election.leader()),
+                        election.basis(),
+                        Optional.of(election.note()).filter(note -> !note.isEmpty())))
             .toList(),
         Optional.of(plan.seen()).filter(seen -> !seen.isEmpty()));
   }

@@ -36,7 +36,7 @@ public final class SettingsFile {
    */
   public static Map<String, String> read(Path file) {
     Map<String, String> values = new TreeMap<>();
-    settings(file).forEach(one -> values.put(one.key(), one.value()));
+    settings(file).forEach(setting -> values.put(setting.key(), setting.value()));
     return values;
   }
 

@@ -50,7 +50,7 @@ public final class SnapshotFile {
       List<StartRisk> keepDown,
       Optional<List<LogTail>> unsaved) {
     /** Keeps all that speaks against a start, before the remedy or after it. */
-    static DownBroker of(BrokerRecovery one, @Nullable StartAdvice advice) {
+    static DownBroker of(BrokerRecovery node, @Nullable StartAdvice advice) {
       Set<StartRisk> keepDown = new LinkedHashSet<>();
       Set<LogTail> tails = new LinkedHashSet<>();
       if (advice != null) {
@@ -60,20 +60,20 @@ public final class SnapshotFile {
         }
       }
       keepDown.removeIf(risk -> risk.kind().verdict().compareTo(StartVerdict.Kind.SAVE_FIRST) < 0);
-      List<String> notes = new ArrayList<>(one.start().notes());
-      if (one.start().diskChecked()) {
+      List<String> notes = new ArrayList<>(node.start().notes());
+      if (node.start().diskChecked()) {
         notes.add(
             "Its disk was read when the snapshot was taken. Only the disk as it is now can show that a start is safe.");
       }
       return new DownBroker(
-          one.broker(),
-          one.state(),
-          one.logsLeft(),
-          one.logsTotal(),
-          one.timeLeft(),
-          one.restarts(),
-          one.detail(),
-          one.start().faults(),
+          node.broker(),
+          node.state(),
+          node.logsLeft(),
+          node.logsTotal(),
+          node.timeLeft(),
+          node.restarts(),
+          node.detail(),
+          node.start().faults(),
           notes,
           List.copyOf(keepDown),
           unlessEmpty(List.copyOf(tails)));
@@ -136,7 +136,7 @@ public final class SnapshotFile {
     document
         .downBrokers()
         .orElse(List.of())
-        .forEach(one -> recovery.put(one.broker(), one.recovery()));
+        .forEach(broker -> recovery.put(broker.broker(), broker.recovery()));
     List<LogTail> open = document.unsaved().orElse(List.of());
     return new Saved(
         document.cluster(),

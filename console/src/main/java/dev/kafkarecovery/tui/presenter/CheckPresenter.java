@@ -193,7 +193,8 @@ public final class CheckPresenter {
     // Records that have just left the table are in no term until the next check.
     if (console.connection().live().isPresent()
         && last.filter(
-                one -> one.count(ReplicaCheck.OFFLINE) <= console.incident().decisions().size())
+                checked ->
+                    checked.count(ReplicaCheck.OFFLINE) <= console.incident().decisions().size())
             .isEmpty()) {
       return "counting ...";
     }
@@ -221,10 +222,10 @@ public final class CheckPresenter {
   public List<String> summary() {
     return last.stream()
         .flatMap(
-            one ->
+            checked ->
                 Stream.concat(
-                    Stream.of("", "At the last check: " + one.verdict()),
-                    one.steps().stream().map(step -> "- " + step.problem())))
+                    Stream.of("", "At the last check: " + checked.verdict()),
+                    checked.steps().stream().map(step -> "- " + step.problem())))
         .toList();
   }
 
@@ -241,14 +242,14 @@ public final class CheckPresenter {
 
   /** Those of {@link #notWritable} that are internal. */
   long internalNotWritable() {
-    return last.map(one -> one.count(ReplicaCheck.INTERNAL_BELOW_MIN_ISR)).orElse(0L);
+    return last.map(checked -> checked.count(ReplicaCheck.INTERNAL_BELOW_MIN_ISR)).orElse(0L);
   }
 
   public long notWritable() {
     return last.map(
-            one ->
-                one.count(ReplicaCheck.BELOW_MIN_ISR)
-                    + one.count(ReplicaCheck.INTERNAL_BELOW_MIN_ISR))
+            checked ->
+                checked.count(ReplicaCheck.BELOW_MIN_ISR)
+                    + checked.count(ReplicaCheck.INTERNAL_BELOW_MIN_ISR))
         .orElse(0L);
   }
 

@@ -60,7 +60,7 @@ public final class Choices {
 
   /** Takes over what earlier runs decided. */
   void resume(ResumedIncident earlier) {
-    earlier.lost().forEach(one -> lost.add(one.broker()));
+    earlier.lost().forEach(declared -> lost.add(declared.broker()));
     leaders.resume(earlier.choices());
     changed();
   }
@@ -148,12 +148,12 @@ public final class Choices {
   List<TopicPartition> overruledBy(RecoveryPlan plan) {
     return plan.elections().stream()
         .filter(
-            one ->
-                designated(one.id())
+            election ->
+                designated(election.id())
                     .filter(
                         named ->
                             named.source() == LeaderChoice.Source.OVERRIDE
-                                && named.leader() != one.leader())
+                                && named.leader() != election.leader())
                     .isPresent())
         .map(PlannedElection::id)
         .toList();
@@ -212,15 +212,15 @@ public final class Choices {
     }
     return now.stream()
         .flatMap(
-            one ->
-                Stream.ofNullable(planned.get(one.id()))
+            election ->
+                Stream.ofNullable(planned.get(election.id()))
                     .filter(
                         then ->
-                            then.leader() == one.leader()
+                            then.leader() == election.leader()
                                 && then.loss().lost().isPresent()
                                 && !then.loss()
                                     .unreadBrokers()
-                                    .containsAll(one.loss().unreadBrokers())))
+                                    .containsAll(election.loss().unreadBrokers())))
         .toList();
   }
 }

@@ -321,11 +321,11 @@ public final class ConsoleState {
           } else {
             decision(id)
                 .filter(
-                    one ->
+                    decision ->
                         outage.state().open()
                             && PartitionState.sameOutage(
-                                outage.leaderEpoch(), one.partition().leaderEpoch()))
-                .flatMap(one -> outage.asResult(id))
+                                outage.leaderEpoch(), decision.partition().leaderEpoch()))
+                .flatMap(decision -> outage.asResult(id))
                 .ifPresent(result -> results.put(id, result));
           }
         });
@@ -336,9 +336,9 @@ public final class ConsoleState {
     changes++;
     plan.elections()
         .forEach(
-            one ->
-                decision(one.id())
-                    .ifPresent(decision -> electing.put(one.id(), decision.partition())));
+            election ->
+                decision(election.id())
+                    .ifPresent(decision -> electing.put(election.id(), decision.partition())));
     stale = true;
   }
 
@@ -396,7 +396,7 @@ public final class ConsoleState {
 
   /** The last election from here, if it failed. */
   public Optional<ElectionResult> failure(TopicPartition id) {
-    return result(id).filter(one -> !one.code().outcome().success());
+    return result(id).filter(result -> !result.code().outcome().success());
   }
 
   /** Elections of these partitions, but for those without a candidate or already under way. */

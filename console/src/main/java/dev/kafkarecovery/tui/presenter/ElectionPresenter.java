@@ -118,7 +118,7 @@ public final class ElectionPresenter {
             app,
             console.connection().name(),
             proposal,
-            one -> new ProposalText(one, advice),
+            electionProposal -> new ProposalText(electionProposal, advice),
             console.kafkaTools(),
             notices,
             draft.operation().isPresent());
@@ -169,7 +169,7 @@ public final class ElectionPresenter {
               ReviewKey.LOSSLESS.help(),
               () ->
                   elections.stream()
-                      .filter(one -> one.loss().none())
+                      .filter(election -> election.loss().none())
                       .map(PlannedElection::id)
                       .toList()));
     }

@@ -220,12 +220,12 @@ public final class FilePrompts {
           List<Notice> stale = new ArrayList<>(PlanFileText.overruled(overruled).stream().toList());
           Map<Boolean, List<ElectionResult>> byUnread =
               Draft.elections(console, plan).proposal().unsent().stream()
-                  .filter(one -> one.seen().isPresent())
+                  .filter(result -> result.seen().isPresent())
                   .collect(
                       Collectors.partitioningBy(
-                          one ->
-                              one.code() == ResultCode.LOSS_GREW
-                                  && one.newlyUnread().stream()
+                          result ->
+                              result.code() == ResultCode.LOSS_GREW
+                                  && result.newlyUnread().stream()
                                       .anyMatch(replica -> !replica.online())));
           stale.addAll(
               ResultText.causes(byUnread.getOrDefault(false, List.of()), "no longer as planned"));

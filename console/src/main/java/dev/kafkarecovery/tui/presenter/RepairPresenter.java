@@ -67,14 +67,14 @@ public final class RepairPresenter {
   /** Those that run come first. */
   public List<StepRow> rows() {
     List<StepRow> rows = new ArrayList<>();
-    for (Running one : running) {
+    for (Running repair : running) {
       Optional<MoveProgress> progress =
-          one.run().ending().isPresent() ? Optional.empty() : one.run().progress();
+          repair.run().ending().isPresent() ? Optional.empty() : repair.run().progress();
       rows.add(
           new StepRow(
-              one.key(),
+              repair.key(),
               StepRow.State.RUNNING,
-              one.action(),
+              repair.action(),
               progress.map(RepairText::timeLeft).orElse("working ..."),
               progress.isPresent()
                   ? OptionalDouble.of(progress.get().fraction())
@@ -106,7 +106,7 @@ public final class RepairPresenter {
                       + ".")));
     }
     for (CheckPresenter.FindingRow step : checks.steps()) {
-      boolean runs = running.stream().anyMatch(one -> one.key().equals(step.kind().code()));
+      boolean runs = running.stream().anyMatch(repair -> repair.key().equals(step.kind().code()));
       if (!runs && !step.kind().equals(UnfinishedCheck.NOT_RESTORED)) {
         rows.add(operations.withFailure(row(step)));
       }
@@ -185,9 +185,9 @@ public final class RepairPresenter {
         checks.steps().stream()
             .<FindingKind<?>>map(CheckPresenter.FindingRow::kind)
             .filter(
-                one ->
-                    cursor.filter(row -> standsFor(row, one)).isPresent()
-                        && dismissible(one).isPresent())
+                findingKind ->
+                    cursor.filter(row -> standsFor(row, findingKind)).isPresent()
+                        && dismissible(findingKind).isPresent())
             .findFirst();
     return Binding.of(
             'x',
@@ -283,7 +283,7 @@ public final class RepairPresenter {
                 done -> RepairText.totals(done.results()),
                 done -> RepairText.problems(done.results()),
                 () -> {
-                  running.removeIf(one -> !one.run().running());
+                  running.removeIf(repair -> !repair.run().running());
                   if (operations.failure(kind.code()).isEmpty()) {
                     rest.ifPresent(this::followUp);
                   }

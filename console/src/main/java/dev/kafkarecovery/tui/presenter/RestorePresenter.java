@@ -85,7 +85,7 @@ public final class RestorePresenter {
 
   private Optional<CheckPresenter.FindingRow> step() {
     return checks.steps().stream()
-        .filter(one -> one.finding().is(UnfinishedCheck.NOT_RESTORED))
+        .filter(row -> row.finding().is(UnfinishedCheck.NOT_RESTORED))
         .findFirst();
   }
 
@@ -115,17 +115,17 @@ public final class RestorePresenter {
     List<Unrestored> pending =
         checks.findings().orElseThrow().evidence(UnfinishedCheck.NOT_RESTORED);
     Set<String> topics = new TreeSet<>();
-    pending.forEach(one -> topics.addAll(one.topics()));
+    pending.forEach(saved -> topics.addAll(saved.topics()));
     List<String> details = new ArrayList<>();
     details.add(
         "Topics: %s. The review compares the records with them, and shows a preview."
             .formatted(Words.few(topics, 20)));
     pending.forEach(
-        one ->
+        saved ->
             details.add(
                 "%s in %s"
                     .formatted(
-                        Words.count(one.records(), "record"), Words.place(one.directory()))));
+                        Words.count(saved.records(), "record"), Words.place(saved.directory()))));
     Finding<?> finding = step.get().finding();
     String cost =
         finding.step().waits()
@@ -144,7 +144,7 @@ public final class RestorePresenter {
   /** The way back to the review, while an application may still need its records. */
   private List<StepRow> withheldRows(Runnable review) {
     if (checks.steps().stream()
-        .noneMatch(one -> ApplicationCheck.MARKED_AS_DONE.contains(one.kind()))) {
+        .noneMatch(row -> ApplicationCheck.MARKED_AS_DONE.contains(row.kind()))) {
       return List.of();
     }
     Map<RecordStatus, Long> totals = checks.findings().orElseThrow().incident().salvage().totals();
@@ -190,7 +190,7 @@ public final class RestorePresenter {
               Topics topics =
                   new Topics(
                       ranges.stream()
-                          .map(one -> one.range().partition())
+                          .map(range -> range.range().partition())
                           .filter(id -> !id.internal())
                           .map(TopicPartition::topic)
                           .collect(Collectors.toCollection(TreeSet::new)),
@@ -204,7 +204,8 @@ public final class RestorePresenter {
                           .get()
                           .with(
                               ranges.stream()
-                                  .filter(one -> !leftOut.contains(one.range().partition().topic()))
+                                  .filter(
+                                      range -> !leftOut.contains(range.range().partition().topic()))
                                   .toList()),
                       options,
                       stop);
@@ -283,7 +284,7 @@ public final class RestorePresenter {
     }
     List<String> withheld =
         proposal.recognized().stream()
-            .filter(one -> one.kind().policy() == TopicKind.Policy.WITHHOLD)
+            .filter(recognition -> recognition.kind().policy() == TopicKind.Policy.WITHHOLD)
             .map(Recognition::topic)
             .toList();
     if (!withheld.isEmpty()) {

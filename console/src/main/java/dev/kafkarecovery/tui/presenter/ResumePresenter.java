@@ -84,7 +84,7 @@ public final class ResumePresenter {
       }
     }
     Set<TopicPartition> back = new HashSet<>(earlier.outages().keySet());
-    snapshot.partitions().forEach(one -> back.remove(one.id()));
+    snapshot.partitions().forEach(partition -> back.remove(partition.id()));
     return new Resumed(earlier, opened, led(context.cluster(), back, timeLimit), problems);
   }
 
@@ -94,8 +94,8 @@ public final class ResumePresenter {
     return ids.isEmpty()
         ? Map.of()
         : cluster.snapshot(Targets.of(ids), timeLimit).partitions().stream()
-            .filter(one -> !one.offline())
-            .collect(Collectors.toMap(PartitionState::id, one -> one));
+            .filter(partition -> !partition.offline())
+            .collect(Collectors.toMap(PartitionState::id, partition -> partition));
   }
 
   /** Takes over what was read, once the incident has its first snapshot. */

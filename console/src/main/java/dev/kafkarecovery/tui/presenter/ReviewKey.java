@@ -64,7 +64,7 @@ public record ReviewKey(char letter, String help) {
 
   private static Map<Key, String> helpOf(List<ReviewKey> keys) {
     Map<Key, String> help = new LinkedHashMap<>();
-    keys.forEach(one -> help.put(one.key(), one.help));
+    keys.forEach(key -> help.put(key.key(), key.help));
     return help;
   }
 

@@ -102,16 +102,17 @@ public final class SavePresenter {
     boolean settled =
         console.app().clock().instant().isBefore(due)
             && current()
-                .filter(one -> one.proposal().unsaved().isEmpty() || !operations.any())
+                .filter(
+                    comparison -> comparison.proposal().unsaved().isEmpty() || !operations.any())
                 .isPresent();
     if (!settled) {
       compare();
     }
-    segments.see(current().filter(one -> one.proposal().offloaded()).isPresent());
+    segments.see(current().filter(comparison -> comparison.proposal().offloaded()).isPresent());
   }
 
   private Optional<Compared> current() {
-    return compared.filter(one -> basis.equals(Optional.of(one.basis())));
+    return compared.filter(comparison -> basis.equals(Optional.of(comparison.basis())));
   }
 
   private void compare() {
@@ -167,7 +168,7 @@ public final class SavePresenter {
   /** What a broker's row says about its disk. */
   public Optional<String> note(int broker) {
     return current()
-        .map(one -> one.notes().get(broker))
+        .map(comparison -> comparison.notes().get(broker))
         .map(
             note ->
                 SaveText.note(
@@ -215,34 +216,39 @@ public final class SavePresenter {
                   List.of("Their disks are being compared with the leaders."))
               : StepRow.of(KEY, StepRow.State.FAILED, title, "enter shows why", trouble));
     }
-    Compared one = known.get();
-    if (one.proposal().unsaved().isEmpty()) {
+    Compared comparison = known.get();
+    if (comparison.proposal().unsaved().isEmpty()) {
       return List.of();
     }
-    return List.of(operations.withFailure(unsavedRow(one, () -> review(one))));
+    return List.of(operations.withFailure(unsavedRow(comparison, () -> review(comparison))));
   }
 
   /** Whether each volume is still needed, unless the brokers are simply to be started. */
   public List<String> volumes() {
     return current()
         .filter(
-            one ->
-                !one.proposal().whole()
-                    || !Collections.disjoint(one.notes().keySet(), console.incident().lostBrokers())
+            comparison ->
+                !comparison.proposal().whole()
+                    || !Collections.disjoint(
+                        comparison.notes().keySet(), console.incident().lostBrokers())
                     || !console.incident().decisions().isEmpty())
         .map(Compared::verdicts)
         .orElse(List.of());
   }
 
-  private static StepRow unsavedRow(Compared one, Runnable action) {
+  private static StepRow unsavedRow(Compared comparison, Runnable action) {
     return StepRow.of(
-            KEY, StepRow.State.OPEN, one.title(), "a start may truncate them", one.verdicts())
+            KEY,
+            StepRow.State.OPEN,
+            comparison.title(),
+            "a start may truncate them",
+            comparison.verdicts())
         .reviewedBy(action);
   }
 
-  private void review(Compared one) {
+  private void review(Compared comparison) {
     App app = console.app();
-    SaveProposal proposal = one.proposal();
+    SaveProposal proposal = comparison.proposal();
     Optional<Path> folder =
         lastFolder
             .filter(any -> operations.failure(KEY).isPresent())
@@ -256,15 +262,16 @@ public final class SavePresenter {
     SaveOperation operation =
         new SaveOperation(console.context(), proposal.onlyUnsaved(), folder.get());
     Review review = SaveText.review(proposal, folder.get());
-    app.open(operations.consent(review, operation, () -> apply(operation, one, folder.get())));
+    app.open(
+        operations.consent(review, operation, () -> apply(operation, comparison, folder.get())));
   }
 
-  private void apply(SaveOperation operation, Compared one, Path folder) {
+  private void apply(SaveOperation operation, Compared comparison, Path folder) {
     lastFolder = Optional.of(folder);
     Run<SaveOperation.Progress> run =
         operations.startStep(
             KEY,
-            one.title(),
+            comparison.title(),
             operation,
             done -> List.of("Saved in %s.".formatted(Words.place(folder))),
             done ->
@@ -277,7 +284,7 @@ public final class SavePresenter {
               compared = Optional.empty();
               compare();
             });
-    StepRow row = unsavedRow(one, () -> operations.offerStop(run));
+    StepRow row = unsavedRow(comparison, () -> operations.offerStop(run));
     running =
         Optional.of(
             () -> {
@@ -286,7 +293,8 @@ public final class SavePresenter {
               return row.showing(
                   StepRow.State.RUNNING,
                   Words.size(progress.bytes()),
-                  OptionalDouble.of((double) progress.replicas() / one.proposal().unsaved().size()),
+                  OptionalDouble.of(
+                      (double) progress.replicas() / comparison.proposal().unsaved().size()),
                   List.of());
             });
   }

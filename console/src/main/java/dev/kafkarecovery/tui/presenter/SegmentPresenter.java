@@ -100,7 +100,7 @@ final class SegmentPresenter {
         offloaded
             || advised()
             || !offline.isEmpty()
-            || compared.filter(one -> one.open() > 0).isPresent();
+            || compared.filter(comparison -> comparison.open() > 0).isPresent();
     basis =
         needed ? Optional.of(new Basis(offline, Set.copyOf(disks.brokers()))) : Optional.empty();
     boolean changed = !basis.equals(compared.map(Compared::basis)) && trouble.isEmpty();
@@ -122,11 +122,11 @@ final class SegmentPresenter {
         .jobs()
         .start(
             () -> compare(context, wanted, dismiss),
-            one -> {
+            comparison -> {
               comparing = false;
-              compared = Optional.of(one);
+              compared = Optional.of(comparison);
               trouble = List.of();
-              if (one.open() == 0) {
+              if (comparison.open() == 0) {
                 operations.resolved(KEY);
               }
             },
@@ -165,12 +165,13 @@ final class SegmentPresenter {
     if (compared.isEmpty() || (compared.get().open() == 0 && !advised())) {
       return List.of();
     }
-    Compared one = compared.get();
+    Compared comparison = compared.get();
     String cost =
-        one.survey().missing() == 0
+        comparison.survey().missing() == 0
             ? "Kafka may delete them"
-            : "up to %s exist only there".formatted(Words.count(one.survey().missing(), "record"));
-    if (!one.survey().unread().isEmpty() || !one.survey().uncompared().isEmpty()) {
+            : "up to %s exist only there"
+                .formatted(Words.count(comparison.survey().missing(), "record"));
+    if (!comparison.survey().unread().isEmpty() || !comparison.survey().uncompared().isEmpty()) {
       cost += "; the list may be incomplete";
     }
     StepRow row =
@@ -179,8 +180,9 @@ final class SegmentPresenter {
                 StepRow.State.OPEN,
                 SegmentText.STEP,
                 cost,
-                Stream.concat(trouble.stream(), one.listing().stream()).toList())
-            .reviewedBy(() -> running.ifPresentOrElse(operations::offerStop, () -> list(one)));
+                Stream.concat(trouble.stream(), comparison.listing().stream()).toList())
+            .reviewedBy(
+                () -> running.ifPresentOrElse(operations::offerStop, () -> list(comparison)));
     if (running.isPresent()) {
       return List.of(
           row.showing(
@@ -198,13 +200,13 @@ final class SegmentPresenter {
   }
 
   /** Names the segments before it asks for their copies. */
-  private void list(Compared one) {
+  private void list(Compared comparison) {
     App app = console.app();
     app.open(
         new TextScreen(
             app,
             () -> "Copy these segments from remote storage into a folder",
-            width -> TextScreen.wrap(one.listing(), width)) {
+            width -> TextScreen.wrap(comparison.listing(), width)) {
           @Override
           public List<Binding> bindings() {
             List<Binding> bindings = new ArrayList<>(super.bindings());
@@ -217,7 +219,7 @@ final class SegmentPresenter {
                     "save the records of the copies",
                     () -> {
                       app.close(this);
-                      ask(one);
+                      ask(comparison);
                     }));
             return bindings;
           }
@@ -238,7 +240,7 @@ final class SegmentPresenter {
         .unless(console.context()::readOnly);
   }
 
-  private void ask(Compared one) {
+  private void ask(Compared comparison) {
     App app = console.app();
     app.open(
         PromptScreen.forFile(
@@ -256,7 +258,7 @@ final class SegmentPresenter {
                       .orElseThrow(
                           () ->
                               new FileException("--salvage-dir is none: use kafka-recovery save."));
-              review(one.basis(), copies, folder);
+              review(comparison.basis(), copies, folder);
               return "";
             }));
   }

@@ -146,9 +146,9 @@ public final class ElectionPage implements Page {
     Optional<Notice> salvage = salvages ? said.salvage() : Optional.empty();
     return Stream.of(
             Stream.concat(leading.stream(), said.notices().stream())
-                .map(one -> new Item("▲", Role.WAITING, one)),
+                .map(notice -> new Item("▲", Role.WAITING, notice)),
             Stream.concat(said.remarkNotices().stream(), salvage.stream())
-                .map(one -> new Item("•", Role.TEXT, one)))
+                .map(notice -> new Item("•", Role.TEXT, notice)))
         .flatMap(some -> some)
         .toList();
   }
@@ -266,7 +266,7 @@ public final class ElectionPage implements Page {
     firstRow = Math.max(0, Math.min(firstRow, rows.size() - height));
     List<PlannedElection> shown = rows.subList(firstRow, Math.min(rows.size(), firstRow + height));
     int leaders = Math.max(10, Text.widest(shown, text::leader)) + 2;
-    int names = Math.max(26, Text.widest(shown, one -> one.id().toString()) + 2);
+    int names = Math.max(26, Text.widest(shown, election -> election.id().toString()) + 2);
     int losses = Text.widest(shown, text::loss);
     // The partition name gives way to the loss.
     int name = Math.max(12, Math.min(names, canvas.width() - leaders - losses));

@@ -137,7 +137,7 @@ final class BrokersPane {
   /** Why progress is missing. A narrow row has no room for it. */
   private Optional<String> footnote(int width) {
     List<Broker> awaited =
-        absent.stream().filter(one -> !incident.lostBrokers().contains(one.id())).toList();
+        absent.stream().filter(broker -> !incident.lostBrokers().contains(broker.id())).toList();
     String more = " (d: details)";
     Optional<MissingEvidence> automatic =
         snapshot.gaps().stream()
@@ -157,51 +157,51 @@ final class BrokersPane {
     }
     List<BrokerRecovery> known =
         awaited.stream()
-            .flatMap(one -> Stream.ofNullable(incident.recovery().get(one.id())))
+            .flatMap(broker -> Stream.ofNullable(incident.recovery().get(broker.id())))
             .toList();
     int room = width - 2 - more.length();
-    for (BrokerRecovery one : known) {
-      if (one.sourceFailed()) {
-        String why = URL.matcher(one.detail()).replaceFirst("");
-        return Optional.of(shorten(one.broker() + ": " + why, room) + more);
+    for (BrokerRecovery node : known) {
+      if (node.sourceFailed()) {
+        String why = URL.matcher(node.detail()).replaceFirst("");
+        return Optional.of(shorten(node.broker() + ": " + why, room) + more);
       }
     }
-    for (Broker one : awaited) {
-      if (needsSource.test(one) && !hintFits(one, width)) {
-        String whose = awaited.stream().allMatch(needsSource) ? "" : " of broker " + one.id();
+    for (Broker broker : awaited) {
+      if (needsSource.test(broker) && !hintFits(broker, width)) {
+        String whose = awaited.stream().allMatch(needsSource) ? "" : " of broker " + broker.id();
         return Optional.of("Log recovery progress%s needs a source: press p".formatted(whose));
       }
     }
-    for (BrokerRecovery one : known) {
-      if (one.timeLeft().equals(LoadingRate.ESTIMATING) && one.logsLeft().isPresent()) {
+    for (BrokerRecovery node : known) {
+      if (node.timeLeft().equals(LoadingRate.ESTIMATING) && node.logsLeft().isPresent()) {
         return Optional.of(
             "%d: %s left; estimating can take 3 min"
-                .formatted(one.broker(), Words.count(one.logsLeft().getAsInt(), "log")));
+                .formatted(node.broker(), Words.count(node.logsLeft().getAsInt(), "log")));
       }
     }
-    for (BrokerRecovery one : known) {
-      Optional<NodePod> pod = one.start().pod().filter(any -> !any.runs() || one.willNotStart());
+    for (BrokerRecovery node : known) {
+      Optional<NodePod> pod = node.start().pod().filter(any -> !any.runs() || node.willNotStart());
       if (pod.isPresent()) {
-        boolean causeIsCut = Text.width(one.start().why()) > roomForCause(one.broker(), width);
+        boolean causeIsCut = Text.width(node.start().why()) > roomForCause(node.broker(), width);
         return Optional.of(
             Text.cutWords(
-                one.broker()
+                node.broker()
                     + ": "
                     + (causeIsCut
-                        ? withoutFolders(one.start().why(), width - 8)
+                        ? withoutFolders(node.start().why(), width - 8)
                         : PodText.summary(pod.get())),
                 width - 2));
       }
     }
-    for (BrokerRecovery one : known) {
+    for (BrokerRecovery node : known) {
       // Its disk shows that it is down, so nothing depends on a log that was not found.
       boolean needsNoLog =
-          one.timeLeft().isUnknown(Reason.NOT_REQUESTED)
-              && one.start().diskChecked()
-              && !one.start().running();
-      if (one.start().notes().size() > (needsNoLog && !one.detail().isEmpty() ? 1 : 0)) {
-        String note = one.start().notes().get(0);
-        return Optional.of(shorten(one.broker() + ": " + note, room) + " (f: details)");
+          node.timeLeft().isUnknown(Reason.NOT_REQUESTED)
+              && node.start().diskChecked()
+              && !node.start().running();
+      if (node.start().notes().size() > (needsNoLog && !node.detail().isEmpty() ? 1 : 0)) {
+        String note = node.start().notes().get(0);
+        return Optional.of(shorten(node.broker() + ": " + note, room) + " (f: details)");
       }
     }
     return Optional.empty();

@@ -38,7 +38,8 @@ record DownBrokersPane(App app, Session session) {
 
   /** Opens the same page. The footer promises a fix only if there is one. */
   Binding enter(boolean onBrokers) {
-    boolean fix = advice().shownNodes().values().stream().anyMatch(one -> one.remedy().isPresent());
+    boolean fix =
+        advice().shownNodes().values().stream().anyMatch(node -> node.remedy().isPresent());
     String label = onBrokers ? "details" : "";
     return Binding.of(
         Key.Kind.ENTER,
@@ -83,16 +84,16 @@ record DownBrokersPane(App app, Session session) {
       }
       List<StartAdvice> fixes =
           advice().shownNodes().values().stream()
-              .filter(one -> one.remedy().isPresent() || !script(one).isEmpty())
+              .filter(node -> node.remedy().isPresent() || !script(node).isEmpty())
               .toList();
       List<String> resume = AdviceLine.commands(PodText.resume(advice().paused()));
       if (!fixes.isEmpty()) {
-        StartAdvice one = fixes.get(copied % fixes.size());
+        StartAdvice node = fixes.get(copied % fixes.size());
         String what =
-            (one.remedy().isPresent() ? "the fix for broker " : "the commands for broker ")
-                + one.node();
+            (node.remedy().isPresent() ? "the fix for broker " : "the commands for broker ")
+                + node.node();
         bindings.addAll(
-            copyKeys(what, script(one), one.pod().isPresent() ? "with kubectl" : "on its host"));
+            copyKeys(what, script(node), node.pod().isPresent() ? "with kubectl" : "on its host"));
       } else if (!resume.isEmpty()) {
         bindings.addAll(copyKeys("the command", resume, "with kubectl"));
       } else {

@@ -45,7 +45,7 @@ final class LostBrokersScreen extends Screen {
     brokers =
         incident.snapshot().orElseThrow().brokers().stream()
             // A live one may have lost a disk.
-            .filter(one -> !one.live() || lost(one) || awaited.contains(one.id()))
+            .filter(broker -> !broker.live() || lost(broker) || awaited.contains(broker.id()))
             .toList();
     for (int i = 0; i < brokers.size(); i++) {
       cursor = awaited.contains(brokers.get(i).id()) ? i : cursor;
@@ -96,8 +96,8 @@ final class LostBrokersScreen extends Screen {
       toggle();
     }
     brokers.stream()
-        .filter(one -> lost(one) != incident.lostBrokers().contains(one.id()))
-        .forEach(one -> incident.choices().toggleLost(one.id()));
+        .filter(broker -> lost(broker) != incident.lostBrokers().contains(broker.id()))
+        .forEach(broker -> incident.choices().toggleLost(broker.id()));
     session.repairs().goOn();
     app.close(this);
   }

@@ -114,7 +114,8 @@ final class MainScreen extends Screen {
         Binding.move(Key.Kind.HOME, () -> cursor.jump(-table.rows().size())).or(Key.of('g')));
     bindings.add(
         Binding.move(Key.Kind.END, () -> cursor.jump(table.rows().size())).or(Key.of('G')));
-    bindings.replaceAll(one -> one.disabled().get().isPresent() ? one.labelled("") : one);
+    bindings.replaceAll(
+        binding -> binding.disabled().get().isPresent() ? binding.labelled("") : binding);
     return bindings;
   }
 
@@ -294,7 +295,8 @@ final class MainScreen extends Screen {
     List<Integer> beingRead = incident.advice().nodesTo(Action.AWAIT_VERDICT);
     Predicate<OfflineCase> early =
         cause -> !cause.allowsElection() || !Collections.disjoint(cause.actOn(), beingRead);
-    boolean advised = table.count(one -> one.electable() && early.test(one.cause())) == 0;
+    boolean advised =
+        table.count(profile -> profile.electable() && early.test(profile.cause())) == 0;
     return (app.readOnly() ? "review (" : advised ? "elect (" : "elect anyway (")
         + Words.number(electable)
         + (electable == all ? "" : " of " + Words.number(all))
@@ -302,7 +304,8 @@ final class MainScreen extends Screen {
   }
 
   private boolean anyAllLost() {
-    return table.count(one -> one.cause().step() == OfflineCase.Recommendation.RECREATE) > 0;
+    return table.count(profile -> profile.cause().step() == OfflineCase.Recommendation.RECREATE)
+        > 0;
   }
 
   /** The selected partitions, else those of the row or the step under the cursor. */
@@ -400,7 +403,7 @@ final class MainScreen extends Screen {
       return Optional.of("The designated leader cannot lead: wait, or press o to choose another.");
     }
     return Optional.of(
-        table.count(one -> one.leader().isPresent()) > 0
+        table.count(profile -> profile.leader().isPresent()) > 0
             ? "A leader is being elected: wait for the result."
             : "No replica can be elected here yet: see the next step.");
   }

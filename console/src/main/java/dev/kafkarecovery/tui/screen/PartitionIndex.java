@@ -140,7 +140,7 @@ final class PartitionIndex {
             ? Failure.NONE
             : incident
                 .failure(decision.id())
-                .map(one -> incident.isPast(one, decision) ? Failure.PAST : Failure.PRESENT)
+                .map(result -> incident.isPast(result, decision) ? Failure.PAST : Failure.PRESENT)
                 .orElse(Failure.NONE);
     boolean alarm =
         led && incident.recovered(decision.id()).filter(RecoveredPartition::alarm).isPresent();

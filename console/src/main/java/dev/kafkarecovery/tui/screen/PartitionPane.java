@@ -79,7 +79,7 @@ final class PartitionPane {
       Optional<Long> loaded =
           Optional.ofNullable(incident.recovery().get(replica.broker()))
               .filter(any -> replica.latestLog().isEmpty())
-              .map(one -> one.start().loadedEnds().get(id));
+              .map(node -> node.start().loadedEnds().get(id));
       if (loaded.isPresent()) {
         y =
             draw(

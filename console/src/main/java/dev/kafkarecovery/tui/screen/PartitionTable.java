@@ -187,7 +187,7 @@ final class PartitionTable {
     return all;
   }
 
-  private static int byUrgency(PartitionGroup one, PartitionGroup other) {
+  private static int byUrgency(PartitionGroup partitionGroup, PartitionGroup other) {
     Function<PartitionGroup, Decision> first = group -> group.entries().get(0).decision;
     return Comparator.comparing(
             (PartitionGroup group) -> !group.key().equals(PartitionGroup.Key.FAILED))
@@ -198,7 +198,7 @@ final class PartitionTable {
             group -> first.apply(group).timeLeft().asOptional().orElse(Duration.ofDays(1)))
         .thenComparing(group -> -group.entries().size())
         .thenComparing(group -> first.apply(group).id())
-        .compare(one, other);
+        .compare(partitionGroup, other);
   }
 
   /** Lets the groups share so many lines. */

@@ -43,7 +43,7 @@ final class Previews {
       if (left > 0 && (state.isEmpty() || (state.get() && withOpen))) {
         boolean noLog =
             groups.get(i).entries().get(0).decision.partition().replicas().stream()
-                .allMatch(one -> one.latestLog().isEmpty());
+                .allMatch(replica -> replica.latestLog().isEmpty());
         (state.isEmpty() && noLog ? without : withLogs).add(i);
       }
     }

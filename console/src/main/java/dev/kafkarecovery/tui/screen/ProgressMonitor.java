@@ -45,8 +45,13 @@ final class ProgressMonitor {
       absent =
           last.get().brokers().stream()
               .map(
-                  one ->
-                      new Broker(one.id(), one.host(), one.port(), one.rack(), Broker.State.FENCED))
+                  broker ->
+                      new Broker(
+                          broker.id(),
+                          broker.host(),
+                          broker.port(),
+                          broker.rack(),
+                          Broker.State.FENCED))
               .toList();
       watch.ifPresent(current -> current.watch(absent));
     } else if (!searching) {
@@ -120,7 +125,7 @@ final class ProgressMonitor {
             id ->
                 absent.stream().noneMatch(broker -> broker.id() == id)
                     || Optional.ofNullable(latest.get(id))
-                        .filter(one -> !one.start().pending())
+                        .filter(node -> !node.start().pending())
                         .isPresent());
     Map<Integer, BrokerRecovery> all = new TreeMap<>(latest);
     all.putAll(earlier);
@@ -148,8 +153,8 @@ final class ProgressMonitor {
     Optional<BrokerRecovery> known = Optional.ofNullable(incident.recovery().get(broker.id()));
     return sources.editor().isPresent()
         && (!sources.editor().get().any()
-            || known.filter(one -> !one.start().pending()).isPresent())
-        && known.filter(one -> one.start().diskChecked()).isEmpty()
+            || known.filter(node -> !node.start().pending()).isPresent())
+        && known.filter(node -> node.start().diskChecked()).isEmpty()
         && broker.needsProgressSource(known);
   }
 

@@ -117,7 +117,7 @@ final class ProgressSourceScreen extends Screen {
       SourceAddresses meant = SourceAddresses.meanings(typed).get(0);
       Map<SourceAddresses, RecoverySource> candidates =
           meant.kind().gauges() ? sources.candidates(typed) : Map.of();
-      candidates.keySet().forEach(one -> one.checkDistinct(brokers));
+      candidates.keySet().forEach(source -> source.checkDistinct(brokers));
       testing = true;
       results =
           List.of(
@@ -133,7 +133,7 @@ final class ProgressSourceScreen extends Screen {
                       sources.tryOut(
                           meant,
                           asked(typed).stream()
-                              .filter(one -> !one.live() || brokers.get(0).live())
+                              .filter(broker -> !broker.live() || brokers.get(0).live())
                               .toList())),
           this::tested,
           failure -> {
@@ -206,8 +206,8 @@ final class ProgressSourceScreen extends Screen {
       brokers.stream()
           .findFirst()
           .ifPresent(broker -> text.add(Line.of(SourceText.syntax(broker))));
-      for (SourceText.Suggestion one : SourceText.SUGGESTIONS) {
-        text.add(new Line(Text.left(one.port(), 7) + one.use(), Role.DIM));
+      for (SourceText.Suggestion suggestion : SourceText.SUGGESTIONS) {
+        text.add(new Line(Text.left(suggestion.port(), 7) + suggestion.use(), Role.DIM));
       }
     }
     if (!results.isEmpty()) {
@@ -242,9 +242,9 @@ final class ProgressSourceScreen extends Screen {
             .results()
             .map(id -> new Broker(Integer.parseInt(id.group(1)), "", 0, "", Broker.State.FENCED))
             .filter(
-                one ->
+                broker ->
                     clusterId.isEmpty()
-                        && brokers.stream().noneMatch(known -> known.id() == one.id()));
+                        && brokers.stream().noneMatch(known -> known.id() == broker.id()));
     return Stream.concat(brokers.stream(), named).toList();
   }
 }

@@ -48,7 +48,7 @@ public final class ReaderStep {
   boolean needed() {
     return !operations.running(ReaderOperation.class)
         && console.incident().recovery().values().stream()
-            .flatMap(one -> one.start().pod().stream())
+            .flatMap(node -> node.start().pod().stream())
             .anyMatch(NodePod::needsReader);
   }
 
@@ -119,8 +119,8 @@ public final class ReaderStep {
   private static List<String> sentences(
       ReaderOperation operation, ReaderOperation.Readers done, boolean failed) {
     return done.results().stream()
-        .filter(one -> one.problem().isEmpty() != failed)
-        .map(one -> ReaderText.result(operation.action(), one))
+        .filter(result -> result.problem().isEmpty() != failed)
+        .map(result -> ReaderText.result(operation.action(), result))
         .toList();
   }
 

@@ -71,7 +71,7 @@ record ReplicaCells(TableCells.Cell broker, TableCells.Cell end, TableCells.Cell
     String broker = String.valueOf(replica.broker());
     String source = ReplicaText.source(replica, recovery);
     if (replica.latestLog().isEmpty()) {
-      Optional<Long> loaded = recovery.map(one -> one.start().loadedEnds().get(id));
+      Optional<Long> loaded = recovery.map(node -> node.start().loadedEnds().get(id));
       return loaded.isPresent()
           ? of(broker + " log", Words.number(loaded.get()), "", Role.NOTICE)
           : of(broker, source.isEmpty() ? "unknown" : source, "", Role.NOTICE);

@@ -117,7 +117,8 @@ final class TableCells {
           section.isEmpty() ? column.title() : section + ": " + column.title(), column.align());
     }
     for (Cells cells : rows) {
-      text.row(columns.stream().map(one -> one.cell().apply(cells).text()).toArray(String[]::new));
+      text.row(
+          columns.stream().map(column -> column.cell().apply(cells).text()).toArray(String[]::new));
     }
     lines.addAll(text.lines());
     return lines;
@@ -142,16 +143,19 @@ final class TableCells {
         Cell.EMPTY,
         phrases,
         size(group.size() == 0 && group.entries().get(0).size < 0 ? -1 : group.size()),
-        group.count(one -> one.cause().step() != OfflineCase.Recommendation.RECREATE) == 0
+        group.count(profile -> profile.cause().step() != OfflineCase.Recommendation.RECREATE) == 0
             ? ALL_RECORDS
-            : loss(group.count(one -> one.leader().isPresent()) == 0, loss));
+            : loss(group.count(profile -> profile.leader().isPresent()) == 0, loss));
   }
 
   private static Cell failures(PartitionGroup group) {
     int stuck = group.count(PartitionIndex.Profile::stuck);
     int failed =
-        group.count(one -> one.failure() == PartitionIndex.Failure.PRESENT && !one.stuck());
-    int past = group.count(one -> one.failure() == PartitionIndex.Failure.PAST && !one.stuck());
+        group.count(
+            profile -> profile.failure() == PartitionIndex.Failure.PRESENT && !profile.stuck());
+    int past =
+        group.count(
+            profile -> profile.failure() == PartitionIndex.Failure.PAST && !profile.stuck());
     return stuck + failed + past == 0
         ? Cell.EMPTY
         : new Cell(
@@ -206,7 +210,7 @@ final class TableCells {
     OptionalInt chosen = incident.leader(decision);
     Optional<LeaderChoice.Named> named = incident.override(decision);
     Optional<ElectionResult> failure = incident.failure(decision.id());
-    boolean past = failure.filter(one -> incident.isPast(one, decision)).isPresent();
+    boolean past = failure.filter(result -> incident.isPast(result, decision)).isPresent();
     Optional<ElectionResult> blocker = incident.blocker(decision);
     Cell mark = named.isPresent() ? new Cell("✎", Role.OVERRIDE) : Cell.EMPTY;
     List<Cell> phrases = new ArrayList<>();

@@ -19,7 +19,7 @@ final class TableRows extends AbstractList<TableRows.Row> {
    */
   record Row(PartitionGroup group, Optional<PartitionIndex.Entry> entry, int more) {
     Optional<TopicPartition> partition() {
-      return entry.map(one -> one.decision.id());
+      return entry.map(entry -> entry.decision.id());
     }
 
     boolean heading() {

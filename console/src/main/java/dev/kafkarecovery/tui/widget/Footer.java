@@ -20,7 +20,7 @@ final class Footer {
    */
   Footer(List<Binding> bindings, int width, int height) {
     List<Binding> shown = new ArrayList<>(bindings);
-    shown.removeIf(one -> one.label().isEmpty());
+    shown.removeIf(binding -> binding.label().isEmpty());
     for (int i = shown.size() - 1; i >= 0; i--) {
       if (shown.get(i).minor() && (shown.size() > MOST_KEYS || wrap(shown, width).size() > 1)) {
         shown.remove(i);

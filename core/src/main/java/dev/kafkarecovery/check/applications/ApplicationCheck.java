@@ -129,11 +129,11 @@ public final class ApplicationCheck implements Check {
   public static List<String> subjectsToMark(Findings findings, boolean named) {
     List<String> subjects = new ArrayList<>(findings.subjects(TRUNCATED));
     subjects.addAll(findings.subjects(POSITIONS));
-    for (StreamsState one : findings.evidence(STREAMS)) {
+    for (StreamsState state : findings.evidence(STREAMS)) {
       if (named
-          || one.advice() == StreamsState.Advice.START
-          || one.advice() == StreamsState.Advice.REBUILD) {
-        subjects.add(one.subject());
+          || state.advice() == StreamsState.Advice.START
+          || state.advice() == StreamsState.Advice.REBUILD) {
+        subjects.add(state.subject());
       }
     }
     return subjects;
@@ -172,7 +172,9 @@ public final class ApplicationCheck implements Check {
                 return;
               }
               List<Recognition> cut =
-                  own.stream().filter(one -> !losses.diverged(one.topic()).isEmpty()).toList();
+                  own.stream()
+                      .filter(recognition -> !losses.diverged(recognition.topic()).isEmpty())
+                      .toList();
               StreamsState application =
                   StreamsState.of(
                       name,
@@ -192,7 +194,7 @@ public final class ApplicationCheck implements Check {
               }
             });
     List<Position> positions = positions(evidence, losses);
-    positions.removeIf(one -> ledger.done(one.subject()));
+    positions.removeIf(position -> ledger.done(position.subject()));
     List<Rewind> skips = repeats.values().stream().flatMap(one -> one.skips().stream()).toList();
 
     found.add(MUST_WAIT, waiting, Step.KEEP_STOPPED);
@@ -201,7 +203,7 @@ public final class ApplicationCheck implements Check {
         truncated,
         all ->
             NextStep.manual(
-                all.stream().anyMatch(one -> one.restoreFrom().isPresent())
+                all.stream().anyMatch(topic -> topic.restoreFrom().isPresent())
                     ? Step.RESTORE_POSITIONS
                     : Step.FOLLOW_AND_MARK));
     found.add(POSITIONS, positions, Step.FOLLOW_AND_MARK);
@@ -297,10 +299,10 @@ public final class ApplicationCheck implements Check {
     applications
         .entrySet()
         .removeIf(
-            one ->
-                !StreamsState.commitsLost(one.getKey(), evidence)
+            entry ->
+                !StreamsState.commitsLost(entry.getKey(), evidence)
                     && Collections.disjoint(
-                        affected, used(one.getKey(), one.getValue(), evidence)));
+                        affected, used(entry.getKey(), entry.getValue(), evidence)));
     return applications;
   }
 
@@ -326,17 +328,18 @@ public final class ApplicationCheck implements Check {
         Stream.concat(
                 found.evidence(GroupCheck.WILL_SKIP).stream(),
                 found.evidence(GroupCheck.UNCERTAIN).stream())
-            .anyMatch(one -> one.group().equals(application));
+            .anyMatch(rewind -> rewind.group().equals(application));
     return needsRewind || used(application, own, evidence).stream().anyMatch(losses::open);
   }
 
   private static NextStep streamsStep(List<StreamsState> applications) {
-    if (applications.stream().anyMatch(one -> one.advice() == StreamsState.Advice.RESTORE_STATE)) {
+    if (applications.stream()
+        .anyMatch(state -> state.advice() == StreamsState.Advice.RESTORE_STATE)) {
       return NextStep.manual(Step.RESTORE_STATE);
     }
     List<String> groups =
         applications.stream()
-            .filter(one -> one.advice() == StreamsState.Advice.SKIP_INPUT)
+            .filter(state -> state.advice() == StreamsState.Advice.SKIP_INPUT)
             .map(StreamsState::name)
             .toList();
     return groups.isEmpty() ? NextStep.manual(Step.FOLLOW_AND_MARK) : skip(Step.SKIP_INPUT, groups);

@@ -49,7 +49,7 @@ final class Losses {
       }
     }
     evidence.offline().unsaved().open().forEach(tail -> open.add(tail.id().topic()));
-    evidence.incident().unrestored().forEach(one -> open.addAll(one.topics()));
+    evidence.incident().unrestored().forEach(saved -> open.addAll(saved.topics()));
   }
 
   /** The topics that have lost records or may yet, without Kafka's own. */
@@ -82,7 +82,7 @@ final class Losses {
   boolean mayBeIncomplete() {
     List<ExternalElection> found = evidence.incident().externalElections();
     boolean listed =
-        found.stream().anyMatch(one -> one.elected().isPresent())
+        found.stream().anyMatch(election -> election.elected().isPresent())
             || ElectionTraces.anyCurrentMetadataLog(evidence.searched());
     return !found.isEmpty() && !listed;
   }
@@ -130,7 +130,7 @@ final class Losses {
 
   Optional<Path> directory(String topic) {
     return diverged(topic).stream()
-        .flatMap(one -> evidence.incident().salvage().withheldIn(one.id()).stream())
+        .flatMap(partition -> evidence.incident().salvage().withheldIn(partition.id()).stream())
         .findFirst();
   }
 
@@ -143,7 +143,7 @@ final class Losses {
   List<Divergence> elections(PartitionHealth partition) {
     return evidence.history().elections(partition).stream()
         .map(RepairHistory.Election::divergence)
-        .filter(one -> !one.branches().isEmpty())
+        .filter(divergence -> !divergence.branches().isEmpty())
         .toList();
   }
 

@@ -62,8 +62,8 @@ public record StreamsState(
       hopeless |= hadRead && losses.missing(topic) && !losses.onlyWithheld(topic);
     }
     List<String> withheld = new ArrayList<>();
-    for (Recognition one : topics) {
-      String topic = one.topic();
+    for (Recognition recognition : topics) {
+      String topic = recognition.topic();
       if (losses.onlyWithheld(topic)) {
         withheld.add(topic);
         hopeless |= group.isPresent() && hasRunSince(group.get(), topic, losses);

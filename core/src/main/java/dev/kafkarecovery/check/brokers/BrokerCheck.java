@@ -35,7 +35,10 @@ public final class BrokerCheck implements Check {
       new FindingKind<>("SAME_ADVERTISED_ADDRESS", Severity.BLOCKING, Stage.BROKERS, Broker::id);
   public static final FindingKind<FailedLeader> LEADERS_NOT_SERVING =
       new FindingKind<>(
-          "LEADERS_NOT_SERVING", Severity.BLOCKING, Stage.BROKERS, one -> one.partition().id());
+          "LEADERS_NOT_SERVING",
+          Severity.BLOCKING,
+          Stage.BROKERS,
+          leader -> leader.partition().id());
   public static final FindingKind<MissingTopic> INTERNAL_TOPIC_MISSING =
       new FindingKind<>(
           "INTERNAL_TOPIC_MISSING", Severity.BLOCKING, Stage.BROKERS, MissingTopic::name);
@@ -44,7 +47,7 @@ public final class BrokerCheck implements Check {
           "COORDINATOR_UNAVAILABLE",
           Severity.BLOCKING,
           Stage.COORDINATORS,
-          one -> one.partition().id());
+          coordinator -> coordinator.partition().id());
   public static final FindingKind<MissingTopic> TRANSACTIONS_CANNOT_START =
       new FindingKind<>(
           "TRANSACTIONS_CANNOT_START", Severity.NOTICE, Stage.NOTICES, MissingTopic::name);
@@ -101,16 +104,17 @@ public final class BrokerCheck implements Check {
     List<Broker> sameAddress = sharingAnAddress(health);
     found.add(SAME_ADDRESS, sameAddress, Step.FIX_ADDRESSES);
     List<FailedLeader> leaders = new ArrayList<>();
-    for (PartitionHealth one : health.where(one -> !one.error().isEmpty())) {
-      leaders.add(new FailedLeader(one, search.lastError(health, one.leader(), one)));
+    for (PartitionHealth partition : health.where(partition -> !partition.error().isEmpty())) {
+      leaders.add(
+          new FailedLeader(partition, search.lastError(health, partition.leader(), partition)));
     }
     // Such a leader may be healthy, and the refusal another broker's.
     boolean unreached =
         leaders.stream()
             .allMatch(
-                one ->
+                leader ->
                     sameAddress.stream()
-                        .anyMatch(broker -> broker.id() == one.partition().leader()));
+                        .anyMatch(broker -> broker.id() == leader.partition().leader()));
     found.add(LEADERS_NOT_SERVING, leaders, unreached ? Step.FIX_ADDRESSES : Step.FIX_LEADERS);
     found.add(
         COORDINATOR_UNAVAILABLE, coordinators.find(evidence, found), BrokerCheck::coordinatorStep);
@@ -134,7 +138,7 @@ public final class BrokerCheck implements Check {
 
   private static NextStep coordinatorStep(List<UnavailableCoordinator> unavailable) {
     Set<CoordinatorFault> faults = EnumSet.noneOf(CoordinatorFault.class);
-    unavailable.forEach(one -> faults.add(one.fault()));
+    unavailable.forEach(coordinator -> faults.add(coordinator.fault()));
     if (faults.contains(CoordinatorFault.BEHIND)) {
       return NextStep.repair(Step.REFRESH_COORDINATORS, new CoordinatorRepair.Request());
     }

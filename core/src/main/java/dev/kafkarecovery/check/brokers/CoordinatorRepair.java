@@ -80,13 +80,13 @@ public final class CoordinatorRepair implements Repair {
     // Kafka takes a commit only for a partition that exists.
     Optional<TopicPartition> any =
         health.partitions().values().stream()
-            .filter(one -> one.served() && !one.id().internal())
+            .filter(partition -> partition.served() && !partition.id().internal())
             .map(PartitionHealth::id)
             .findFirst();
-    for (UnavailableCoordinator one :
+    for (UnavailableCoordinator coordinator :
         input.findings().evidence(BrokerCheck.COORDINATOR_UNAVAILABLE)) {
-      if (one.fault() == CoordinatorFault.BEHIND) {
-        TopicPartition id = one.partition().id();
+      if (coordinator.fault() == CoordinatorFault.BEHIND) {
+        TopicPartition id = coordinator.partition().id();
         String group = health.probes(List.of(id)).keySet().iterator().next();
         refreshes.add(new Refresh(id, group, any.orElse(id)));
       }
@@ -112,18 +112,21 @@ public final class CoordinatorRepair implements Repair {
   private void refresh(RepairRun run, BooleanSupplier stop) throws InterruptedException {
     Map<Refresh, Answer> sent = new LinkedHashMap<>();
     Set<TopicPartition> awaited = new HashSet<>();
-    for (Refresh one : refreshes) {
+    for (Refresh refresh : refreshes) {
       if (stop.getAsBoolean()) {
         break;
       }
-      run.sending(List.of(RepairResult.planned(one)), List.of());
+      run.sending(List.of(RepairResult.planned(refresh)), List.of());
       Answer answer =
           run.cluster()
               .commit(
-                  one.group(), /* share= */ false, Map.of(one.committed(), COMMIT), run.limit());
-      sent.put(one, answer);
+                  refresh.group(),
+                  /* share= */ false,
+                  Map.of(refresh.committed(), COMMIT),
+                  run.limit());
+      sent.put(refresh, answer);
       if (answer.taken()) {
-        awaited.add(one.coordinator());
+        awaited.add(refresh.coordinator());
       }
     }
     run.await(
@@ -133,9 +136,9 @@ public final class CoordinatorRepair implements Repair {
         });
     List<RepairResult> results = new ArrayList<>();
     sent.forEach(
-        (one, answer) -> {
-          RepairResult change = RepairResult.planned(one);
-          boolean current = answer.taken() && !awaited.contains(one.coordinator());
+        (refresh, answer) -> {
+          RepairResult change = RepairResult.planned(refresh);
+          boolean current = answer.taken() && !awaited.contains(refresh.coordinator());
           results.add(current ? change.done() : RepairRun.notInPlace(change, answer));
         });
     run.report(results, List.of());

@@ -62,20 +62,20 @@ final class CoordinatorSearch {
     scan(
         health,
         failed.stream()
-            .filter(one -> failedBefore.contains(one) && !scanned.contains(one))
+            .filter(load -> failedBefore.contains(load) && !scanned.contains(load))
             .toList());
     failedBefore = failed;
     findings.limit(
         FaultSearch.NOT_VERIFIED,
         scanned.stream()
-            .filter(one -> !corruptOffsets.containsKey(one))
+            .filter(load -> !corruptOffsets.containsKey(load))
             .map(Load::id)
             .sorted()
             .toList());
 
     List<UnavailableCoordinator> found = new ArrayList<>();
-    for (Map.Entry<PartitionHealth, CoordinatorFault> one : faults.entrySet()) {
-      PartitionHealth partition = one.getKey();
+    for (Map.Entry<PartitionHealth, CoordinatorFault> entry : faults.entrySet()) {
+      PartitionHealth partition = entry.getKey();
       OptionalLong corrupt = corruptOffsets.getOrDefault(new Load(partition), OptionalLong.empty());
       Optional<CorruptBatch> batch =
           corrupt.isPresent()
@@ -84,7 +84,7 @@ final class CoordinatorSearch {
       found.add(
           new UnavailableCoordinator(
               partition,
-              one.getValue(),
+              entry.getValue(),
               batch,
               search.lastError(health, partition.leader(), partition)));
     }
@@ -106,15 +106,15 @@ final class CoordinatorSearch {
               }
             });
     Map<PartitionHealth, CoordinatorFault> faults = new LinkedHashMap<>();
-    for (Map.Entry<TopicPartition, CoordinatorFault> one : reported.entrySet()) {
-      PartitionHealth partition = evidence.health().partition(one.getKey()).orElseThrow();
+    for (Map.Entry<TopicPartition, CoordinatorFault> entry : reported.entrySet()) {
+      PartitionHealth partition = evidence.health().partition(entry.getKey()).orElseThrow();
       // Before Kafka 4.0, a partition that waits for its turn to load answers as if it had failed.
       boolean queued =
-          one.getValue() == CoordinatorFault.NOT_LOADED
+          entry.getValue() == CoordinatorFault.NOT_LOADED
               && partition.id().topic().equals(ClusterHealth.OFFSETS)
               && loadingGroups.contains(partition.leader());
       if (!partition.offline() && !partition.belowMinIsr()) {
-        faults.put(partition, queued ? CoordinatorFault.LOADING : one.getValue());
+        faults.put(partition, queued ? CoordinatorFault.LOADING : entry.getValue());
       }
     }
     return faults;

@@ -82,7 +82,7 @@ public final class ControllerCheck implements Check {
       found.add(
           REBUILD_UNFINISHED,
           cluster.brokers().stream()
-              .filter(one -> rebuilt.contains(one.id()) && !one.serving())
+              .filter(broker -> rebuilt.contains(broker.id()) && !broker.serving())
               .toList(),
           Step.FINISH_REBUILD);
       found.add(VOTERS_REPLACED, replaced, Step.RESTORE_VOTERS);

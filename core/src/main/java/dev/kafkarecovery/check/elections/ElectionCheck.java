@@ -70,13 +70,13 @@ public final class ElectionCheck implements Check {
     Instant since = health.cluster().takenAt().minus(RepairHistory.EVIDENCE);
     List<ExternalElection> recorded = new ArrayList<>();
     List<ExternalElection> dropped = new ArrayList<>();
-    for (ExternalElection one : evidence.incident().externalElections()) {
-      if (one.foundAt().isAfter(since)
+    for (ExternalElection election : evidence.incident().externalElections()) {
+      if (election.foundAt().isAfter(since)
           && health
-              .partition(one.id())
-              .filter(now -> now.topicId().equals(one.topicId()))
+              .partition(election.id())
+              .filter(now -> now.topicId().equals(election.topicId()))
               .isPresent()) {
-        (one.elected().isPresent() ? recorded : dropped).add(one);
+        (election.elected().isPresent() ? recorded : dropped).add(election);
       }
     }
     found.add(
@@ -87,8 +87,11 @@ public final class ElectionCheck implements Check {
     found.add(COMMITTED_RECORDS_DROPPED, dropped, Step.REPORT);
     found.add(COMMITS_DESTROYED, destroyed(evidence, since), Step.SET_OFFSETS);
     List<Searched> metadataLogs =
-        evidence.searched().stream().filter(one -> one.source() == Source.METADATA_LOG).toList();
-    boolean named = metadataLogs.stream().anyMatch(one -> one.node() == ElectionTraces.NO_NODE);
+        evidence.searched().stream()
+            .filter(source -> source.source() == Source.METADATA_LOG)
+            .toList();
+    boolean named =
+        metadataLogs.stream().anyMatch(source -> source.node() == ElectionTraces.NO_NODE);
     if (named && !ElectionTraces.anyCurrentMetadataLog(metadataLogs)) {
       String problem = metadataLogs.get(0).problem();
       found.unknown(
@@ -117,7 +120,8 @@ public final class ElectionCheck implements Check {
   public static boolean unsearched(Findings findings) {
     boolean read = ElectionTraces.anyCurrentMetadataLog(findings.searched());
     boolean recorded =
-        findings.incident().externalElections().stream().anyMatch(one -> one.elected().isPresent());
+        findings.incident().externalElections().stream()
+            .anyMatch(election -> election.elected().isPresent());
     return !read && !recorded && !findings.history().anyJournalled();
   }
 
@@ -132,7 +136,7 @@ public final class ElectionCheck implements Check {
   public static List<ExternalElection> unproven(Findings findings) {
     Instant since = findings.health().cluster().takenAt().minus(Duration.ofDays(1));
     return findings.history().external().all().stream()
-        .filter(one -> !one.proven() && one.foundAt().isAfter(since))
+        .filter(election -> !election.proven() && election.foundAt().isAfter(since))
         .toList();
   }
 
@@ -140,12 +144,12 @@ public final class ElectionCheck implements Check {
     Set<Integer> settled = new HashSet<>(evidence.health().liveBrokers());
     settled.addAll(evidence.offline().lost());
     evidence.searched().stream()
-        .filter(one -> one.source() == Source.DISK)
+        .filter(source -> source.source() == Source.DISK)
         .forEach(disk -> settled.add(disk.node()));
     Map<Integer, List<TopicPartition>> brokers = new TreeMap<>();
     for (ExternalElection election : elections) {
       List<Integer> unread = election.unread();
-      election.elected().ifPresent(one -> unread.removeAll(one.rejoined()));
+      election.elected().ifPresent(elected -> unread.removeAll(elected.rejoined()));
       election.tails().forEach(tail -> unread.remove(Integer.valueOf(tail.broker())));
       unread.removeIf(
           broker ->
@@ -165,16 +169,16 @@ public final class ElectionCheck implements Check {
   /** The partitions of {@code __consumer_offsets} that an election left without any record. */
   private static List<TopicPartition> destroyed(CheckInput evidence, Instant since) {
     List<TopicPartition> ids = new ArrayList<>();
-    for (PartitionHealth one : evidence.health().topic(ClusterHealth.OFFSETS)) {
+    for (PartitionHealth partition : evidence.health().topic(ClusterHealth.OFFSETS)) {
       boolean emptied =
-          evidence.history().elections(one).stream()
+          evidence.history().elections(partition).stream()
               .anyMatch(
                   election ->
                       election.at().isAfter(since)
                           && election.divergence().leaderEnd() == 0
                           && !election.divergence().branches().isEmpty());
-      if (emptied && !one.offline()) {
-        ids.add(one.id());
+      if (emptied && !partition.offline()) {
+        ids.add(partition.id());
       }
     }
     return ids;

@@ -30,10 +30,12 @@ record CheckedGroups(ClusterHealth health, ConsumerGroups groups, RepairHistory 
   List<RepairEvent> events(Set<String> incomplete, Set<TopicPartition> unread) {
     Map<TopicPartition, Set<String>> hidden = hiddenStartOffsets();
     Map<Set<String>, List<PartitionHealth>> byHidden = new LinkedHashMap<>();
-    for (PartitionHealth one : health.partitions().values()) {
-      if (one.served() && !unread.contains(one.id()) && !history.withUnproven(one).isEmpty()) {
-        Set<String> shareGroups = hidden.getOrDefault(one.id(), Set.of());
-        byHidden.computeIfAbsent(shareGroups, any -> new ArrayList<>()).add(one);
+    for (PartitionHealth partition : health.partitions().values()) {
+      if (partition.served()
+          && !unread.contains(partition.id())
+          && !history.withUnproven(partition).isEmpty()) {
+        Set<String> shareGroups = hidden.getOrDefault(partition.id(), Set.of());
+        byHidden.computeIfAbsent(shareGroups, any -> new ArrayList<>()).add(partition);
       }
     }
     boolean all = allGroupsListed();

@@ -94,13 +94,13 @@ final class CommitComparison {
     this.history = history;
     commit = group.commit(partition.id());
     seen =
-        history.seen(group.name(), partition.id()).filter(one -> one.offset() == commit.offset());
+        history.seen(group.name(), partition.id()).filter(seen -> seen.offset() == commit.offset());
     beyondEnd = commit.offset() > log.endOffset();
     relevant = new ArrayList<>(history.withUnproven(partition));
     relevant.removeIf(
-        one ->
-            one.origin() == Origin.UNPROVEN
-                && one.divergence().branches().stream()
+        election ->
+            election.origin() == Origin.UNPROVEN
+                && election.divergence().branches().stream()
                     .noneMatch(branch -> branch.holds(commit.offset())));
     List<Election> elections = possiblyLaterElections(now);
     divergences = confirmed(elections);
@@ -161,7 +161,9 @@ final class CommitComparison {
   private Verdict byEpoch(int epoch, EpochEnd end) {
     List<Divergence> later =
         confirmed(relevant).stream()
-            .filter(one -> one.epoch() >= epoch || one.epoch() == Divergence.NO_EPOCH)
+            .filter(
+                divergence ->
+                    divergence.epoch() >= epoch || divergence.epoch() == Divergence.NO_EPOCH)
             .toList();
     // If the leader lacks the epoch, its answer is only an upper bound.
     boolean lacksEpoch = end.epoch() != epoch;
@@ -178,7 +180,9 @@ final class CommitComparison {
           : oldEpoch(to);
     }
     List<Divergence> explaining =
-        later.stream().filter(one -> !one.branches().isEmpty() && one.lowest() <= to).toList();
+        later.stream()
+            .filter(divergence -> !divergence.branches().isEmpty() && divergence.lowest() <= to)
+            .toList();
     if (explaining.isEmpty() && !lacksEpoch) {
       // The epoch ended before any history diverged. Some clients keep committing an old one.
       return byOffset(/* staleEpoch= */ true);
@@ -206,7 +210,8 @@ final class CommitComparison {
   private Verdict byOffset(boolean staleEpoch) {
     OptionalLong to = divergenceOffset(divergences);
     if (to.isPresent()) {
-      boolean truncated = divergences.stream().anyMatch(one -> one.invalidates(commit.offset()));
+      boolean truncated =
+          divergences.stream().anyMatch(divergence -> divergence.invalidates(commit.offset()));
       boolean certain = beyondEnd || (predates && truncated);
       return rewind(to.getAsLong(), Certainty.of(certain), Basis.ELECTION, staleEpoch);
     }
@@ -225,7 +230,7 @@ final class CommitComparison {
 
   private boolean divergesAfterCommit() {
     return divergences.stream()
-        .flatMap(one -> one.branches().stream())
+        .flatMap(divergence -> divergence.branches().stream())
         .anyMatch(branch -> branch.to().orElse(Long.MAX_VALUE) > commit.offset());
   }
 
@@ -273,7 +278,9 @@ final class CommitComparison {
     if (among.isEmpty()) {
       return OptionalLong.empty();
     }
-    return among.stream().flatMapToLong(one -> one.rewindTo(commit.offset()).stream()).min();
+    return among.stream()
+        .flatMapToLong(divergence -> divergence.rewindTo(commit.offset()).stream())
+        .min();
   }
 
   private Verdict rewind(long offset, Certainty certainty, Basis basis, boolean staleEpoch) {
@@ -281,10 +288,10 @@ final class CommitComparison {
     boolean lowestPossible =
         relevant.stream()
             .anyMatch(
-                one ->
-                    one.origin() == Origin.NOT_LOCATED
-                        && one.divergence().lowest() == offset
-                        && offset < one.divergence().leaderEnd());
+                election ->
+                    election.origin() == Origin.NOT_LOCATED
+                        && election.divergence().lowest() == offset
+                        && offset < election.divergence().leaderEnd());
     boolean certain = certainty == Certainty.CERTAIN && !lowestPossible;
     boolean hasEffect = to < commit.offset() || (group.share() && !divergences.isEmpty());
     boolean kept = !certain && history.kept(group.name(), partition.id(), commit.offset());

@@ -72,7 +72,8 @@ final class CommitPositions {
     }
     intact.retainAll(behind.keySet());
     List<Position> open = new ArrayList<>(behind.keySet());
-    open.removeIf(one -> intact.contains(one) || (earlier != null && !earlier.contains(one)));
+    open.removeIf(
+        position -> intact.contains(position) || (earlier != null && !earlier.contains(position)));
     earlier = behind.keySet();
 
     List<BatchCheck> checked = verify(health, open.subList(0, Math.min(open.size(), MOST_BATCHES)));

@@ -45,7 +45,10 @@ public final class GroupCheck implements Check {
       new FindingKind<>("GROUPS_UNCHECKED", Severity.UNKNOWN, Stage.REWINDS, UncheckedGroup::name);
   public static final FindingKind<CorruptCommit> AT_CORRUPT_BATCH =
       new FindingKind<>(
-          "GROUPS_AT_CORRUPT_BATCH", Severity.BLOCKING, Stage.READS, one -> one.skip().group());
+          "GROUPS_AT_CORRUPT_BATCH",
+          Severity.BLOCKING,
+          Stage.READS,
+          commit -> commit.skip().group());
   public static final FindingKind<LostCommits> ROLLED_BACK =
       new FindingKind<>("GROUPS_SET_BACK", Severity.NOTICE, Stage.NOTICES, LostCommits::group);
   public static final FindingKind<RepairResult> MOVED_ON =
@@ -110,9 +113,9 @@ public final class GroupCheck implements Check {
   public static List<TopicPartition> unreadCommits(
       ClusterHealth health, List<UnavailableCoordinator> unavailable) {
     Set<TopicPartition> silent = new HashSet<>();
-    unavailable.forEach(one -> silent.add(one.partition().id()));
+    unavailable.forEach(coordinator -> silent.add(coordinator.partition().id()));
     return health.topic(ClusterHealth.OFFSETS).stream()
-        .filter(one -> one.mayHideRecords() || silent.contains(one.id()))
+        .filter(partition -> partition.mayHideRecords() || silent.contains(partition.id()))
         .map(PartitionHealth::id)
         .toList();
   }
@@ -161,7 +164,7 @@ public final class GroupCheck implements Check {
     found.journal(search.storedGroups());
 
     List<Rewind> certain = audit.rewinds().stream().filter(Rewind::certain).toList();
-    List<Rewind> uncertain = audit.rewinds().stream().filter(one -> !one.certain()).toList();
+    List<Rewind> uncertain = audit.rewinds().stream().filter(rewind -> !rewind.certain()).toList();
     Step certainStep =
         certain.stream().anyMatch(Rewind::active) ? Step.STOP_AND_REWIND : Step.REWIND;
     found.add(WILL_SKIP, certain, all -> rewind(certainStep, Uncertain.SKIP, all, health));
@@ -183,14 +186,16 @@ public final class GroupCheck implements Check {
 
   private static NextStep rewind(
       Step step, Uncertain choice, List<Rewind> rewinds, ClusterHealth health) {
-    boolean commitsRefused = rewinds.stream().allMatch(one -> one.unwritable(health).isPresent());
+    boolean commitsRefused =
+        rewinds.stream().allMatch(rewind -> rewind.unwritable(health).isPresent());
     return NextStep.repair(step, new OffsetsRepair.RewindRequest(Set.of(), choice))
         .after(Stage.INTERNAL_TOPICS, commitsRefused);
   }
 
   /** A skip covers all commits of a group, so it waits until none of them has an intact copy. */
   private static NextStep passCorruptBatches(List<CorruptCommit> commits) {
-    boolean anyIntact = commits.stream().anyMatch(one -> !one.batch().intactCopies().isEmpty());
+    boolean anyIntact =
+        commits.stream().anyMatch(commit -> !commit.batch().intactCopies().isEmpty());
     return anyIntact
         ? NextStep.manual(Step.MOVE_LEADERSHIP)
         : reset(Step.SKIP_CORRUPT_BATCH, skips(commits));
@@ -198,7 +203,7 @@ public final class GroupCheck implements Check {
 
   private static NextStep reset(Step step, List<Rewind> resets) {
     Set<String> groups = new TreeSet<>();
-    resets.forEach(one -> groups.add(one.group()));
+    resets.forEach(rewind -> groups.add(rewind.group()));
     return NextStep.repair(step, new OffsetsRepair.ResetRequest(resets.get(0).cause(), groups));
   }
 

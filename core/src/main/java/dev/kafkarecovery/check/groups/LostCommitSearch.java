@@ -73,14 +73,14 @@ final class LostCommitSearch {
     Map<String, Group> byName = new HashMap<>();
     for (Group group : groups.groups()) {
       byName.put(group.name(), group);
-      byElection(group).ifPresent(one -> lost.put(group.name(), one));
+      byElection(group).ifPresent(commits -> lost.put(group.name(), commits));
     }
     for (PartitionHealth coordinator : health.topic(ClusterHealth.OFFSETS)) {
       if (groups.complete() && coordinator.service() != PartitionHealth.Service.STALLED) {
         for (var commits : salvaged.commits(coordinator.id()).entrySet()) {
           String name = commits.getKey();
           bySalvage(name, byName.get(name), commits.getValue(), coordinator.id())
-              .ifPresent(one -> lost.put(name, one));
+              .ifPresent(lostCommits -> lost.put(name, lostCommits));
         }
       }
     }
@@ -90,7 +90,7 @@ final class LostCommitSearch {
   /** The topics that these groups read, as far as they are not journalled yet. */
   List<RepairEvent> newReaders(List<LostCommits> lost) {
     Map<String, Set<String>> topics = new TreeMap<>();
-    lost.forEach(one -> topics.put(one.group(), new TreeSet<>()));
+    lost.forEach(commits -> topics.put(commits.group(), new TreeSet<>()));
     BiConsumer<String, Map<TopicPartition, ?>> reads =
         (group, commits) -> {
           Set<String> read = topics.get(group);
@@ -99,7 +99,9 @@ final class LostCommitSearch {
           }
         };
     groups.groups().forEach(group -> reads.accept(group.name(), group.commits()));
-    health.topic(ClusterHealth.OFFSETS).forEach(one -> salvaged.commits(one.id()).forEach(reads));
+    health
+        .topic(ClusterHealth.OFFSETS)
+        .forEach(partition -> salvaged.commits(partition.id()).forEach(reads));
     List<RepairEvent> events = new ArrayList<>();
     topics.forEach(
         (group, read) -> {

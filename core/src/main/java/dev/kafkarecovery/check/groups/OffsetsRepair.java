@@ -45,9 +45,9 @@ public final class OffsetsRepair implements Repair {
       Predicate<String> chosen = RepairRequest.among(groups);
       return new OffsetsRepair(
           input,
-          GroupCheck.rewinds(found).stream().filter(one -> chosen.test(one.group())).toList(),
+          GroupCheck.rewinds(found).stream().filter(rewind -> chosen.test(rewind.group())).toList(),
           found.evidence(GroupCheck.UNCHECKED).stream()
-              .filter(one -> chosen.test(one.name()))
+              .filter(group -> chosen.test(group.name()))
               .toList(),
           uncertain);
     }
@@ -91,7 +91,7 @@ public final class OffsetsRepair implements Repair {
       Predicate<String> chosen = RepairRequest.among(groups);
       List<Rewind> resets =
           GroupCheck.changes(input.findings(), cause).stream()
-              .filter(one -> chosen.test(one.group()))
+              .filter(rewind -> chosen.test(rewind.group()))
               .toList();
       return new OffsetsRepair(input, resets, List.of(), Uncertain.REWIND);
     }
@@ -176,7 +176,7 @@ public final class OffsetsRepair implements Repair {
     }
     return rewind
         .unwritable(health)
-        .map(one -> one.id() + " is below its minimum ISR: move its replicas first");
+        .map(partition -> partition.id() + " is below its minimum ISR: move its replicas first");
   }
 
   /** The check that it rests on. */
@@ -213,9 +213,9 @@ public final class OffsetsRepair implements Repair {
           run.report(
               changes.stream()
                   .filter(
-                      one ->
-                          one.action() == Action.KEEP
-                              && one.status() == RepairResult.Status.PLANNED)
+                      result ->
+                          result.action() == Action.KEEP
+                              && result.status() == RepairResult.Status.PLANNED)
                   .map(RepairResult::done)
                   .toList(),
               kept);
@@ -229,7 +229,7 @@ public final class OffsetsRepair implements Repair {
     Findings now = recheck.run();
     Map<RepairResult, Rewind> current = new HashMap<>();
     for (Rewind.Cause cause : Rewind.Cause.values()) {
-      GroupCheck.changes(now, cause).forEach(one -> current.put(one.planned(), one));
+      GroupCheck.changes(now, cause).forEach(rewind -> current.put(rewind.planned(), rewind));
     }
     Map<String, List<Rewind>> byGroup = new TreeMap<>();
     for (Rewind reviewed : rewinds) {
@@ -261,11 +261,13 @@ public final class OffsetsRepair implements Repair {
                       .collect(
                           Collectors.toMap(
                               Rewind::id,
-                              one ->
+                              rewind ->
                                   new GroupCommit(
-                                      one.to(), OptionalInt.empty(), one.commit().metadata()))),
+                                      rewind.to(),
+                                      OptionalInt.empty(),
+                                      rewind.commit().metadata()))),
                   run.limit());
-      group.getValue().forEach(one -> sent.put(one, answer));
+      group.getValue().forEach(rewind -> sent.put(rewind, answer));
     }
     Map<Rewind, Long> seen = new HashMap<>();
     run.await(
@@ -277,24 +279,25 @@ public final class OffsetsRepair implements Repair {
               .forEach(group -> after.put(group.name(), group.commits()));
           sent.keySet()
               .forEach(
-                  one ->
-                      Optional.ofNullable(after.getOrDefault(one.group(), Map.of()).get(one.id()))
-                          .ifPresent(commit -> seen.put(one, commit.offset())));
+                  rewind ->
+                      Optional.ofNullable(
+                              after.getOrDefault(rewind.group(), Map.of()).get(rewind.id()))
+                          .ifPresent(commit -> seen.put(rewind, commit.offset())));
           // A commit whose reply was lost may still be on its way.
           return sent.entrySet().stream()
               .noneMatch(
-                  one ->
-                      one.getValue().status() == Answer.Status.UNKNOWN
-                          && seen.getOrDefault(one.getKey(), -1L) != one.getKey().to());
+                  entry ->
+                      entry.getValue().status() == Answer.Status.UNKNOWN
+                          && seen.getOrDefault(entry.getKey(), -1L) != entry.getKey().to());
         });
     List<RepairResult> results = new ArrayList<>();
     List<RepairEvent> closed = new ArrayList<>();
     sent.forEach(
-        (one, answer) -> {
-          RepairResult result = result(one, answer, seen.get(one));
+        (rewind, answer) -> {
+          RepairResult result = result(rewind, answer, seen.get(rewind));
           results.add(result);
           if (result.success()) {
-            closed.add(new RepairEvent.CommitClosed(one.group(), one.id(), Optional.empty()));
+            closed.add(new RepairEvent.CommitClosed(rewind.group(), rewind.id(), Optional.empty()));
           }
         });
     run.report(results, closed);
@@ -303,26 +306,28 @@ public final class OffsetsRepair implements Repair {
   /**
    * @param offset what the group has committed now; null if that could not be read
    */
-  private static RepairResult result(Rewind one, Answer answer, @Nullable Long offset) {
+  private static RepairResult result(Rewind rewind, Answer answer, @Nullable Long offset) {
     // A reset to the same offset cannot be seen, so only the answer shows it.
     if (offset != null
-        && offset == one.to()
-        && (one.distance() != 0 || answer.status() == Answer.Status.DONE)) {
-      return one.planned().done();
+        && offset == rewind.to()
+        && (rewind.distance() != 0 || answer.status() == Answer.Status.DONE)) {
+      return rewind.planned().done();
     }
     if (offset != null && answer.status() == Answer.Status.DONE) {
-      return one.planned()
+      return rewind
+          .planned()
           .as(
               RepairResult.Status.UNVERIFIED,
               "a consumer has committed offset %d since: stop it, and check again"
                   .formatted(offset));
     }
     return answer.error().equals("UNKNOWN_MEMBER_ID")
-        ? one.planned()
+        ? rewind
+            .planned()
             .as(
                 RepairResult.Status.FAILED,
                 "the group is active: stop all its consumers, then run it again")
-        : RepairRun.notInPlace(one.planned(), answer);
+        : RepairRun.notInPlace(rewind.planned(), answer);
   }
 
   /** An uncertain commit stays. */

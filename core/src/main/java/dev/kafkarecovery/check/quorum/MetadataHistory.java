@@ -57,7 +57,8 @@ public record MetadataHistory(boolean active, List<MetadataCopy> logs) {
     List<MetadataCopy> own = new ArrayList<>();
     for (MetadataCopy log : logs) {
       boolean votes =
-          quorum.members().stream().anyMatch(one -> one.id() == log.node() && one.following());
+          quorum.members().stream()
+              .anyMatch(member -> member.id() == log.node() && member.following());
       boolean noTopicsYet = topicIds.isEmpty() && log.topicIds().isEmpty();
       if (noTopicsYet || (votes && topicIds.containsAll(log.topicIds()))) {
         own.add(log);

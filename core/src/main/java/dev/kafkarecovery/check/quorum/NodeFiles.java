@@ -78,7 +78,7 @@ public record NodeFiles(
             && disk.host().stat(withBrokerRole(config.get())).isPresent();
     return new NodeFiles(
         config,
-        folder.flatMap(one -> copy(disk.node(), identities.get(0), one)),
+        folder.flatMap(metadataFolder -> copy(disk.node(), identities.get(0), metadataFolder)),
         folder.isPresent(),
         disk.layout().missing().isEmpty(),
         folder.flatMap(MetadataFolder::election),
@@ -94,7 +94,9 @@ public record NodeFiles(
    */
   public static Optional<StorageDirectory> metadataDirectory(NodeDisk disk) throws IOException {
     if (disk.layout().config().isEmpty()) {
-      return disk.directories().stream().filter(one -> one.metadataFiles().isPresent()).findFirst();
+      return disk.directories().stream()
+          .filter(directory -> directory.metadataFiles().isPresent())
+          .findFirst();
     }
     return disk.host()
         .locate(disk.layout().config().get().metadataDirectory())

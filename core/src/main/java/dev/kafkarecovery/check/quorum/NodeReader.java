@@ -107,12 +107,13 @@ final class NodeReader {
         }
       }
       Deadline end = Deadline.after(LIMIT);
-      for (Map.Entry<Integer, BackgroundTask<Observed<NodeDisk>>> one : readings.entrySet()) {
+      for (Map.Entry<Integer, BackgroundTask<Observed<NodeDisk>>> entry : readings.entrySet()) {
         Observed<NodeDisk> disk =
-            one.getValue()
+            entry
+                .getValue()
                 .get(end.remaining())
                 .orElse(Observed.unknown(Reason.NOT_RESPONDING, "it could not be read in time"));
-        read.put(one.getKey(), disk);
+        read.put(entry.getKey(), disk);
         disk.asOptional().ifPresent(this::addNamedBy);
       }
     }
@@ -121,7 +122,7 @@ final class NodeReader {
 
   private List<NodeConfig> peers() {
     return read.values().stream()
-        .flatMap(disk -> disk.asOptional().flatMap(one -> one.layout().config()).stream())
+        .flatMap(disk -> disk.asOptional().flatMap(nodeDisk -> nodeDisk.layout().config()).stream())
         .toList();
   }
 
@@ -212,7 +213,9 @@ final class NodeReader {
     for (Path file : files) {
       Optional<NodeConfig> config =
           NodeConfig.read(site.host(), site.host().remote() ? file : file.toAbsolutePath())
-              .filter(one -> one.complete() && one.nodeId().equals(Optional.of(node)));
+              .filter(
+                  nodeConfig ->
+                      nodeConfig.complete() && nodeConfig.nodeId().equals(Optional.of(node)));
       if (config.isPresent()) {
         return Optional.of(NodeLayout.of(site.host(), config.get()));
       }

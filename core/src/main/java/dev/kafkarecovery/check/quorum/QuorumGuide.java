@@ -97,11 +97,11 @@ public record QuorumGuide(
     SortedMap<Integer, Observed<NodeFiles>> files = new TreeMap<>();
     Map<Integer, NodeDisk> read = new TreeMap<>();
     Map<Integer, QuorumAdvice.Place> places = new TreeMap<>();
-    for (Map.Entry<Integer, Observed<NodeDisk>> one : reader.read().entrySet()) {
-      int node = one.getKey();
-      Optional<NodeDisk> disk = one.getValue().asOptional();
+    for (Map.Entry<Integer, Observed<NodeDisk>> entry : reader.read().entrySet()) {
+      int node = entry.getKey();
+      Optional<NodeDisk> disk = entry.getValue().asOptional();
       if (disk.isEmpty()) {
-        Observed.Unknown<?> why = one.getValue().why().orElseThrow();
+        Observed.Unknown<?> why = entry.getValue().why().orElseThrow();
         files.put(node, Observed.unknown(why.reason(), why.detail()));
         continue;
       }
@@ -124,7 +124,7 @@ public record QuorumGuide(
             known
                 .partitions()
                 .values()
-                .forEach(one -> served.put(one.topicId(), one.id().topic())));
+                .forEach(partition -> served.put(partition.topicId(), partition.id().topic())));
     QuorumEvidence seen =
         new QuorumEvidence(
             cluster, served, files, running, Map.of(), Map.of(), DiskDifferences.NONE);

@@ -78,7 +78,9 @@ public final class QuorumPlanner {
     named.removeAll(voters);
     named.removeAll(evidence.read());
     state.source().ifPresent(log -> log.assignments().values().forEach(named::removeAll));
-    evidence.cluster().ifPresent(seen -> seen.brokers().forEach(one -> named.remove(one.id())));
+    evidence
+        .cluster()
+        .ifPresent(seen -> seen.brokers().forEach(broker -> named.remove(broker.id())));
     if (named.isEmpty() || voters.isEmpty()) {
       return Optional.empty();
     }

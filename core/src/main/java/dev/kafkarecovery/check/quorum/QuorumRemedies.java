@@ -167,7 +167,7 @@ final class QuorumRemedies {
             .or(
                 () ->
                     disks.values().stream()
-                        .flatMap(one -> one.metadata().stream())
+                        .flatMap(disk -> disk.metadata().stream())
                         .flatMap(log -> Stream.ofNullable(log.addresses().get(disk.node())))
                         .findFirst());
     return address

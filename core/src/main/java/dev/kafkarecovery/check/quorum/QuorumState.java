@@ -98,7 +98,7 @@ public record QuorumState(QuorumEvidence evidence, MetadataHistory history, Set<
     Controllers quorum = evidence.controllers().orElseThrow();
     return log.epoch() >= quorum.epoch()
         && quorum.members().stream()
-            .noneMatch(one -> one.id() == voter && one.endOffset() > log.endOffset());
+            .noneMatch(member -> member.id() == voter && member.endOffset() > log.endOffset());
   }
 
   /**
@@ -239,7 +239,7 @@ public record QuorumState(QuorumEvidence evidence, MetadataHistory history, Set<
           evidence
               .cluster()
               .flatMap(seen -> seen.broker(node))
-              .filter(one -> !one.live())
+              .filter(broker -> !broker.live())
               .isPresent();
       if (down && evidence.of(node).map(files -> files.topics().isEmpty()).orElse(true)) {
         nodes.add(node);

@@ -46,10 +46,12 @@ public final class DiskRoom {
         .forEach(path -> logs.computeIfPresent(path, (same, count) -> count + 1));
     volumes =
         usage.volumes().stream()
-            .filter(one -> one.paths().stream().anyMatch(logs::containsKey))
+            .filter(volume -> volume.paths().stream().anyMatch(logs::containsKey))
             .toList();
     free =
-        volumes.stream().mapToLong(one -> one.usableBytes() - one.totalBytes() / RESERVE).toArray();
+        volumes.stream()
+            .mapToLong(volume -> volume.usableBytes() - volume.totalBytes() / RESERVE)
+            .toArray();
     usage
         .future()
         .forEach(

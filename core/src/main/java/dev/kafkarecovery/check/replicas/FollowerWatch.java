@@ -66,7 +66,7 @@ final class FollowerWatch {
   /** How long it takes until a look can tell about all that the last one saw. */
   Duration undecided() {
     return samples.values().stream()
-        .map(one -> one.stalled().remaining())
+        .map(sample -> sample.stalled().remaining())
         .max(Comparator.naturalOrder())
         .orElse(Duration.ZERO);
   }
@@ -94,19 +94,21 @@ final class FollowerWatch {
       verify(health, positions.values());
       Map<Follower, Long> corrupt = new HashMap<>();
       Set<TopicPartition> unverified = new TreeSet<>();
-      for (Map.Entry<Follower, Position> one : positions.entrySet()) {
-        OptionalLong offset = verified.get(one.getValue());
+      for (Map.Entry<Follower, Position> entry : positions.entrySet()) {
+        OptionalLong offset = verified.get(entry.getValue());
         if (offset == null) {
-          unverified.add(one.getKey().id());
+          unverified.add(entry.getKey().id());
         } else if (offset.isPresent()) {
-          corrupt.put(one.getKey(), offset.getAsLong());
+          corrupt.put(entry.getKey(), offset.getAsLong());
         }
       }
       found.limit(FaultSearch.NOT_VERIFIED, unverified);
       stalled.addAll(new StallCauses(context, search, health, suspects, corrupt).find(advancing));
     }
-    for (PartitionHealth one : health.partitions().values()) {
-      history.recreating(one).ifPresent(begun -> stalled.add(removed(one, begun.broker())));
+    for (PartitionHealth partition : health.partitions().values()) {
+      history
+          .recreating(partition)
+          .ifPresent(begun -> stalled.add(removed(partition, begun.broker())));
     }
     return stalled;
   }
@@ -166,25 +168,25 @@ final class FollowerWatch {
 
   private static List<Follower> lagging(ClusterHealth health, RepairHistory history) {
     List<Follower> followers = new ArrayList<>();
-    for (PartitionHealth one : health.partitions().values()) {
-      if (!health.reassignmentsKnown() || !one.served() || !one.underReplicated()) {
+    for (PartitionHealth partition : health.partitions().values()) {
+      if (!health.reassignmentsKnown() || !partition.served() || !partition.underReplicated()) {
         continue;
       }
-      List<Integer> brokers = new ArrayList<>(one.outOfSync());
+      List<Integer> brokers = new ArrayList<>(partition.outOfSync());
       // A move of this tool has its own progress, and a finding as long as a replica is offline.
-      boolean ownMove = history.move(one.id()).isPresent() && !one.down().isEmpty();
-      List<Integer> adding = one.reassignment().adding();
+      boolean ownMove = history.move(partition.id()).isPresent() && !partition.down().isEmpty();
+      List<Integer> adding = partition.reassignment().adding();
       for (int broker : adding) {
-        if (!ownMove && !one.isr().contains(broker) && !one.down().contains(broker)) {
+        if (!ownMove && !partition.isr().contains(broker) && !partition.down().contains(broker)) {
           brokers.add(broker);
         }
       }
       for (int broker : brokers) {
         followers.add(
             new Follower(
-                one.id(),
-                new Link(broker, one.leader()),
-                one.leaderEpoch(),
+                partition.id(),
+                new Link(broker, partition.leader()),
+                partition.leaderEpoch(),
                 adding.contains(broker)));
       }
     }
@@ -197,18 +199,21 @@ final class FollowerWatch {
       return Map.of();
     }
     Map<Integer, List<TopicPartition>> replicas = new HashMap<>();
-    for (Follower one : followers) {
-      replicas.computeIfAbsent(one.link().broker(), any -> new ArrayList<>()).add(one.id());
+    for (Follower follower : followers) {
+      replicas
+          .computeIfAbsent(follower.link().broker(), any -> new ArrayList<>())
+          .add(follower.id());
     }
     var ends =
         context.cluster().repairs().logEnds(health, replicas, context.settings().checkTimeout());
     Map<Follower, Sample> next = new LinkedHashMap<>();
-    for (Follower one : followers) {
+    for (Follower follower : followers) {
       Observed<Long> end =
-          ends.getOrDefault(one.link().broker(), Map.of()).getOrDefault(one.id(), NO_ANSWER);
-      Sample last = samples.get(one);
+          ends.getOrDefault(follower.link().broker(), Map.of())
+              .getOrDefault(follower.id(), NO_ANSWER);
+      Sample last = samples.get(follower);
       next.put(
-          one,
+          follower,
           last != null && last.end().equals(end)
               ? last
               : new Sample(end, context.ticker().after(WINDOW)));

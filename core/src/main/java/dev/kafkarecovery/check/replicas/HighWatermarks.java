@@ -46,7 +46,7 @@ final class HighWatermarks {
         () ->
             run.cluster()
                 .health(run.limit())
-                .where(one -> ids.contains(one.id()) && one.belowMinIsr())
+                .where(partition -> ids.contains(partition.id()) && partition.belowMinIsr())
                 .isEmpty());
     synchronized (run.context().assignmentLock()) {
       swap(ids);
@@ -89,10 +89,10 @@ final class HighWatermarks {
                   .cluster()
                   .health(run.limit())
                   .where(
-                      one ->
-                          open.containsKey(one.id())
-                              && one.served()
-                              && one.service() != Service.STALLED)
+                      partition ->
+                          open.containsKey(partition.id())
+                              && partition.served()
+                              && partition.service() != Service.STALLED)
                   .stream()
                   .map(PartitionHealth::id)
                   .toList(),
@@ -127,7 +127,7 @@ final class HighWatermarks {
     Set<TopicPartition> unseen = new HashSet<>(open.keySet());
     run.await(
         () -> {
-          showing(to).forEach(one -> unseen.remove(one.id()));
+          showing(to).forEach(swap -> unseen.remove(swap.id()));
           return unseen.isEmpty();
         });
     end(
@@ -149,10 +149,10 @@ final class HighWatermarks {
                 now.reassignmentsKnown()
                     && now.partition(swap.id())
                         .filter(
-                            one ->
-                                !one.offline()
-                                    && !one.reassignment().inFlight()
-                                    && one.replicas().equals(order.apply(swap)))
+                            partition ->
+                                !partition.offline()
+                                    && !partition.reassignment().inFlight()
+                                    && partition.replicas().equals(order.apply(swap)))
                         .isPresent())
         .toList();
   }

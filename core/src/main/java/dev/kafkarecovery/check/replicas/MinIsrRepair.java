@@ -92,8 +92,11 @@ public final class MinIsrRepair implements Repair {
     ClusterHealth health = findings.health();
     Map<String, Integer> needed = new TreeMap<>();
     health
-        .where(one -> lower && one.belowMinIsr() && topics.test(one.id().topic()))
-        .forEach(one -> needed.merge(one.id().topic(), Math.max(1, one.isr().size()), Math::min));
+        .where(partition -> lower && partition.belowMinIsr() && topics.test(partition.id().topic()))
+        .forEach(
+            partition ->
+                needed.merge(
+                    partition.id().topic(), Math.max(1, partition.isr().size()), Math::min));
     needed.forEach(
         (topic, value) -> {
           Optional<String> blocker = TemporarySettings.erasesElr(topic, health);
@@ -104,11 +107,12 @@ public final class MinIsrRepair implements Repair {
         });
     health
         .where(
-            one ->
-                topics.test(one.id().topic())
-                    && (!one.belowMinIsr() || lowered.containsKey(one.id().topic()))
-                    && (one.watermarkStuck() || findings.history().swap(one).isPresent()))
-        .forEach(one -> behind.add(one.id()));
+            partition ->
+                topics.test(partition.id().topic())
+                    && (!partition.belowMinIsr() || lowered.containsKey(partition.id().topic()))
+                    && (partition.watermarkStuck()
+                        || findings.history().swap(partition).isPresent()))
+        .forEach(partition -> behind.add(partition.id()));
     behind.forEach(id -> changes.add(HighWatermarks.planned(id)));
   }
 
@@ -162,7 +166,7 @@ public final class MinIsrRepair implements Repair {
                 OptionalInt minimum =
                     now.topic(topic).stream()
                         .filter(PartitionHealth::belowMinIsr)
-                        .mapToInt(one -> one.minIsr().orElseThrow())
+                        .mapToInt(partition -> partition.minIsr().orElseThrow())
                         .max();
                 if (blocker.isPresent()) {
                   run.remember(change(topic, value).skipped(blocker.get()));

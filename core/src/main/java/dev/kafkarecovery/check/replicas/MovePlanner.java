@@ -86,9 +86,9 @@ public final class MovePlanner {
       RepairHistory history,
       MoveRequest request) {
     MovePlanner planner = new MovePlanner(health, disks, request);
-    health.where(one -> !request.internalOnly() || one.id().internal()).stream()
+    health.where(partition -> !request.internalOnly() || partition.id().internal()).stream()
         .sorted(Comparator.comparing(ReplicaMove::urgency))
-        .forEach(one -> planner.take(one, history));
+        .forEach(partition -> planner.take(partition, history));
     Set<Integer> unmeasured = new TreeSet<>();
     planner.moves.forEach(move -> unmeasured.addAll(move.added()));
     unmeasured.removeAll(planner.room.keySet());

@@ -51,7 +51,9 @@ public final class MoveRepair implements Repair {
     changes.addAll(plan.skipped());
     if (plan.moves().isEmpty()) {
       new SettingsRepair(context, findings, key -> true)
-          .changes().stream().filter(one -> one.status() == Status.PLANNED).forEach(changes::add);
+          .changes().stream()
+              .filter(result -> result.status() == Status.PLANNED)
+              .forEach(changes::add);
     }
   }
 

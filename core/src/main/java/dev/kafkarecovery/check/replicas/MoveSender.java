@@ -224,9 +224,9 @@ final class MoveSender {
     return now.reassignmentsKnown()
         && now.partition(move.id())
             .filter(
-                one ->
-                    !one.reassignment().inFlight()
-                        && Set.copyOf(one.replicas()).equals(Set.copyOf(move.from())))
+                partition ->
+                    !partition.reassignment().inFlight()
+                        && Set.copyOf(partition.replicas()).equals(Set.copyOf(move.from())))
             .isPresent();
   }
 

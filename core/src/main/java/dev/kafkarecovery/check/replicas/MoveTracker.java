@@ -110,7 +110,7 @@ final class MoveTracker {
     blocked = open.values().stream().anyMatch(move -> move.partition().belowMinIsr());
     copies.clear();
     waitWhile(
-        () -> blocked && copies.values().stream().noneMatch(one -> one.stalled().passed()),
+        () -> blocked && copies.values().stream().noneMatch(copying -> copying.stalled().passed()),
         patience);
   }
 
@@ -258,7 +258,7 @@ final class MoveTracker {
     }
     copies
         .entrySet()
-        .removeIf(one -> !Objects.equals(marks.get(one.getKey()), one.getValue().mark()));
+        .removeIf(entry -> !Objects.equals(marks.get(entry.getKey()), entry.getValue().mark()));
     marks.forEach(
         (broker, mark) -> copies.putIfAbsent(broker, new Copying(mark, ticker.after(patience))));
   }

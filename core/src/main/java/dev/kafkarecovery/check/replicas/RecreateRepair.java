@@ -80,31 +80,32 @@ public final class RecreateRepair implements Repair {
     disks.forEach((broker, usage) -> rooms.put(broker, new DiskRoom(usage)));
     List<StalledFollower> chosen =
         ReplicaCheck.stalledFollowers(found).stream()
-            .filter(one -> brokers.contains(one.broker()))
+            .filter(follower -> brokers.contains(follower.broker()))
             .toList();
     Map<TopicPartition, OptionalLong> corrupt =
         FaultSearch.verifyLogs(
             context,
             found.health(),
             chosen.stream().filter(StalledFollower::deletesLog).map(StalledFollower::id).toList());
-    for (StalledFollower one : chosen) {
-      PartitionHealth partition = found.health().partition(one.id()).orElseThrow();
+    for (StalledFollower follower : chosen) {
+      PartitionHealth partition = found.health().partition(follower.id()).orElseThrow();
       RepairEvent.Recreating event =
           found
               .history()
               .recreating(partition)
-              .orElse(new RepairEvent.Recreating(one.id(), one.broker(), partition.target()));
+              .orElse(
+                  new RepairEvent.Recreating(follower.id(), follower.broker(), partition.target()));
       long size =
-          Optional.ofNullable(disks.get(one.leader()))
-              .map(usage -> usage.sizes().get(one.id()))
+          Optional.ofNullable(disks.get(follower.leader()))
+              .map(usage -> usage.sizes().get(follower.id()))
               .orElse(0L);
-      DiskRoom room = rooms.get(one.broker());
+      DiskRoom room = rooms.get(follower.broker());
       OptionalLong corruptAt =
-          one.deletesLog()
-              ? corrupt.getOrDefault(one.id(), OptionalLong.empty())
+          follower.deletesLog()
+              ? corrupt.getOrDefault(follower.id(), OptionalLong.empty())
               : OptionalLong.empty();
       Optional<String> blocker = blocker(event, partition);
-      if (!one.recreatable()) {
+      if (!follower.recreatable()) {
         blocker = Optional.of("a new copy would stall too: the check names the probable cause");
       } else if (corruptAt.isPresent()) {
         blocker =
@@ -116,9 +117,9 @@ public final class RecreateRepair implements Repair {
       }
       operation.changes.add(blocker.map(planned(event)::skipped).orElse(planned(event)));
       if (blocker.isEmpty()) {
-        operation.planned.put(one.id(), event);
-        if (one.deletesLog() && !corrupt.containsKey(one.id())) {
-          operation.unverified.add(one.id());
+        operation.planned.put(follower.id(), event);
+        if (follower.deletesLog() && !corrupt.containsKey(follower.id())) {
+          operation.unverified.add(follower.id());
         }
         Optional.ofNullable(room).ifPresent(known -> known.take(size));
       }
@@ -204,7 +205,7 @@ public final class RecreateRepair implements Repair {
               open,
               event ->
                   now.partition(event.id())
-                      .filter(one -> one.isr().contains(event.broker()))
+                      .filter(partition -> partition.isr().contains(event.broker()))
                       .map(any -> planned(event).done()));
           return open.isEmpty() || stop.getAsBoolean();
         });
@@ -234,7 +235,9 @@ public final class RecreateRepair implements Repair {
           open.forEach(
               (id, event) ->
                   now.partition(id)
-                      .filter(one -> Set.copyOf(one.replicas()).equals(Set.copyOf(to.apply(event))))
+                      .filter(
+                          partition ->
+                              Set.copyOf(partition.replicas()).equals(Set.copyOf(to.apply(event))))
                       .ifPresent(any -> unseen.remove(id)));
           return unseen.values().stream().noneMatch(Answer::taken);
         });

@@ -116,7 +116,7 @@ public final class ReplicaCheck implements Check {
     Set<StalledFollower> stalled = new LinkedHashSet<>();
     for (FindingKind<Affected> kind :
         List.of(INTERNAL_BELOW_MIN_ISR, BELOW_MIN_ISR, REPLICAS_OUT_OF_SYNC)) {
-      findings.evidence(kind).forEach(one -> stalled.addAll(one.stalled()));
+      findings.evidence(kind).forEach(partition -> stalled.addAll(partition.stalled()));
     }
     stalled.removeIf(StalledFollower::adding);
     return stalled;
@@ -125,7 +125,7 @@ public final class ReplicaCheck implements Check {
   /** Lowers the minimum ISR of the blocked internal topics. */
   public static RepairRequest lowerInternalMinIsr(List<Affected> partitions) {
     Set<String> topics = new TreeSet<>();
-    partitions.forEach(one -> topics.add(one.id().topic()));
+    partitions.forEach(partition -> topics.add(partition.id().topic()));
     return new MinIsrRepair.LowerRequest(topics);
   }
 
@@ -139,35 +139,38 @@ public final class ReplicaCheck implements Check {
     Map<TopicPartition, List<StalledFollower>> byPartition =
         stalled.stream().collect(Collectors.groupingBy(StalledFollower::id));
     List<Affected> all = new ArrayList<>();
-    for (PartitionHealth one : health.partitions().values()) {
-      all.add(new Affected(one, byPartition.getOrDefault(one.id(), List.of())));
+    for (PartitionHealth partition : health.partitions().values()) {
+      all.add(new Affected(partition, byPartition.getOrDefault(partition.id(), List.of())));
     }
     ReplicaSteps steps = new ReplicaSteps(health, history);
 
     found.add(OFFLINE, where(all, PartitionHealth::offline), Step.ELECT);
     found.add(
         INTERNAL_BELOW_MIN_ISR,
-        where(all, one -> one.belowMinIsr() && one.id().internal()),
+        where(all, partition -> partition.belowMinIsr() && partition.id().internal()),
         steps::internalBelowMinIsr);
     found.add(
         BELOW_MIN_ISR,
-        where(all, one -> one.belowMinIsr() && !one.id().internal()),
+        where(all, partition -> partition.belowMinIsr() && !partition.id().internal()),
         steps::belowMinIsr);
     found.add(
         HIGH_WATERMARK_BEHIND,
-        where(all, one -> one.service() == PartitionHealth.Service.STALLED && !one.belowMinIsr()),
+        where(
+            all,
+            partition ->
+                partition.service() == PartitionHealth.Service.STALLED && !partition.belowMinIsr()),
         steps::highWatermarks);
     found.add(
         REPLICAS_SWAPPED,
-        where(all, one -> isSwapped(one, history)),
+        where(all, partition -> isSwapped(partition, history)),
         any -> NextStep.repair(Step.SWAP_BACK, new MinIsrRepair.AdvanceRequest(Set.of())));
     found.add(
         REPLICAS_OFFLINE,
-        where(all, one -> !one.offline() && !one.down().isEmpty()),
+        where(all, partition -> !partition.offline() && !partition.down().isEmpty()),
         steps::offlineReplicas);
     found.add(
         REPLICAS_OUT_OF_SYNC,
-        all.stream().filter(one -> isOutOfSync(one, health, history)).toList(),
+        all.stream().filter(partition -> isOutOfSync(partition, health, history)).toList(),
         steps::followers);
     addTiered(health, found);
     found.add(
@@ -194,7 +197,7 @@ public final class ReplicaCheck implements Check {
   }
 
   private static List<Affected> where(List<Affected> all, Predicate<PartitionHealth> wanted) {
-    return all.stream().filter(one -> wanted.test(one.partition())).toList();
+    return all.stream().filter(partition -> wanted.test(partition.partition())).toList();
   }
 
   private static boolean isSwapped(PartitionHealth partition, RepairHistory history) {
@@ -214,7 +217,8 @@ public final class ReplicaCheck implements Check {
                 broker -> history.unverified(new RepairChange.Recreate(partition.id(), broker)));
     // Any other stalled reassignment is only a notice.
     boolean meetsCorruptBatch =
-        affected.stalled().stream().anyMatch(one -> one.adding() && one.batch().isPresent());
+        affected.stalled().stream()
+            .anyMatch(follower -> follower.adding() && follower.batch().isPresent());
     return lagging || copiesAgain || meetsCorruptBatch || history.recreating(partition).isPresent();
   }
 }

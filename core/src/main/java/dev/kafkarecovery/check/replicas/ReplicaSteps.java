@@ -54,9 +54,10 @@ final class ReplicaSteps {
         : move(affected, internalOnly);
   }
 
-  private static boolean hasEnoughLiveReplicas(PartitionHealth one) {
-    int liveReplicas = one.replicas().size() - one.down().size();
-    return (one.capped() && one.down().isEmpty()) || liveReplicas >= one.minIsr().orElse(1);
+  private static boolean hasEnoughLiveReplicas(PartitionHealth partition) {
+    int liveReplicas = partition.replicas().size() - partition.down().size();
+    return (partition.capped() && partition.down().isEmpty())
+        || liveReplicas >= partition.minIsr().orElse(1);
   }
 
   NextStep offlineReplicas(List<Affected> affected) {
@@ -67,11 +68,12 @@ final class ReplicaSteps {
     Set<Integer> failed = new TreeSet<>();
     boolean anyStalled = false;
     boolean anyRecreatableNow = false;
-    for (Affected one : affected) {
-      for (StalledFollower follower : one.stalled()) {
+    for (Affected partition : affected) {
+      for (StalledFollower follower : partition.stalled()) {
         anyStalled = true;
         anyRecreatableNow |=
-            one.partition().down().isEmpty() || one.partition().heldUpBy(follower.broker());
+            partition.partition().down().isEmpty()
+                || partition.partition().heldUpBy(follower.broker());
         if (follower.needsRecreating()) {
           failed.add(follower.broker());
         }
@@ -85,15 +87,18 @@ final class ReplicaSteps {
       return NextStep.manual(Step.FIX_FOLLOWERS);
     }
     return NextStep.manual(
-        all(affected, one -> !one.served()) ? Step.AWAIT_LEADERS : Step.AWAIT_FOLLOWERS);
+        all(affected, partition -> !partition.served())
+            ? Step.AWAIT_LEADERS
+            : Step.AWAIT_FOLLOWERS);
   }
 
   NextStep highWatermarks(List<Affected> affected) {
     if (moving(affected)) {
       return NextStep.manual(Step.AWAIT_WRITE);
     }
-    for (Affected one : affected) {
-      if (one.partition().watermarkStuck() && !history.failed(new RepairChange.Advance(one.id()))) {
+    for (Affected partition : affected) {
+      if (partition.partition().watermarkStuck()
+          && !history.failed(new RepairChange.Advance(partition.id()))) {
         return NextStep.repair(Step.ADVANCE, new MinIsrRepair.AdvanceRequest(Set.of()));
       }
     }
@@ -108,18 +113,21 @@ final class ReplicaSteps {
         && !affected.stream().allMatch(ReplicaSteps::moveIsStalled);
   }
 
-  private boolean inOwnMove(PartitionHealth one) {
-    boolean sent = leavesDownBrokers(one) && history.move(one.id()).isPresent();
-    return sent || history.partlySent(one).filter(move -> live.containsAll(move.to())).isPresent();
+  private boolean inOwnMove(PartitionHealth partition) {
+    boolean sent = leavesDownBrokers(partition) && history.move(partition.id()).isPresent();
+    return sent
+        || history.partlySent(partition).filter(move -> live.containsAll(move.to())).isPresent();
   }
 
-  private static boolean leavesDownBrokers(PartitionHealth one) {
-    return one.reassignment().inFlight() && Collections.disjoint(one.target(), one.down());
+  private static boolean leavesDownBrokers(PartitionHealth partition) {
+    return partition.reassignment().inFlight()
+        && Collections.disjoint(partition.target(), partition.down());
   }
 
-  private static boolean moveIsStalled(Affected one) {
-    return one.stalled().stream()
-        .anyMatch(follower -> follower.adding() || one.partition().heldUpBy(follower.broker()));
+  private static boolean moveIsStalled(Affected partition) {
+    return partition.stalled().stream()
+        .anyMatch(
+            follower -> follower.adding() || partition.partition().heldUpBy(follower.broker()));
   }
 
   private NextStep move(List<Affected> affected, boolean internalOnly) {
@@ -133,12 +141,13 @@ final class ReplicaSteps {
         new MoveRequest(health.downBrokers(), internalOnly, tooFewBrokers, OptionalLong.empty()));
   }
 
-  private boolean hasEnoughBrokers(PartitionHealth one) {
-    return one.target().size() <= live.stream().filter(id -> !one.down().contains(id)).count();
+  private boolean hasEnoughBrokers(PartitionHealth partition) {
+    return partition.target().size()
+        <= live.stream().filter(id -> !partition.down().contains(id)).count();
   }
 
   private static boolean allLive(List<Affected> affected) {
-    return all(affected, one -> one.down().isEmpty());
+    return all(affected, partition -> partition.down().isEmpty());
   }
 
   private static boolean all(List<Affected> affected, Predicate<PartitionHealth> condition) {

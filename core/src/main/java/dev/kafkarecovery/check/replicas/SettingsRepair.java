@@ -54,7 +54,7 @@ public final class SettingsRepair implements Repair {
     // Also those that a killed run has restored, so that the journal closes them.
     List<RepairEvent.Setting> settings =
         findings.history().settings().values().stream()
-            .filter(one -> chosen.test(one.key()))
+            .filter(setting -> chosen.test(setting.key()))
             .toList();
     Map<SettingKey, String> blockers =
         TemporarySettings.blockers(settings, findings.health(), findings.history());
@@ -66,7 +66,7 @@ public final class SettingsRepair implements Repair {
         blocksAgain |=
             setting.key().isMinIsr()
                 && findings.health().topic(setting.key().name()).stream()
-                    .anyMatch(one -> one.neverSatisfies(setting.minIsr().orElse(1)));
+                    .anyMatch(partition -> partition.neverSatisfies(setting.minIsr().orElse(1)));
         changes.add(change);
       } else if (findings.evidence(TemporarySettings.IN_FORCE).contains(setting)) {
         changes.add(change.skipped(blocker));

@@ -137,8 +137,8 @@ final class SpaceWatch {
     run.report(
         List.copyOf(ended.values()),
         ended.entrySet().stream()
-            .filter(one -> one.getValue().status() == Status.FAILED)
-            .map(one -> new RepairEvent.MoveClosed(one.getKey()))
+            .filter(entry -> entry.getValue().status() == Status.FAILED)
+            .map(entry -> new RepairEvent.MoveClosed(entry.getKey()))
             .toList());
     return ended.keySet();
   }

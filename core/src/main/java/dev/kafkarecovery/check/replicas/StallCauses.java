@@ -57,21 +57,22 @@ record StallCauses(
 
     List<StalledFollower> stalled = new ArrayList<>();
     for (Map.Entry<Follower, Observed<Long>> suspect : suspects.entrySet()) {
-      Follower one = suspect.getKey();
-      Map<SettingKey, Long> rates = throttles.getOrDefault(one, Map.of());
+      Follower follower = suspect.getKey();
+      Map<SettingKey, Long> rates = throttles.getOrDefault(follower, Map.of());
       long left =
-          size(disks, one.link().leader(), one.id()) - size(disks, one.link().broker(), one.id());
+          size(disks, follower.link().leader(), follower.id())
+              - size(disks, follower.link().broker(), follower.id());
       // Even the lowest throttle lets a fetch through now and then.
       boolean hopeless =
           rates.values().stream().anyMatch(rate -> left / Math.max(1, rate) > HOPELESS.toSeconds());
-      if (advancing.contains(one.link()) && !hopeless) {
+      if (advancing.contains(follower.link()) && !hopeless) {
         continue;
       }
-      Cause cause = byLink.getOrDefault(one.link(), Cause.UNCLEAR);
+      Cause cause = byLink.getOrDefault(follower.link(), Cause.UNCLEAR);
       String detail = "";
       Optional<CorruptBatch> batch = Optional.empty();
       Observed<Optional<ErrorLog.Entry>> logged =
-          search.lastError(health, one.link().broker(), partition(one));
+          search.lastError(health, follower.link().broker(), partition(follower));
       boolean loggedBrokenLink =
           logged
               .asOptional()
@@ -81,9 +82,11 @@ record StallCauses(
       if (suspect.getValue().why().isPresent()) {
         cause = Cause.UNREADABLE;
         detail = whyUnreadable(suspect.getValue().why().get());
-      } else if (corrupt.containsKey(one)) {
+      } else if (corrupt.containsKey(follower)) {
         cause = Cause.CORRUPT_BATCH;
-        batch = Optional.of(search.copiesOf(health, partition(one), corrupt.getOrDefault(one, 0L)));
+        batch =
+            Optional.of(
+                search.copiesOf(health, partition(follower), corrupt.getOrDefault(follower, 0L)));
       } else if (!rates.isEmpty()) {
         cause = Cause.THROTTLED;
         detail =
@@ -95,10 +98,10 @@ record StallCauses(
       }
       stalled.add(
           new StalledFollower(
-              one.id(),
-              one.link().broker(),
-              one.link().leader(),
-              one.adding(),
+              follower.id(),
+              follower.link().broker(),
+              follower.link().leader(),
+              follower.adding(),
               cause,
               detail,
               batch,
@@ -107,8 +110,8 @@ record StallCauses(
     return stalled;
   }
 
-  private PartitionHealth partition(Follower one) {
-    return health.partition(one.id()).orElseThrow();
+  private PartitionHealth partition(Follower follower) {
+    return health.partition(follower.id()).orElseThrow();
   }
 
   private static String whyUnreadable(Observed.Unknown<?> why) {
@@ -125,19 +128,21 @@ record StallCauses(
    */
   private Map<Link, Cause> causesByLink() {
     Map<Link, Cause> causes = new HashMap<>();
-    for (Follower one : suspects.keySet()) {
-      causes.merge(one.link(), Cause.UNCLEAR, (first, another) -> Cause.NO_CONNECTION);
+    for (Follower follower : suspects.keySet()) {
+      causes.merge(follower.link(), Cause.UNCLEAR, (first, another) -> Cause.NO_CONNECTION);
     }
-    for (PartitionHealth one : health.partitions().values()) {
-      one.isr().forEach(broker -> causes.replace(new Link(broker, one.leader()), Cause.FAILED));
+    for (PartitionHealth partition : health.partitions().values()) {
+      partition
+          .isr()
+          .forEach(broker -> causes.replace(new Link(broker, partition.leader()), Cause.FAILED));
     }
     return causes;
   }
 
   private Map<Follower, Map<SettingKey, Long>> throttles() throws InterruptedException {
     Set<SettingKey> keys = new HashSet<>();
-    for (Follower one : suspects.keySet()) {
-      keys.addAll(Throttle.keys(one.id(), one.link().leader(), one.link().broker()));
+    for (Follower follower : suspects.keySet()) {
+      keys.addAll(Throttle.keys(follower.id(), follower.link().leader(), follower.link().broker()));
     }
     Map<SettingKey, String> values = new HashMap<>();
     context
@@ -150,13 +155,13 @@ record StallCauses(
                     .flatMap(value -> value)
                     .ifPresent(value -> values.put(key, value)));
     Map<Follower, Map<SettingKey, Long>> rates = new HashMap<>();
-    for (Follower one : suspects.keySet()) {
+    for (Follower follower : suspects.keySet()) {
       rates.put(
-          one,
+          follower,
           Throttle.limiting(
-              one.id(),
-              one.link().leader(),
-              one.link().broker(),
+              follower.id(),
+              follower.link().leader(),
+              follower.link().broker(),
               key -> Optional.ofNullable(values.get(key))));
     }
     return rates;

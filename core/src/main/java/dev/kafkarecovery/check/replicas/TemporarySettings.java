@@ -57,11 +57,11 @@ public final class TemporarySettings {
                     .collect(Collectors.toSet()),
                 context.settings().checkTimeout());
     return history.settings().values().stream()
-        .filter(one -> reachable(one.key(), health))
+        .filter(setting -> reachable(setting.key(), health))
         .filter(
-            one ->
-                value(present, one.key())
-                    .map(now -> !Throttle.undone(one, now).equals(now))
+            setting ->
+                value(present, setting.key())
+                    .map(now -> !Throttle.undone(setting, now).equals(now))
                     .asOptional()
                     .orElse(true))
         .toList();
@@ -72,15 +72,15 @@ public final class TemporarySettings {
       ClusterHealth health, RepairHistory history, List<Setting> inForce) {
     return history.settings().values().stream()
         .filter(
-            one ->
-                reachable(one.key(), health)
-                    && !inForce.contains(one)
-                    && history.unverified(restoring(one).what()))
+            setting ->
+                reachable(setting.key(), health)
+                    && !inForce.contains(setting)
+                    && history.unverified(restoring(setting).what()))
         .<RepairEvent>flatMap(
-            one ->
+            setting ->
                 Stream.of(
-                    new RepairEvent.Reported(restoring(one).as(Status.NOT_NEEDED, "")),
-                    new RepairEvent.SettingClosed(one.key())))
+                    new RepairEvent.Reported(restoring(setting).as(Status.NOT_NEEDED, "")),
+                    new RepairEvent.SettingClosed(setting.key())))
         .toList();
   }
 
@@ -92,7 +92,7 @@ public final class TemporarySettings {
   private static boolean reachable(SettingKey key, ClusterHealth health) {
     return key.scope() == SettingKey.Scope.TOPIC
         || health.cluster().brokers().stream()
-            .anyMatch(one -> one.live() && key.name().equals("" + one.id()));
+            .anyMatch(broker -> broker.live() && key.name().equals("" + broker.id()));
   }
 
   /** Why a topic's minimum ISR must not be changed now, in either direction. */
@@ -101,14 +101,14 @@ public final class TemporarySettings {
       return Optional.of("no controller responds, so the topic may have offline partitions");
     }
     return health.topic(topic).stream()
-        .filter(one -> !one.served())
+        .filter(partition -> !partition.served())
         .findFirst()
         .map(
-            one ->
+            partition ->
                 "%s %s, and the change would erase its ELR: bring it online first"
                     .formatted(
-                        one.id(),
-                        one.offline() ? "is offline" : "has a leader that does not answer"));
+                        partition.id(),
+                        partition.offline() ? "is offline" : "has a leader that does not answer"));
   }
 
   /** KRaft lists only the replicas of a move's last step as being added, so the journal decides. */
@@ -124,7 +124,9 @@ public final class TemporarySettings {
       Collection<Setting> settings, ClusterHealth health, RepairHistory history) {
     boolean copying =
         !health.reassignmentsKnown()
-            || !health.where(one -> !one.offline() && copying(one, history)).isEmpty();
+            || !health
+                .where(partition -> !partition.offline() && copying(partition, history))
+                .isEmpty();
     Map<SettingKey, String> blockers = new HashMap<>();
     for (Setting setting : settings) {
       SettingKey key = setting.key();
@@ -134,15 +136,15 @@ public final class TemporarySettings {
                 () ->
                     health.topic(key.name()).stream()
                         .filter(
-                            one ->
-                                !one.satisfies(setting.minIsr().orElse(1))
-                                    && (one.underReplicated()
-                                        || !one.neverSatisfies(setting.minIsr().orElse(1))))
+                            partition ->
+                                !partition.satisfies(setting.minIsr().orElse(1))
+                                    && (partition.underReplicated()
+                                        || !partition.neverSatisfies(setting.minIsr().orElse(1))))
                         .findFirst()
                         .map(
-                            one ->
+                            partition ->
                                 "%s has too few in-sync replicas yet: move replicas, or wait for them"
-                                    .formatted(one.id())))
+                                    .formatted(partition.id())))
             .ifPresent(why -> blockers.put(key, why));
       } else if (!reachable(key, health)) {
         blockers.put(key, "the broker is down: run this again when it is back");
@@ -220,13 +222,13 @@ public final class TemporarySettings {
       throws InterruptedException {
     RepairHistory history = run.context().log().history().repairs();
     List<Setting> settings =
-        history.settings().values().stream().filter(one -> chosen.test(one.key())).toList();
+        history.settings().values().stream().filter(setting -> chosen.test(setting.key())).toList();
     Map<Setting, String> staying = new LinkedHashMap<>();
     if (settings.isEmpty()) {
       return staying;
     }
     ClusterHealth health = run.cluster().health(run.limit());
-    settings = settings.stream().filter(one -> reachable(one.key(), health)).toList();
+    settings = settings.stream().filter(setting -> reachable(setting.key(), health)).toList();
     Map<SettingKey, String> blockers = blockers(settings, health, history);
     var present =
         run.cluster()
@@ -272,8 +274,8 @@ public final class TemporarySettings {
     run.report(
         List.copyOf(results.values()),
         results.entrySet().stream()
-            .filter(one -> one.getValue().success())
-            .map(one -> new RepairEvent.SettingClosed(one.getKey()))
+            .filter(entry -> entry.getValue().success())
+            .map(entry -> new RepairEvent.SettingClosed(entry.getKey()))
             .toList());
     return staying;
   }

@@ -28,11 +28,11 @@ public record OpenTransactionReader(RecoveryContext context, ClusterHealth healt
   public OpenTransactions read() throws InterruptedException {
     boolean used = !health.topic(ClusterHealth.TRANSACTIONS).isEmpty();
     Set<TopicPartition> ids = new HashSet<>();
-    for (PartitionHealth one : health.partitions().values()) {
+    for (PartitionHealth partition : health.partitions().values()) {
       boolean mayHaveProducers =
-          used && one.served() && !one.id().topic().equals(ClusterHealth.TRANSACTIONS);
-      if (mayHaveProducers || unstable(one)) {
-        ids.add(one.id());
+          used && partition.served() && !partition.id().topic().equals(ClusterHealth.TRANSACTIONS);
+      if (mayHaveProducers || unstable(partition)) {
+        ids.add(partition.id());
       }
     }
     return context.cluster().repairs().transactions(health, ids, context.settings().checkTimeout());
@@ -49,46 +49,51 @@ public record OpenTransactionReader(RecoveryContext context, ClusterHealth healt
       throws InterruptedException {
     Map<TopicPartition, Set<Integer>> epochs = new HashMap<>();
     Map<Long, Long> lastWrites = new HashMap<>();
-    for (OpenTransaction one : open.open()) {
+    for (OpenTransaction transaction : open.open()) {
       epochs.put(
-          one.id(),
-          Set.of(Math.max(0, health.partition(one.id()).orElseThrow().leaderEpoch() - 1)));
-      lastWrites.merge(one.producerId(), one.lastWriteMs(), Math::max);
+          transaction.id(),
+          Set.of(Math.max(0, health.partition(transaction.id()).orElseThrow().leaderEpoch() - 1)));
+      lastWrites.merge(transaction.producerId(), transaction.lastWriteMs(), Math::max);
     }
     Map<TopicPartition, LeaderLog> logs =
         context.cluster().repairs().logs(health, epochs, context.settings().checkTimeout());
     Optional<Instant> elected = past.lastElection();
     long longAgo = health.cluster().takenAt().minus(BlockingTransaction.LONG).toEpochMilli();
     List<BlockingTransaction> judged = new ArrayList<>();
-    for (OpenTransaction one : open.open()) {
-      PartitionHealth partition = health.partition(one.id()).orElseThrow();
+    for (OpenTransaction transaction : open.open()) {
+      PartitionHealth partition = health.partition(transaction.id()).orElseThrow();
       List<RepairHistory.Election> elections = past.elections(partition);
       long begun =
-          one.coordinated()
+          transaction
+              .coordinated()
               .map(OpenTransaction.Coordinated::startedMs)
               .filter(ms -> ms > 0)
-              .orElse(one.lastWriteMs());
+              .orElse(transaction.lastWriteMs());
       BlockingTransaction.Age age;
       if (elections.stream()
-          .anyMatch(election -> one.startOffset() < election.divergence().leaderEnd())) {
+          .anyMatch(election -> transaction.startOffset() < election.divergence().leaderEnd())) {
         age = BlockingTransaction.Age.BEFORE_ELECTION;
       } else if (elected.filter(at -> begun < at.toEpochMilli()).isPresent()) {
         age = BlockingTransaction.Age.EARLIER;
-      } else if (begun > longAgo || lastWrites.getOrDefault(one.producerId(), 0L) > longAgo) {
+      } else if (begun > longAgo
+          || lastWrites.getOrDefault(transaction.producerId(), 0L) > longAgo) {
         age = begun > longAgo ? BlockingTransaction.Age.NEW : BlockingTransaction.Age.OLD;
-      } else if (open.lastWriteMs().getOrDefault(one.id(), 0L) > one.lastWriteMs()) {
+      } else if (open.lastWriteMs().getOrDefault(transaction.id(), 0L)
+          > transaction.lastWriteMs()) {
         age = BlockingTransaction.Age.IDLE;
       } else {
-        LeaderLog log = logs.get(one.id());
+        LeaderLog log = logs.get(transaction.id());
         age =
             log == null
                     || log.endOf(partition.leaderEpoch() - 1)
-                        .filter(end -> one.startOffset() < end.endOffset())
+                        .filter(end -> transaction.startOffset() < end.endOffset())
                         .isPresent()
                 ? BlockingTransaction.Age.EARLIER_LEADER
                 : BlockingTransaction.Age.OLD;
       }
-      judged.add(BlockingTransaction.of(one, age, salvaged.marker(one, partition.topicId())));
+      judged.add(
+          BlockingTransaction.of(
+              transaction, age, salvaged.marker(transaction, partition.topicId())));
     }
     return judged;
   }

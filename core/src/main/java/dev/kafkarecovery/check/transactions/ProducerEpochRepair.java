@@ -67,8 +67,8 @@ public final class ProducerEpochRepair implements Repair {
     }
   }
 
-  private static RepairResult planned(ProducerEpochs one) {
-    return RepairResult.planned(new Raise(one.name(), one.newest()));
+  private static RepairResult planned(ProducerEpochs epochs) {
+    return RepairResult.planned(new Raise(epochs.name(), epochs.newest()));
   }
 
   @Override
@@ -130,8 +130,8 @@ public final class ProducerEpochRepair implements Repair {
 
   private static Optional<RolledBackId> current(Findings found, ProducerEpochs reviewed) {
     return found.evidence(TransactionCheck.EPOCHS_ROLLED_BACK).stream()
-        .filter(one -> one.epochs().name().equals(reviewed.name()))
-        .filter(one -> one.epochs().producerId() == reviewed.producerId())
+        .filter(producer -> producer.epochs().name().equals(reviewed.name()))
+        .filter(producer -> producer.epochs().producerId() == reviewed.producerId())
         .findFirst();
   }
 

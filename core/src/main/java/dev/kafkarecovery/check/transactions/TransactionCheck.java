@@ -34,7 +34,7 @@ public final class TransactionCheck implements Check {
           "PRODUCER_EPOCHS_SET_BACK",
           Severity.BLOCKING,
           Stage.TRANSACTIONS,
-          one -> one.epochs().name());
+          producer -> producer.epochs().name());
   public static final FindingKind<StuckId> STUCK_IDS =
       new FindingKind<>(
           "STUCK_TRANSACTIONAL_IDS", Severity.BLOCKING, Stage.TRANSACTIONS, StuckId::name);
@@ -87,11 +87,11 @@ public final class TransactionCheck implements Check {
     List<BlockingTransaction> hanging = new ArrayList<>();
     List<BlockingTransaction> open = new ArrayList<>();
     List<BlockingTransaction> longRunning = new ArrayList<>();
-    for (BlockingTransaction one : evidence.transactions()) {
-      if (one.blocks()) {
-        (one.hanging() ? hanging : open).add(one);
-      } else if (one.age() != BlockingTransaction.Age.NEW) {
-        longRunning.add(one);
+    for (BlockingTransaction transaction : evidence.transactions()) {
+      if (transaction.blocks()) {
+        (transaction.hanging() ? hanging : open).add(transaction);
+      } else if (transaction.age() != BlockingTransaction.Age.NEW) {
+        longRunning.add(transaction);
       }
     }
     found.add(HANGING, hanging, all -> end(Step.ABORT, all, health));
@@ -100,11 +100,11 @@ public final class TransactionCheck implements Check {
 
     List<RolledBackId> rolledBack = new ArrayList<>();
     Set<String> freedByRetry = new HashSet<>();
-    for (ProducerEpochs one : evidence.producers().epochs()) {
-      if (!one.rolledBack()) {
-        freedByRetry.add(one.name());
-      } else if (!one.coordinator().stuck() && !evidence.history().abandoned(one.name())) {
-        rolledBack.add(new RolledBackId(one, blocker(one, hanging, health)));
+    for (ProducerEpochs epochs : evidence.producers().epochs()) {
+      if (!epochs.rolledBack()) {
+        freedByRetry.add(epochs.name());
+      } else if (!epochs.coordinator().stuck() && !evidence.history().abandoned(epochs.name())) {
+        rolledBack.add(new RolledBackId(epochs, blocker(epochs, hanging, health)));
       }
     }
     found.add(EPOCHS_ROLLED_BACK, rolledBack, all -> raiseEpochs(all, hanging));
@@ -142,19 +142,20 @@ public final class TransactionCheck implements Check {
 
   private static Set<String> names(List<BlockingTransaction> transactions) {
     Set<String> names = new TreeSet<>();
-    transactions.forEach(one -> names.add(one.name()));
+    transactions.forEach(transaction -> names.add(transaction.name()));
     return names;
   }
 
   private static NextStep end(Step step, List<BlockingTransaction> open, ClusterHealth health) {
     Set<String> fence = names(open.stream().filter(BlockingTransaction::mayBeLive).toList());
-    boolean markersRefused = open.stream().allMatch(one -> one.unwritable(health).isPresent());
+    boolean markersRefused =
+        open.stream().allMatch(transaction -> transaction.unwritable(health).isPresent());
     return NextStep.repair(step, new TransactionsRepair.Request(fence))
         .after(Stage.WRITES, markersRefused);
   }
 
   private static NextStep raiseEpochs(List<RolledBackId> ids, List<BlockingTransaction> hanging) {
-    boolean blocked = ids.stream().allMatch(one -> one.blocker().isPresent());
+    boolean blocked = ids.stream().allMatch(producer -> producer.blocker().isPresent());
     return NextStep.repair(Step.RAISE_EPOCHS, new ProducerEpochRepair.Request())
         .after(hanging.isEmpty() ? Stage.WRITES : Stage.TRANSACTIONS, blocked);
   }
@@ -162,7 +163,8 @@ public final class TransactionCheck implements Check {
   private static Optional<String> blocker(
       ProducerEpochs producer, List<BlockingTransaction> hanging, ClusterHealth health) {
     boolean hangs =
-        hanging.stream().anyMatch(one -> one.open().producerId() == producer.producerId());
+        hanging.stream()
+            .anyMatch(transaction -> transaction.open().producerId() == producer.producerId());
     if (hangs && producer.coordinator().ongoing()) {
       return Optional.of("abort its hanging transaction first");
     }

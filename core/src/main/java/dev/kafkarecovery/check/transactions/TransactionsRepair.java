@@ -39,9 +39,9 @@ public final class TransactionsRepair implements Repair {
       Findings found = input.findings();
       List<BlockingTransaction> chosen = new ArrayList<>(found.evidence(TransactionCheck.HANGING));
       chosen.addAll(found.evidence(TransactionCheck.OPEN));
-      for (BlockingTransaction one : found.openTransactions()) {
-        if (!one.blocks() && fence.contains(one.name())) {
-          chosen.add(one);
+      for (BlockingTransaction transaction : found.openTransactions()) {
+        if (!transaction.blocks() && fence.contains(transaction.name())) {
+          chosen.add(transaction);
         }
       }
       return new TransactionsRepair(input.context(), found, chosen, fence);
@@ -83,43 +83,45 @@ public final class TransactionsRepair implements Repair {
     this.fence = fence;
     stuck = findings.subjects(TransactionCheck.STUCK_IDS);
     history = findings.history();
-    for (BlockingTransaction one : chosen) {
-      Optional<String> blocker = blocker(one, findings.health());
-      changes.add(blocker.map(one.planned()::skipped).orElse(one.planned()));
+    for (BlockingTransaction transaction : chosen) {
+      Optional<String> blocker = blocker(transaction, findings.health());
+      changes.add(blocker.map(transaction.planned()::skipped).orElse(transaction.planned()));
       if (blocker.isEmpty()) {
-        aborts.add(one);
+        aborts.add(transaction);
       }
     }
   }
 
-  private Optional<String> blocker(BlockingTransaction one, ClusterHealth health) {
-    return switch (one.verdict()) {
+  private Optional<String> blocker(BlockingTransaction transaction, ClusterHealth health) {
+    return switch (transaction.verdict()) {
       case UNKNOWN -> Optional.of("it is unknown whether it is live, so it is not aborted");
       case ENDING ->
-          !stuck.contains(one.name())
+          !stuck.contains(transaction.name())
               ? Optional.of("its coordinator is ending it: make all its partitions writable")
-              : !markerRefused(one, health)
+              : !markerRefused(transaction, health)
                   ? Optional.of(
                       "it is committed, and its marker may only be late: check the inter-broker link from its coordinator")
-                  : fence.contains(one.name())
-                      ? unwritable(one, health)
+                  : fence.contains(transaction.name())
+                      ? unwritable(transaction, health)
                       : Optional.of(
                           "its coordinator's commit marker does not arrive: if its log says \"permanently failed\", name the ID in --fence");
       case PRODUCER_ACTIVE ->
           Optional.of("its producer is in another transaction: stop the producer first");
-      case HANGING, REOPENED -> unwritable(one, health);
+      case HANGING, REOPENED -> unwritable(transaction, health);
       case ONGOING, UNLISTED ->
-          fence.contains(one.name())
-              ? unwritable(one, health)
+          fence.contains(transaction.name())
+              ? unwritable(transaction, health)
               : Optional.of(
-                  one.needsFencing()
+                  transaction.needsFencing()
                       ? "it may be live: restart its producer, wait for its timeout, or name it in --fence"
                       : "it hangs for good, unless its transactional ID is hidden from this user: if its producer is gone, name it in --fence");
     };
   }
 
-  private static Optional<String> unwritable(BlockingTransaction one, ClusterHealth health) {
-    return one.unwritable(health)
+  private static Optional<String> unwritable(
+      BlockingTransaction transaction, ClusterHealth health) {
+    return transaction
+        .unwritable(health)
         .map(
             partition ->
                 partition.id()
@@ -133,7 +135,7 @@ public final class TransactionsRepair implements Repair {
   }
 
   public boolean mayBeLive() {
-    return aborts.stream().anyMatch(one -> !one.hanging());
+    return aborts.stream().anyMatch(transaction -> !transaction.hanging());
   }
 
   @Override
@@ -155,9 +157,9 @@ public final class TransactionsRepair implements Repair {
         run -> {
           ClusterHealth health = run.cluster().health(run.limit());
           // Markers from here first: fencing changes what the coordinator says about the producer.
-          for (BlockingTransaction one : aborts) {
-            if (!one.needsFencing() && !stop.getAsBoolean()) {
-              end(run, health, List.of(one));
+          for (BlockingTransaction transaction : aborts) {
+            if (!transaction.needsFencing() && !stop.getAsBoolean()) {
+              end(run, health, List.of(transaction));
             }
           }
           for (List<BlockingTransaction> parts :
@@ -177,19 +179,22 @@ public final class TransactionsRepair implements Repair {
       throws InterruptedException {
     BlockingTransaction first = parts.get(0);
     Set<TopicPartition> ids =
-        parts.stream().map(one -> one.open().id()).collect(Collectors.toSet());
+        parts.stream().map(transaction -> transaction.open().id()).collect(Collectors.toSet());
     OpenTransactions now = run.cluster().transactions(health, ids, run.limit());
     Optional<String> blocker =
-        parts.stream().allMatch(one -> now.open().stream().anyMatch(fresh -> unchanged(one, fresh)))
+        parts.stream()
+                .allMatch(
+                    transaction ->
+                        now.open().stream().anyMatch(fresh -> unchanged(transaction, fresh)))
             ? blocker(first, health)
             : Optional.of("it changed since the review, so it may be live: check again");
     if (blocker.isPresent()) {
       parts.forEach(
-          one ->
+          transaction ->
               run.remember(
-                  ended(one, now)
-                      ? one.planned().as(RepairResult.Status.NOT_NEEDED, "it has ended")
-                      : one.planned().skipped(blocker.get())));
+                  ended(transaction, now)
+                      ? transaction.planned().as(RepairResult.Status.NOT_NEEDED, "it has ended")
+                      : transaction.planned().skipped(blocker.get())));
       return;
     }
     run.sending(parts.stream().map(BlockingTransaction::planned).toList(), List.of());
@@ -201,16 +206,16 @@ public final class TransactionsRepair implements Repair {
     run.await(
         () -> {
           OpenTransactions after = run.cluster().transactions(health, ids, run.limit());
-          open.removeIf(one -> ended(one, after));
+          open.removeIf(transaction -> ended(transaction, after));
           return open.isEmpty() || !answer.taken();
         });
     run.report(
         parts.stream()
             .map(
-                one ->
-                    open.contains(one)
-                        ? RepairRun.notInPlace(one.planned(), answer)
-                        : one.planned().done())
+                transaction ->
+                    open.contains(transaction)
+                        ? RepairRun.notInPlace(transaction.planned(), answer)
+                        : transaction.planned().done())
             .toList(),
         List.of());
   }
@@ -229,19 +234,20 @@ public final class TransactionsRepair implements Repair {
     return reviewed.open().equals(newerEpoch ? fresh.with(reviewed.open().coordinator()) : fresh);
   }
 
-  private static boolean ended(BlockingTransaction one, OpenTransactions now) {
-    return !now.unread().containsKey(one.open().id())
-        && now.open().stream().noneMatch(other -> other.key().equals(one.open().key()));
+  private static boolean ended(BlockingTransaction transaction, OpenTransactions now) {
+    return !now.unread().containsKey(transaction.open().id())
+        && now.open().stream().noneMatch(other -> other.key().equals(transaction.open().key()));
   }
 
   /** A partition refuses a commit marker only from a coordinator that was rolled back. */
-  private boolean markerRefused(BlockingTransaction one, ClusterHealth health) {
-    return one.open()
+  private boolean markerRefused(BlockingTransaction transaction, ClusterHealth health) {
+    return transaction
+            .open()
             .coordinated()
-            .filter(state -> state.producerEpoch() <= one.open().producerEpoch())
+            .filter(state -> state.producerEpoch() <= transaction.open().producerEpoch())
             .isPresent()
         && health
-            .coordinator(ClusterHealth.TRANSACTIONS, one.name())
+            .coordinator(ClusterHealth.TRANSACTIONS, transaction.name())
             .filter(state -> !history.elections(state).isEmpty())
             .isPresent();
   }

@@ -82,9 +82,11 @@ public final class DismissRepair implements Repair {
     Set<String> only = request.only();
     switch (work) {
       case RECORDS -> {
-        for (Unrestored one : found.evidence(UnfinishedCheck.NOT_RESTORED)) {
-          if (chosen(only, name -> absolute(name).equals(one.directory().normalize()))) {
-            add(one.directory().toString(), "leave %d records unrestored".formatted(one.records()));
+        for (Unrestored saved : found.evidence(UnfinishedCheck.NOT_RESTORED)) {
+          if (chosen(only, name -> absolute(name).equals(saved.directory().normalize()))) {
+            add(
+                saved.directory().toString(),
+                "leave %d records unrestored".formatted(saved.records()));
           }
         }
       }
@@ -97,10 +99,10 @@ public final class DismissRepair implements Repair {
         }
       }
       case SETTINGS -> {
-        for (RepairEvent.Setting one : found.evidence(TemporarySettings.IN_FORCE)) {
-          if (chosen(only, one.key().name()::equals)) {
-            add(one.key().toString(), "keep " + one.value());
-            events.add(new IncidentEvent.Repairs(new RepairEvent.SettingClosed(one.key())));
+        for (RepairEvent.Setting setting : found.evidence(TemporarySettings.IN_FORCE)) {
+          if (chosen(only, setting.key().name()::equals)) {
+            add(setting.key().toString(), "keep " + setting.value());
+            events.add(new IncidentEvent.Repairs(new RepairEvent.SettingClosed(setting.key())));
           }
         }
       }

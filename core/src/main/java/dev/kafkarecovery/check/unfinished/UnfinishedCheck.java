@@ -115,19 +115,21 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
   private static NextStep restoreRecords(
       List<Unrestored> unrestored, CheckInput evidence, FindingList found) {
     Set<TopicPartition> ids = new HashSet<>();
-    unrestored.forEach(one -> ids.addAll(one.partitions()));
+    unrestored.forEach(saved -> ids.addAll(saved.partitions()));
     boolean offline =
-        found.evidence(ReplicaCheck.OFFLINE).stream().anyMatch(one -> ids.contains(one.id()));
+        found.evidence(ReplicaCheck.OFFLINE).stream()
+            .anyMatch(partition -> ids.contains(partition.id()));
     boolean groupsWouldSkip =
         Stream.concat(
                 found.evidence(GroupCheck.WILL_SKIP).stream(),
                 found.evidence(GroupCheck.UNCERTAIN).stream())
-            .anyMatch(one -> ids.contains(one.id()));
+            .anyMatch(rewind -> ids.contains(rewind.id()));
     boolean writesRefused =
-        found.evidence(ReplicaCheck.BELOW_MIN_ISR).stream().anyMatch(one -> ids.contains(one.id()));
+        found.evidence(ReplicaCheck.BELOW_MIN_ISR).stream()
+            .anyMatch(partition -> ids.contains(partition.id()));
     boolean consumersBlocked =
         evidence.transactions().stream()
-            .anyMatch(one -> one.blocks() && ids.contains(one.open().id()));
+            .anyMatch(transaction -> transaction.blocks() && ids.contains(transaction.open().id()));
     boolean groupsUnread =
         !GroupCheck.unreadCommits(
                 evidence.health(), found.evidence(BrokerCheck.COORDINATOR_UNAVAILABLE))
@@ -143,7 +145,7 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
   /** Only a move removes a throttle, and it restores the minimum ISR too. */
   private static NextStep restoreSettings(
       List<Setting> settings, ClusterHealth health, FindingList found) {
-    List<Setting> lowered = settings.stream().filter(one -> one.key().isMinIsr()).toList();
+    List<Setting> lowered = settings.stream().filter(setting -> setting.key().isMinIsr()).toList();
     boolean throttled = lowered.size() < settings.size();
     boolean replicasOffline = !found.evidence(ReplicaCheck.REPLICAS_OFFLINE).isEmpty();
     if (lowered.isEmpty() || (throttled && !replicasOffline)) {
@@ -154,27 +156,27 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
     if (replicasOffline) {
       return restore.after(Stage.OFFLINE_REPLICAS, replicasOffline);
     }
-    if (lowered.stream().allMatch(one -> canNeverBeMet(one, health))) {
+    if (lowered.stream().allMatch(setting -> canNeverBeMet(setting, health))) {
       Set<String> topics = new TreeSet<>();
-      lowered.forEach(one -> topics.add(one.key().name()));
+      lowered.forEach(setting -> topics.add(setting.key().name()));
       return NextStep.repair(
           Step.KEEP_SETTINGS, new DismissRepair.Request(Unfinished.SETTINGS, topics));
     }
     List<Affected> lagging = found.evidence(ReplicaCheck.REPLICAS_OUT_OF_SYNC);
     return restore.after(
-        Stage.FOLLOWERS, lowered.stream().allMatch(one -> isNotMetYet(one, lagging)));
+        Stage.FOLLOWERS, lowered.stream().allMatch(setting -> isNotMetYet(setting, lagging)));
   }
 
   private static boolean canNeverBeMet(Setting lowered, ClusterHealth health) {
     int previous = lowered.minIsr().orElse(1);
     return health.topic(lowered.key().name()).stream()
-        .anyMatch(one -> one.neverSatisfies(previous));
+        .anyMatch(partition -> partition.neverSatisfies(previous));
   }
 
   private static boolean isNotMetYet(Setting lowered, List<Affected> lagging) {
     int previous = lowered.minIsr().orElse(1);
     return lagging.stream()
-        .filter(one -> one.id().topic().equals(lowered.key().name()))
-        .anyMatch(one -> !one.partition().satisfies(previous));
+        .filter(partition -> partition.id().topic().equals(lowered.key().name()))
+        .anyMatch(partition -> !partition.partition().satisfies(previous));
   }
 }

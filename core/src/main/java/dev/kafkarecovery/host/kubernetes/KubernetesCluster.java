@@ -107,13 +107,13 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
               .formatted(place.get(0)));
     }
     List<Distribution> wanted = new ArrayList<>(found);
-    wanted.removeIf(one -> place.size() == 2 && !one.name().equals(place.get(1)));
+    wanted.removeIf(distribution -> place.size() == 2 && !distribution.name().equals(place.get(1)));
     if (wanted.size() != 1) {
       throw new IllegalArgumentException(
           (wanted.isEmpty() ? "there is no cluster %s.".formatted(place.get(1)) : "which cluster?")
               + " Name one of "
               + found.stream()
-                  .map(one -> place.get(0) + "/" + one.name())
+                  .map(distribution -> place.get(0) + "/" + distribution.name())
                   .sorted()
                   .collect(Collectors.joining(", ")));
     }
@@ -166,7 +166,7 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
     List<PodStatus> plain =
         specs.values().stream().map(pod -> new PodStatus(pod, List.of(), now)).toList();
     List<JsonNode> events =
-        plain.stream().allMatch(one -> one.state() == NodePod.State.READY || one.held())
+        plain.stream().allMatch(status -> status.state() == NodePod.State.READY || status.held())
             ? List.of()
             : events();
     long held = plain.stream().filter(PodStatus::held).count();
@@ -361,12 +361,12 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
   public ShellCommand forward(String host, int port) {
     PodListing last = look;
     String target = "service/" + host.split("\\.", 2)[0];
-    for (Map.Entry<Integer, PodSpec> one : last.specs().entrySet()) {
-      if (one.getValue().hasAddress(host)) {
-        if (of(one.getKey()).filter(pod -> !pod.runs()).isPresent()) {
+    for (Map.Entry<Integer, PodSpec> entry : last.specs().entrySet()) {
+      if (entry.getValue().hasAddress(host)) {
+        if (of(entry.getKey()).filter(pod -> !pod.runs()).isPresent()) {
           throw HostException.refused("its container does not run");
         }
-        target = "pod/" + one.getValue().name();
+        target = "pod/" + entry.getValue().name();
       }
     }
     if (target.matches("service/[\\d:].*")) {

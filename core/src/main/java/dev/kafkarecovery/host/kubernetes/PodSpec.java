@@ -56,9 +56,9 @@ record PodSpec(JsonNode json) {
   }
 
   static Optional<JsonNode> named(JsonNode list, String name) {
-    for (JsonNode one : list) {
-      if (one.path("name").asText().equals(name)) {
-        return Optional.of(one);
+    for (JsonNode json : list) {
+      if (json.path("name").asText().equals(name)) {
+        return Optional.of(json);
       }
     }
     return Optional.empty();
@@ -72,7 +72,7 @@ record PodSpec(JsonNode json) {
       for (String variable : variables) {
         String value =
             named(container.path("env"), variable)
-                .map(one -> one.path("value").asText())
+                .map(json -> json.path("value").asText())
                 .orElse("");
         if (value.matches("\\d{1,9}")) {
           return OptionalInt.of(Integer.parseInt(value));

@@ -183,9 +183,9 @@ public record PodStatus(PodSpec pod, List<JsonNode> events, Instant now) {
 
   /** The running reader; empty if there is none. */
   String reader() {
-    for (JsonNode one : pod.json().at("/status/ephemeralContainerStatuses")) {
-      if (one.path("name").asText().startsWith(READER) && one.path("state").has("running")) {
-        return one.path("name").asText();
+    for (JsonNode json : pod.json().at("/status/ephemeralContainerStatuses")) {
+      if (json.path("name").asText().startsWith(READER) && json.path("state").has("running")) {
+        return json.path("name").asText();
       }
     }
     return "";

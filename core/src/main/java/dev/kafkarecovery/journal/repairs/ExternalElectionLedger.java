@@ -60,7 +60,9 @@ public final class ExternalElectionLedger {
   }
 
   void forget(Instant until) {
-    partitions.values().forEach(all -> all.removeIf(one -> !one.found().foundAt().isAfter(until)));
+    partitions
+        .values()
+        .forEach(all -> all.removeIf(entry -> !entry.found().foundAt().isAfter(until)));
     partitions.values().removeIf(List::isEmpty);
   }
 
@@ -74,21 +76,21 @@ public final class ExternalElectionLedger {
     for (Entry entry : entries) {
       if (entry.election().isPresent() && (unproven || entry.found().proven())) {
         all.removeIf(
-            one ->
-                one.origin() == Origin.JOURNALLED
+            election ->
+                election.origin() == Origin.JOURNALLED
                     && entry.found().elected().isPresent()
-                    && one.divergence().epoch() == entry.found().epoch());
+                    && election.divergence().epoch() == entry.found().epoch());
         all.add(entry.election().get());
       }
     }
-    all.sort(Comparator.comparingInt(one -> one.divergence().epoch()));
+    all.sort(Comparator.comparingInt(election -> election.divergence().epoch()));
     return all;
   }
 
   boolean any() {
     return partitions.values().stream()
         .flatMap(List::stream)
-        .anyMatch(one -> one.election().isPresent() && one.found().proven());
+        .anyMatch(entry -> entry.election().isPresent() && entry.found().proven());
   }
 
   /** Also those that are not proven; oldest first. */

@@ -33,7 +33,7 @@ final class RepairCodec {
     RepairChange.Journalled text =
         new RepairChange.Journalled(stored.action(), stored.subject(), stored.change());
     RepairChange what =
-        typed(text).filter(one -> one.identity().equals(text.identity())).orElse(text);
+        typed(text).filter(change -> change.identity().equals(text.identity())).orElse(text);
     return new RepairResult(
         what, stored.status(), stored.detail(), stored.detail().startsWith(MOVED_ON));
   }

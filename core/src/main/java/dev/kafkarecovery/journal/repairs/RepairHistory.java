@@ -93,19 +93,19 @@ public final class RepairHistory {
 
   public void take(RepairEvent event, Instant at, String by) {
     affected.take(event);
-    if (event instanceof RepairEvent.Diverged one) {
+    if (event instanceof RepairEvent.Diverged diverged) {
       List<Election> known =
-          elections.computeIfAbsent(one.divergence().id(), any -> new ArrayList<>(1));
-      storedGroups.remove(one.divergence().id());
-      known.removeIf(old -> old.divergence().epoch() >= one.divergence().epoch());
-      known.add(new Election(one.divergence(), at, new ArrayList<>(), Origin.JOURNALLED));
-    } else if (event instanceof RepairEvent.ExternalElectionsFound one) {
-      external.replace(one);
-    } else if (event instanceof CommitSeen one) {
+          elections.computeIfAbsent(diverged.divergence().id(), any -> new ArrayList<>(1));
+      storedGroups.remove(diverged.divergence().id());
+      known.removeIf(old -> old.divergence().epoch() >= diverged.divergence().epoch());
+      known.add(new Election(diverged.divergence(), at, new ArrayList<>(), Origin.JOURNALLED));
+    } else if (event instanceof RepairEvent.ExternalElectionsFound found) {
+      external.replace(found);
+    } else if (event instanceof CommitSeen seen) {
       // The first sighting of a commit knows of the earliest election that concerns it.
       commits.merge(
-          new CommitKey(one.group(), one.id()),
-          one,
+          new CommitKey(seen.group(), seen.id()),
+          seen,
           (old, next) ->
               old.offset() == next.offset() && old.epoch() < next.epoch()
                   ? new CommitSeen(
@@ -117,45 +117,46 @@ public final class RepairHistory {
                       old.predates() || next.predates(),
                       next.epochless())
                   : next);
-      kept.remove(new CommitKey(one.group(), one.id()));
-    } else if (event instanceof RepairEvent.CommitClosed one) {
-      CommitKey key = new CommitKey(one.group(), one.id());
+      kept.remove(new CommitKey(seen.group(), seen.id()));
+    } else if (event instanceof RepairEvent.CommitClosed closed) {
+      CommitKey key = new CommitKey(closed.group(), closed.id());
       commits.remove(key);
-      one.kept().ifPresent(commit -> kept.put(key, commit));
-    } else if (event instanceof RepairEvent.Examined one) {
-      one.partitions()
-          .forEach(id -> withUnproven(id).forEach(election -> election.examined().add(one)));
-    } else if (event instanceof RepairEvent.GroupsStored one) {
-      storedGroups.putIfAbsent(one.coordinator(), one.groups());
-    } else if (event instanceof RepairEvent.Accepted one) {
-      accepted.add(one.group());
-    } else if (event instanceof Setting one) {
-      settings.put(one.key(), one);
-    } else if (event instanceof RepairEvent.SettingClosed one) {
-      settings.remove(one.key());
-    } else if (event instanceof Moving one) {
-      moves.put(one.id(), one);
-      earlierMoves.remove(one.id());
-      reduced.remove(one.id());
+      closed.kept().ifPresent(commit -> kept.put(key, commit));
+    } else if (event instanceof RepairEvent.Examined examined) {
+      examined
+          .partitions()
+          .forEach(id -> withUnproven(id).forEach(election -> election.examined().add(examined)));
+    } else if (event instanceof RepairEvent.GroupsStored stored) {
+      storedGroups.putIfAbsent(stored.coordinator(), stored.groups());
+    } else if (event instanceof RepairEvent.Accepted acceptance) {
+      accepted.add(acceptance.group());
+    } else if (event instanceof Setting setting) {
+      settings.put(setting.key(), setting);
+    } else if (event instanceof RepairEvent.SettingClosed closed) {
+      settings.remove(closed.key());
+    } else if (event instanceof Moving moving) {
+      moves.put(moving.id(), moving);
+      earlierMoves.remove(moving.id());
+      reduced.remove(moving.id());
 
       report(
-          ReplicaMove.planned(one.id(), one.from(), one.to())
+          ReplicaMove.planned(moving.id(), moving.from(), moving.to())
               .as(RepairResult.Status.UNVERIFIED, ""),
           at,
           by);
-    } else if (event instanceof RepairEvent.MoveClosed one) {
-      moves.remove(one.id());
-    } else if (event instanceof RepairEvent.Readded one) {
-      Optional.ofNullable(recreations.remove(one.id()))
-          .ifPresent(done -> reduced.put(one.id(), done.without()));
-    } else if (event instanceof RepairEvent.Recreating one) {
-      recreations.put(one.id(), one);
-    } else if (event instanceof RepairEvent.Swapping one) {
-      swaps.put(one.id(), one);
-    } else if (event instanceof RepairEvent.Reported one) {
-      report(one.result(), at, by);
-    } else if (event instanceof RepairEvent.Checked one) {
-      checks.add(new LastCheck(at, one.findings()));
+    } else if (event instanceof RepairEvent.MoveClosed closed) {
+      moves.remove(closed.id());
+    } else if (event instanceof RepairEvent.Readded readded) {
+      Optional.ofNullable(recreations.remove(readded.id()))
+          .ifPresent(done -> reduced.put(readded.id(), done.without()));
+    } else if (event instanceof RepairEvent.Recreating recreating) {
+      recreations.put(recreating.id(), recreating);
+    } else if (event instanceof RepairEvent.Swapping swap) {
+      swaps.put(swap.id(), swap);
+    } else if (event instanceof RepairEvent.Reported reported) {
+      report(reported.result(), at, by);
+    } else if (event instanceof RepairEvent.Checked checked) {
+      checks.add(new LastCheck(at, checked.findings()));
     }
   }
 
@@ -237,7 +238,7 @@ public final class RepairHistory {
 
   /** Forgets the elections until this time. The commits that they put in doubt stay. */
   public void forgetElections(Instant until) {
-    elections.values().forEach(all -> all.removeIf(one -> !one.at().isAfter(until)));
+    elections.values().forEach(all -> all.removeIf(election -> !election.at().isAfter(until)));
     elections.values().removeIf(List::isEmpty);
     external.forget(until);
   }
@@ -294,11 +295,11 @@ public final class RepairHistory {
   /** The partitions in which an election has cut a log that was not read. */
   public Set<TopicPartition> withUnreadLogs() {
     Set<TopicPartition> ids = new HashSet<>(elections.keySet());
-    external.proven().forEach(one -> ids.add(one.id()));
+    external.proven().forEach(election -> ids.add(election.id()));
     ids.removeIf(
         id ->
             elections(id).stream()
-                .flatMap(one -> one.divergence().branches().stream())
+                .flatMap(election -> election.divergence().branches().stream())
                 .allMatch(branch -> branch.to().isPresent()));
     return ids;
   }
@@ -306,7 +307,7 @@ public final class RepairHistory {
   public Optional<Instant> lastElection() {
     Stream<Instant> journalled =
         elections.values().stream().flatMap(List::stream).map(Election::at);
-    Stream<Instant> others = external.proven().stream().flatMap(one -> one.at().stream());
+    Stream<Instant> others = external.proven().stream().flatMap(election -> election.at().stream());
     return Stream.concat(journalled, others).max(Comparator.naturalOrder());
   }
 
@@ -406,7 +407,7 @@ public final class RepairHistory {
     return swaps.isEmpty()
         ? Optional.empty()
         : Optional.ofNullable(swaps.get(partition.id()))
-            .filter(one -> List.of(one.before(), one.swapped()).contains(partition.replicas()));
+            .filter(swap -> List.of(swap.before(), swap.swapped()).contains(partition.replicas()));
   }
 
   /** The replica that was removed from this partition and not added again. */
@@ -414,7 +415,7 @@ public final class RepairHistory {
     return recreations.isEmpty()
         ? Optional.empty()
         : Optional.ofNullable(recreations.get(partition.id()))
-            .filter(one -> one.without().equals(partition.replicas()));
+            .filter(recreating -> recreating.without().equals(partition.replicas()));
   }
 
   /** Whether the last attempt at this change failed. */

@@ -36,7 +36,8 @@ public record ClusterView(
       Function<PartitionState, Optional<Boolean>> sameRecords) {
     this(
         snapshot,
-        snapshot.partitions().stream().collect(Collectors.toMap(PartitionState::id, one -> one)),
+        snapshot.partitions().stream()
+            .collect(Collectors.toMap(PartitionState::id, partition -> partition)),
         topicPolicies,
         controllers,
         sameRecords);

@@ -84,16 +84,16 @@ record FullVolume(StorageDirectory directory) implements DiskFault {
         "Enlarge the volume if you can: that needs no other step. Otherwise move these to another volume:");
     long room = space.usableBytes();
     boolean replicas = false;
-    for (Movable one : movable(evidence)) {
+    for (Movable movable : movable(evidence)) {
       if (room >= ample(space) || operations.size() == MOST_MOVES) {
         break;
       }
-      Path relative = directory.path().relativize(one.path());
+      Path relative = directory.path().relativize(movable.path());
       Path to = Path.of(directory.path().getFileName() + "." + evidence.suffix()).resolve(relative);
-      operations.add(new FileOperation.MoveOffVolume(one.path(), to, one.bytes()));
-      advice.add("- %s, %s (%s)".formatted(relative, size(one.bytes()), one.reason()));
-      room += one.bytes();
-      replicas |= one.replica();
+      operations.add(new FileOperation.MoveOffVolume(movable.path(), to, movable.bytes()));
+      advice.add("- %s, %s (%s)".formatted(relative, size(movable.bytes()), movable.reason()));
+      room += movable.bytes();
+      replicas |= movable.replica();
     }
     if (operations.isEmpty() || room < needed(evidence, space)) {
       return Fix.unclear(
@@ -131,7 +131,7 @@ record FullVolume(StorageDirectory directory) implements DiskFault {
         }
       }
     }
-    all.sort(Comparator.comparing(Movable::replica).thenComparing(one -> -one.bytes()));
+    all.sort(Comparator.comparing(Movable::replica).thenComparing(movable -> -movable.bytes()));
     return all;
   }
 

@@ -38,7 +38,7 @@ public record MissingTopicId(LogFolder folder) implements DiskFault {
       // Before Kafka 2.8 no log has the file, and with ZooKeeper that can last.
       boolean usesIds =
           !evidence.zooKeeper().orElse(true)
-              || directory.folders().stream().anyMatch(one -> one.topicId().isPresent())
+              || directory.folders().stream().anyMatch(folder -> folder.topicId().isPresent())
               || evidence.cluster().filter(MissingTopicId::hasTopicIds).isPresent();
       for (LogFolder folder : directory.folders()) {
         boolean missing =
@@ -55,7 +55,8 @@ public record MissingTopicId(LogFolder folder) implements DiskFault {
   }
 
   private static boolean hasTopicIds(ClusterView cluster) {
-    return cluster.snapshot().partitions().stream().anyMatch(one -> !one.topicId().matches("A*"));
+    return cluster.snapshot().partitions().stream()
+        .anyMatch(partition -> !partition.topicId().matches("A*"));
   }
 
   @Override

@@ -42,7 +42,7 @@ record Ownership(ProbeInput evidence, StorageDirectory directory) {
             .orElse(Set.of());
     boolean metadataMatches =
         cluster.snapshot().partitions().stream()
-            .anyMatch(one -> inMetadata.contains(one.topicId()));
+            .anyMatch(partition -> inMetadata.contains(partition.topicId()));
     boolean proven =
         (hasLogs || hasMetadata) && (!hasLogs || logsMatch) && (!hasMetadata || metadataMatches);
     return proven ? Optional.of(cluster.snapshot().clusterId()) : Optional.empty();
@@ -94,7 +94,7 @@ record Ownership(ProbeInput evidence, StorageDirectory directory) {
       return true;
     }
     return owners.stream()
-        .allMatch(other -> partitions.stream().anyMatch(one -> aheadOf(one, other)));
+        .allMatch(other -> partitions.stream().anyMatch(partition -> aheadOf(partition, other)));
   }
 
   /** Whether the node would lead with none of these logs, or one of those was written to lately. */

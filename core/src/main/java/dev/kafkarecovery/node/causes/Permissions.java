@@ -93,7 +93,7 @@ record Permissions(Path path, long user, Path denied, int count, List<FileOperat
           owner != user
               && denies(folder.stat(), "")
               && folder.files().values().stream()
-                  .allMatch(one -> one.owner() == owner && !one.directory());
+                  .allMatch(stat -> stat.owner() == owner && !stat.directory());
       if (whole) {
         operations.add(
             new FileOperation.ChangeOwner(folder.path(), /* withFiles= */ true, owner, user));

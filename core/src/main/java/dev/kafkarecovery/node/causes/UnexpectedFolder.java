@@ -109,7 +109,7 @@ record UnexpectedFolder(StorageDirectory directory, String name) implements Disk
           .cluster()
           .get()
           .partitionOf(log)
-          .flatMap(one -> one.replica(evidence.node()))
+          .flatMap(partition -> partition.replica(evidence.node()))
           .isPresent();
     }
     return log.topicId().isPresent()

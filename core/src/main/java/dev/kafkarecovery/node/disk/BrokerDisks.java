@@ -237,7 +237,8 @@ public final class BrokerDisks {
     view.mislabelled = mislabelled;
     byBroker.forEach(
         (broker, disks) -> {
-          boolean sameCluster = disks.all.disks().stream().allMatch(one -> belongs(one, clusterId));
+          boolean sameCluster =
+              disks.all.disks().stream().allMatch(brokerDisk -> belongs(brokerDisk, clusterId));
           if (!disks.outdated && sameCluster && disksWith(LastUse.OUTDATED, disks).isEmpty()) {
             view.byBroker.put(broker, new Disks(disks.all));
           }
@@ -275,7 +276,7 @@ public final class BrokerDisks {
   /** Whether {@link #locate} could use the log directories of the live brokers. */
   public boolean wantsHint(Collection<Broker> brokers) {
     return finder.lacksHint()
-        && brokers.stream().anyMatch(one -> !one.live() && finder.hasShell(one.id()));
+        && brokers.stream().anyMatch(broker -> !broker.live() && finder.hasShell(broker.id()));
   }
 
   /** What running nodes have shown of their paths. */
@@ -668,11 +669,11 @@ public final class BrokerDisks {
             disks.read(partitions, hints);
           }
         });
-    for (Map.Entry<Integer, Disks> one : List.copyOf(stopped.entrySet())) {
-      int broker = one.getKey();
+    for (Map.Entry<Integer, Disks> entry : List.copyOf(stopped.entrySet())) {
+      int broker = entry.getKey();
       try {
-        long left = one.getValue().hangs ? 0 : end.remainingMs();
-        one.getValue().reading.get(left, TimeUnit.MILLISECONDS);
+        long left = entry.getValue().hangs ? 0 : end.remainingMs();
+        entry.getValue().reading.get(left, TimeUnit.MILLISECONDS);
       } catch (TimeoutException e) {
         // What was read of it counts.
         gaps.add(gap(broker, "it is not responding"));
@@ -682,9 +683,9 @@ public final class BrokerDisks {
             gap(broker, Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse("")));
         stopped.remove(broker);
       }
-      gaps.addAll(gaps(MissingEvidence.Kind.LOG_DIRS, broker, one.getValue().all.damage()));
-      gaps.addAll(gaps(MissingEvidence.Kind.LOG_FILE, broker, one.getValue().all.ignored()));
-      if (!acceptGuessed(broker, one.getValue(), partitions, gaps)) {
+      gaps.addAll(gaps(MissingEvidence.Kind.LOG_DIRS, broker, entry.getValue().all.damage()));
+      gaps.addAll(gaps(MissingEvidence.Kind.LOG_FILE, broker, entry.getValue().all.ignored()));
+      if (!acceptGuessed(broker, entry.getValue(), partitions, gaps)) {
         stopped.remove(broker);
       }
     }
@@ -712,7 +713,8 @@ public final class BrokerDisks {
       return false;
     }
     boolean decidesLoss =
-        partitions.stream().anyMatch(one -> one.offline() && one.lastInSync().contains(broker));
+        partitions.stream()
+            .anyMatch(partition -> partition.offline() && partition.lastInSync().contains(broker));
     disks.unconfirmed =
         disksWith(LastUse.CONFIRMED, disks).isEmpty()
             && !disksWith(LastUse.UNKNOWN, disks).isEmpty();

@@ -23,16 +23,16 @@ record DirectoryCheckpoints(
 
   /** Whether the directory held this partition when a checkpoint was last written. */
   boolean list(TopicPartition id) {
-    return all().anyMatch(one -> one.offset(id).isPresent());
+    return all().anyMatch(checkpoint -> checkpoint.offset(id).isPresent());
   }
 
   /** True if they say nothing about which partitions the directory held. */
   boolean blank() {
-    return all().allMatch(one -> one.offsets().isEmpty());
+    return all().allMatch(checkpoint -> checkpoint.offsets().isEmpty());
   }
 
   Stream<String> faults() {
-    return all().flatMap(one -> one.fault().stream());
+    return all().flatMap(checkpoint -> checkpoint.fault().stream());
   }
 
   private Stream<Checkpoint> all() {

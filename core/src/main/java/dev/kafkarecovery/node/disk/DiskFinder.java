@@ -207,7 +207,7 @@ final class DiskFinder {
       all = survey(host, patterns);
       found =
           all.entrySet().stream()
-              .filter(one -> one.getValue() == id)
+              .filter(entry -> entry.getValue() == id)
               .map(Map.Entry::getKey)
               .toList();
     }
@@ -234,7 +234,9 @@ final class DiskFinder {
                   all.entrySet().stream()
                       .findFirst()
                       .map(
-                          one -> " (%s belongs to node %d)".formatted(one.getKey(), one.getValue()))
+                          entry ->
+                              " (%s belongs to node %d)"
+                                  .formatted(entry.getKey(), entry.getValue()))
                       .orElse(""),
                   id);
     }
@@ -337,7 +339,7 @@ final class DiskFinder {
     for (Path file : host.existing(files)) {
       NodeConfig.read(host, file)
           .ifPresent(
-              config -> config.directories().forEach(one -> directories.add(one.toString())));
+              config -> config.directories().forEach(path -> directories.add(path.toString())));
     }
     return directories;
   }
@@ -377,10 +379,10 @@ final class DiskFinder {
    * Before Kafka 4.0, and without a cluster, the metadata does not name a stopped broker's host.
    */
   private ShellHost amongBootstrapHosts(ShellCommand command, int broker, List<String> patterns) {
-    for (Map.Entry<String, CompletableFuture<Set<Integer>>> one :
+    for (Map.Entry<String, CompletableFuture<Set<Integer>>> entry :
         surveyAll(command, broker, patterns).entrySet()) {
-      if (one.getValue().exceptionally(failure -> Set.of()).join().contains(broker)) {
-        return shells.host(command.of(broker, one.getKey()));
+      if (entry.getValue().exceptionally(failure -> Set.of()).join().contains(broker)) {
+        return shells.host(command.of(broker, entry.getKey()));
       }
     }
     throw new HostException(

@@ -104,9 +104,10 @@ public final class KnownPaths {
 
   private synchronized Map<Integer, ClusterPaths.Node> take(List<KafkaProcess> processes) {
     List<KafkaProcess> own = new ArrayList<>(processes);
-    own.removeIf(one -> !answered.isEmpty() && !one.clusterId().equals(answered));
+    own.removeIf(process -> !answered.isEmpty() && !process.clusterId().equals(answered));
     boolean severalClusters = own.stream().map(KafkaProcess::clusterId).distinct().count() > 1;
-    boolean repeatedId = own.stream().map(one -> one.paths().id()).distinct().count() < own.size();
+    boolean repeatedId =
+        own.stream().map(process -> process.paths().id()).distinct().count() < own.size();
     if (severalClusters || repeatedId) {
       return Map.of();
     }

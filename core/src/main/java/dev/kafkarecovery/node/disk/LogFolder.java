@@ -91,13 +91,13 @@ public record LogFolder(Path path, Host.Stat stat, Map<String, Host.Stat> files,
     return true;
   }
 
-  static boolean sameFile(Host.@Nullable Stat one, Host.@Nullable Stat other) {
-    if (one == null || other == null) {
-      return one == null && other == null;
+  static boolean sameFile(Host.@Nullable Stat stat, Host.@Nullable Stat other) {
+    if (stat == null || other == null) {
+      return stat == null && other == null;
     }
-    return one.inode() == other.inode()
-        && one.size() == other.size()
-        && one.modified().equals(other.modified());
+    return stat.inode() == other.inode()
+        && stat.size() == other.size()
+        && stat.modified().equals(other.modified());
   }
 
   public String name() {

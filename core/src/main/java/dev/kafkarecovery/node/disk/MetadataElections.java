@@ -95,7 +95,7 @@ public final class MetadataElections {
     found.names.keySet().forEach(id -> ids.put(id.toString(), id));
     if (problem.isEmpty()
         && !cluster.isEmpty()
-        && cluster.stream().noneMatch(one -> ids.containsKey(one.topicId()))) {
+        && cluster.stream().noneMatch(partition -> ids.containsKey(partition.topicId()))) {
       return ElectionTraces.of(
           Searched.failed(
               Source.METADATA_LOG,
@@ -105,11 +105,13 @@ public final class MetadataElections {
                   : "it has none of this cluster's topics"));
     }
     boolean behind = false;
-    for (PartitionHealth one : cluster) {
+    for (PartitionHealth partition : cluster) {
       Partition logged =
           found.partitions.get(
-              new Key(ids.getOrDefault(one.topicId(), Uuid.ZERO_UUID), one.id().partition()));
-      behind |= one.leaderEpoch() > (logged == null ? 0 : logged.epoch);
+              new Key(
+                  ids.getOrDefault(partition.topicId(), Uuid.ZERO_UUID),
+                  partition.id().partition()));
+      behind |= partition.leaderEpoch() > (logged == null ? 0 : logged.epoch);
     }
     boolean sinceCreation = scan.snapshotOffset() == 0 && problem.isEmpty() && !behind;
     Optional<Time> until = behind ? time(found.last).or(() -> time(0)) : Optional.empty();

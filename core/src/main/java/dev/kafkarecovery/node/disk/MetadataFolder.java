@@ -51,7 +51,10 @@ public record MetadataFolder(
             Optional.of(
                 new Election(Integer.parseInt(epoch.group(1)), LEADER.matcher(state).find()));
       }
-      VOTER.matcher(state).results().forEach(one -> voters.put(Integer.valueOf(one.group(1)), ""));
+      VOTER
+          .matcher(state)
+          .results()
+          .forEach(match -> voters.put(Integer.valueOf(match.group(1)), ""));
     }
     Optional<MetadataLog.Content> content = scan.content().asOptional();
     content.ifPresent(

@@ -226,11 +226,11 @@ final class MetadataLogScan {
         voter.endpoints().stream()
             .findFirst()
             .ifPresent(
-                one ->
+                endpoint ->
                     addresses.put(
                         voter.voterId(),
-                        (one.host().contains(":") ? "[%s]:%d" : "%s:%d")
-                            .formatted(one.host(), one.port())));
+                        (endpoint.host().contains(":") ? "[%s]:%d" : "%s:%d")
+                            .formatted(endpoint.host(), endpoint.port())));
       }
     }
   }

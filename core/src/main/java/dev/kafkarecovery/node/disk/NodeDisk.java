@@ -95,8 +95,8 @@ public record NodeDisk(
   /** The directory that is or contains this path. */
   public Optional<StorageDirectory> directoryOf(Path path) {
     return directories.stream()
-        .filter(one -> path.startsWith(one.path()))
-        .max(Comparator.comparingInt(one -> one.path().getNameCount()));
+        .filter(directory -> path.startsWith(directory.path()))
+        .max(Comparator.comparingInt(directory -> directory.path().getNameCount()));
   }
 
   /**
@@ -126,7 +126,7 @@ public record NodeDisk(
   /** Why directories or files could not be read. */
   public List<String> unread() {
     List<String> all = new ArrayList<>(unreadable);
-    directories.forEach(one -> all.addAll(one.unread()));
+    directories.forEach(directory -> all.addAll(directory.unread()));
     return all;
   }
 
@@ -151,7 +151,7 @@ public record NodeDisk(
 
   /** Its metadata log; the first, if it has several. */
   public Optional<MetadataFolder> metadata() {
-    return directories.stream().flatMap(one -> one.metadata().stream()).findFirst();
+    return directories.stream().flatMap(directory -> directory.metadata().stream()).findFirst();
   }
 
   /** The current logs of a partition: more than one only if it is in several directories. */
@@ -170,7 +170,9 @@ public record NodeDisk(
   public Set<TopicPartition> partitions() {
     Set<TopicPartition> partitions = new HashSet<>();
     for (StorageDirectory directory : directories) {
-      directory.folders().forEach(one -> one.diskLog().ifPresent(log -> partitions.add(log.id())));
+      directory
+          .folders()
+          .forEach(folder -> folder.diskLog().ifPresent(log -> partitions.add(log.id())));
     }
     return partitions;
   }
@@ -217,7 +219,7 @@ public record NodeDisk(
   StoppedBroker stopped() {
     return new StoppedBroker(
         directories.stream()
-            .filter(one -> !one.onlyMetadata())
+            .filter(directory -> !directory.onlyMetadata())
             .map(StorageDirectory::asDisk)
             .toList());
   }
@@ -305,7 +307,7 @@ public record NodeDisk(
    */
   public List<LogFolder> logsIn(Path folder) throws IOException {
     List<LogFolder> found = new ArrayList<>();
-    Host view = directoryOf(folder).map(one -> one.file().host()).orElse(host);
+    Host view = directoryOf(folder).map(directory -> directory.file().host()).orElse(host);
     collect(new DiskFile(view, folder), NESTING, found);
     return found;
   }
@@ -322,7 +324,9 @@ public record NodeDisk(
           new LogFolder.Content(
               id,
               id.map(
-                  one -> new DiskLog(one, folder, DiskLog.Role.CURRENT, DirectoryCheckpoints.NONE)),
+                  partition ->
+                      new DiskLog(
+                          partition, folder, DiskLog.Role.CURRENT, DirectoryCheckpoints.NONE)),
               files);
       content.read(folder, files);
       found.add(new LogFolder(folder.path(), folder.stat(), files, content));
@@ -340,7 +344,8 @@ public record NodeDisk(
   /** The offsets in a file that begins with a batch of records; empty for any other file. */
   public Optional<Offsets> recordsIn(Path path) throws IOException {
     DiskFile file =
-        new DiskFile(directoryOf(path).map(one -> one.file().host()).orElse(host), path);
+        new DiskFile(
+            directoryOf(path).map(directory -> directory.file().host()).orElse(host), path);
     byte[] head = file.host().head(path, Long.BYTES);
     if (head.length < Long.BYTES || head[0] != 0) {
       return Optional.empty();

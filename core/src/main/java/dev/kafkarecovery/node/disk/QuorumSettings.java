@@ -33,7 +33,7 @@ public record QuorumSettings(
     VOTER
         .matcher(settings.getProperty(VOTERS, ""))
         .results()
-        .forEach(one -> voters.put(Integer.valueOf(one.group(1)), one.group(2)));
+        .forEach(match -> voters.put(Integer.valueOf(match.group(1)), match.group(2)));
     List<String> names =
         List.of(
             settings
@@ -54,7 +54,7 @@ public record QuorumSettings(
     return LISTENER
         .matcher(listeners)
         .results()
-        .filter(one -> names.contains(one.group(1).toUpperCase(Locale.ROOT)))
+        .filter(match -> names.contains(match.group(1).toUpperCase(Locale.ROOT)))
         .map(MatchResult::group)
         .toList();
   }

@@ -26,7 +26,9 @@ record StoppedBroker(List<BrokerDisk> disks) {
   /** With one more directory; one that is given twice counts once. */
   StoppedBroker with(BrokerDisk disk) {
     return new StoppedBroker(
-        Stream.concat(disks.stream().filter(one -> !one.key().equals(disk.key())), Stream.of(disk))
+        Stream.concat(
+                disks.stream().filter(brokerDisk -> !brokerDisk.key().equals(disk.key())),
+                Stream.of(disk))
             .toList());
   }
 

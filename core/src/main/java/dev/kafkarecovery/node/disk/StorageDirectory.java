@@ -143,7 +143,8 @@ public final class StorageDirectory {
       }
     }
     Host host = directory.host();
-    host.batch(fresh, one -> one.content().read(new DiskFile(host, one.path()), one.files()));
+    host.batch(
+        fresh, folder -> folder.content().read(new DiskFile(host, folder.path()), folder.files()));
     for (LogFolder folder : fresh) {
       if (!folder.unread().isEmpty()) {
         unread.add(folder.unread());
@@ -160,7 +161,7 @@ public final class StorageDirectory {
             ? Optional.of(shared)
             : DiskLog.in(folder, checkpoints);
     return new LogFolder.Content(
-        log.filter(one -> one.role() == DiskLog.Role.CURRENT).map(DiskLog::id), log, files);
+        log.filter(diskLog -> diskLog.role() == DiskLog.Role.CURRENT).map(DiskLog::id), log, files);
   }
 
   private Optional<MetadataFolder> readMetadata(Optional<StorageDirectory> previous) {
@@ -168,7 +169,8 @@ public final class StorageDirectory {
     if (folder == null) {
       return Optional.empty();
     }
-    LogFolder before = previous.map(one -> one.folders.get(MetadataFolder.NAME)).orElse(null);
+    LogFolder before =
+        previous.map(directory -> directory.folders.get(MetadataFolder.NAME)).orElse(null);
     if (before != null
         && previous.orElseThrow().metadata.isPresent()
         && LogFolder.sameFiles(before.files(), folder.files())) {

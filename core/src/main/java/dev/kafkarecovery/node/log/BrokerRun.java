@@ -122,7 +122,7 @@ public final class BrokerRun {
       stage = next;
       carryOn();
       if (!dead) {
-        signs.values().removeIf(one -> one.fault().weight() != Cause.Weight.LASTING);
+        signs.values().removeIf(sighting -> sighting.fault().weight() != Cause.Weight.LASTING);
       }
       if (next == Stage.STARTED) {
         errors.clear();
@@ -240,7 +240,8 @@ public final class BrokerRun {
   }
 
   void recovering(String path, TopicPartition id, long baseOffset, double second) {
-    Optional.ofNullable(directories.get(path)).ifPresent(one -> one.pace.segment(second));
+    Optional.ofNullable(directories.get(path))
+        .ifPresent(directory -> directory.pace.segment(second));
     if (segments.size() < MOST_SEGMENTS) {
       segments.put(id, baseOffset);
     }
@@ -273,7 +274,7 @@ public final class BrokerRun {
     if (dead() && second - died > 5 && !signs.isEmpty()) {
       return;
     }
-    signs.values().removeIf(one -> !dead() && second - one.second() > HEALED);
+    signs.values().removeIf(sighting -> !dead() && second - sighting.second() > HEALED);
     String key = fault.cause() + " " + fault.weight() + " " + fault.path();
     if (signs.size() < MOST_SIGNS || signs.containsKey(key)) {
       boolean mild = warning && !fault.retried() && !fault.cause().is(Trait.HARMFUL_START);
@@ -313,8 +314,8 @@ public final class BrokerRun {
     boolean outOfMemory =
         stage != Stage.STARTED
             && recent()
-                .filter(one -> one.fault().cause().is(Trait.ENDS_SILENTLY))
-                .anyMatch(one -> !beforeKafka() || last - one.second() < 1);
+                .filter(sighting -> sighting.fault().cause().is(Trait.ENDS_SILENTLY))
+                .anyMatch(sighting -> !beforeKafka() || last - sighting.second() < 1);
     if (!dead() && !outOfMemory) {
       return List.of();
     }
@@ -335,7 +336,7 @@ public final class BrokerRun {
     return shown(
         StartSigns.causes(
             recent()
-                .filter(one -> !one.fault().retried() || stuck(one))
+                .filter(sighting -> !sighting.fault().retried() || stuck(sighting))
                 .map(Sighting::fault)
                 .toList()));
   }
@@ -349,15 +350,17 @@ public final class BrokerRun {
     double end = dead ? died : last;
     return signs.values().stream()
         .filter(sighting -> controller || !sighting.fault().cause().is(Trait.OF_CONTROLLER))
-        .filter(one -> end - one.second() <= (one.warning() ? WARNING_HEALED : HEALED))
         .filter(
-            one ->
-                one.fault().weight() != Cause.Weight.INCIDENTAL || errors.explains(one.message()));
+            sighting -> end - sighting.second() <= (sighting.warning() ? WARNING_HEALED : HEALED))
+        .filter(
+            sighting ->
+                sighting.fault().weight() != Cause.Weight.INCIDENTAL
+                    || errors.explains(sighting.message()));
   }
 
   /** Whether it has logged a cause that needs no fatal message to count. */
   boolean hasLastingSign() {
-    return recent().anyMatch(one -> one.fault().weight() == Cause.Weight.LASTING);
+    return recent().anyMatch(sighting -> sighting.fault().weight() == Cause.Weight.LASTING);
   }
 
   private List<StartFault> shown(List<LoggedFault> causes) {
@@ -376,7 +379,7 @@ public final class BrokerRun {
   public Set<Cause> stuckOn() {
     Set<Cause> causes = new HashSet<>();
     if (stage.compareTo(Stage.LOADING) < 0 && !ending()) {
-      signs.values().forEach(one -> causes.add(one.fault().cause()));
+      signs.values().forEach(sighting -> causes.add(sighting.fault().cause()));
     }
     return causes;
   }
@@ -402,7 +405,8 @@ public final class BrokerRun {
   }
 
   boolean failedOn(Cause cause) {
-    return dead() && signs.values().stream().anyMatch(one -> one.fault().cause().equals(cause));
+    return dead()
+        && signs.values().stream().anyMatch(sighting -> sighting.fault().cause().equals(cause));
   }
 
   /** It began to load its logs, and neither finished nor gave a reason. */

@@ -114,8 +114,8 @@ public final class ElectionTraceReader implements ElectionSources {
   @Override
   public synchronized ElectionTraces read(ClusterHealth health) throws InterruptedException {
     long leaderships = 0;
-    for (PartitionHealth one : health.partitions().values()) {
-      leaderships = 31 * leaderships + 1_000L * one.leaderEpoch() + one.isr().size();
+    for (PartitionHealth partition : health.partitions().values()) {
+      leaderships = 31 * leaderships + 1_000L * partition.leaderEpoch() + partition.isr().size();
     }
     List<Object> state =
         List.of(
@@ -200,7 +200,11 @@ public final class ElectionTraceReader implements ElectionSources {
     ElectionTraces found = await(named);
     List<Broker> reachable =
         health.cluster().brokers().stream()
-            .filter(one -> one.live() && !health.silent().contains(one.id()) && hasShell(one.id()))
+            .filter(
+                broker ->
+                    broker.live()
+                        && !health.silent().contains(broker.id())
+                        && hasShell(broker.id()))
             .limit(BROKERS_TRIED)
             .toList();
     for (Broker broker : reachable) {
@@ -265,7 +269,8 @@ public final class ElectionTraceReader implements ElectionSources {
           found
               .asOptional()
               .ifPresent(
-                  one -> parts.add(new ElectionTraces(one.elections(), List.of(), List.of())));
+                  traces ->
+                      parts.add(new ElectionTraces(traces.elections(), List.of(), List.of())));
         }
       }
     } catch (IOException e) {

@@ -186,7 +186,7 @@ final class ErrorLines {
     Optional<LoggedFault> sign = indexRebuilt ? Optional.empty() : StartSigns.in(line);
     boolean beforeKafka =
         line.containsAny(NOT_LAUNCHED)
-            || sign.filter(one -> one.cause().is(Trait.BEFORE_KAFKA)).isPresent();
+            || sign.filter(fault -> fault.cause().is(Trait.BEFORE_KAFKA)).isPresent();
     boolean fatal =
         beforeKafka
             || line.containsAny(FATAL)
@@ -194,7 +194,7 @@ final class ErrorLines {
     boolean error =
         fatal
             || List.of("ERROR", "FATAL", "SEVERE").contains(level)
-            || sign.filter(one -> one.weight() == Cause.Weight.LASTING).isPresent()
+            || sign.filter(fault -> fault.weight() == Cause.Weight.LASTING).isPresent()
             || (level.isEmpty()
                 && (!exception.isEmpty() || sign.isPresent() || COMPLAINT.matcher(text).find()));
     if (!level.isEmpty() || fatal || (error && !continued)) {

@@ -100,7 +100,7 @@ final class LogCommand implements LogFeed {
             ? Optional.of(output)
             : previous;
     Optional<String> failure =
-        shown.filter(one -> !one.hasLog()).flatMap(one -> one.process.failure());
+        shown.filter(output -> !output.hasLog()).flatMap(output -> output.process.failure());
     if (failure.isPresent()) {
       throw new IOException("its log command " + failure.get());
     }

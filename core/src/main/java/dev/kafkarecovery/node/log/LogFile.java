@@ -98,7 +98,8 @@ final class LogFile implements LogFeed {
         log.nextFile();
         feed(piece, stat);
       }
-      if (log.whole() || pieces.stream().mapToLong(one -> one.to() - one.from()).sum() < window) {
+      if (log.whole()
+          || pieces.stream().mapToLong(piece -> piece.to() - piece.from()).sum() < window) {
         return;
       }
     }
@@ -173,9 +174,10 @@ final class LogFile implements LogFeed {
           .list(Objects.requireNonNullElse(file.getParent(), Path.of(".")))
           .entrySet()
           .stream()
-          .filter(one -> name.matcher(one.getKey()).matches() && !one.getValue().directory())
+          .filter(entry -> name.matcher(entry.getKey()).matches() && !entry.getValue().directory())
           .sorted(
-              Comparator.comparing((Map.Entry<String, Host.Stat> one) -> one.getValue().modified())
+              Comparator.comparing(
+                      (Map.Entry<String, Host.Stat> entry) -> entry.getValue().modified())
                   .reversed())
           .toList();
     } catch (IOException e) {

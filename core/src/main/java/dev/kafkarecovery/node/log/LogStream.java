@@ -142,7 +142,7 @@ final class LogStream implements LogFeed {
     }
     // A broker that logs without a pause has reached the present by its timestamps, or by its pace.
     boolean followed = Ticker.SYSTEM.since(beganNanos).compareTo(PAUSE) > 0;
-    current |= followed && age.filter(one -> one.compareTo(PAUSE) < 0).isPresent();
+    current |= followed && age.filter(duration -> duration.compareTo(PAUSE) < 0).isPresent();
     current |= lastNanos.isPresent() && Ticker.SYSTEM.since(burstNanos).compareTo(TRICKLE) > 0;
     Duration silence = age.filter(older -> older.compareTo(waited) > 0).orElse(waited);
     return current ? Optional.of(new Reading(logs, silence)) : Optional.empty();

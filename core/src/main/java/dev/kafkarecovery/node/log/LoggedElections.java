@@ -161,7 +161,7 @@ final class LoggedElections {
   private static List<Integer> before(String field, String changes) {
     Matcher list = Pattern.compile("\\b" + field + ": \\[([\\d, ]*)] ->").matcher(changes);
     return list.find()
-        ? NUMBER.matcher(list.group(1)).results().map(one -> number(one, 0)).toList()
+        ? NUMBER.matcher(list.group(1)).results().map(match -> number(match, 0)).toList()
         : List.of();
   }
 
@@ -219,18 +219,18 @@ final class LoggedElections {
    */
   ElectionTraces traces(int node, boolean own) {
     List<Truncated> removed = new ArrayList<>();
-    for (Truncated one : own ? truncations : List.<Truncated>of()) {
-      if (one.to() > one.from()) {
+    for (Truncated truncation : own ? truncations : List.<Truncated>of()) {
+      if (truncation.to() > truncation.from()) {
         removed.add(
             new Truncated(
-                one.id(),
-                one.topicId(),
+                truncation.id(),
+                truncation.topicId(),
                 node,
-                one.epoch(),
-                one.from(),
-                one.to(),
-                one.committed(),
-                one.at()));
+                truncation.epoch(),
+                truncation.from(),
+                truncation.to(),
+                truncation.committed(),
+                truncation.at()));
       }
     }
     String problem = "";

@@ -28,7 +28,7 @@ final class RunErrors {
   /** A line of a message that reports an error. */
   void add(long number, String line, String exception, boolean warning, double second) {
     onlyWarnings &= warning;
-    Optional<Message> same = last.filter(one -> one.number() == number);
+    Optional<Message> same = last.filter(message -> message.number() == number);
     boolean explained = fatal.isPresent() && !fatal.get().rootCause().isEmpty();
     boolean duringShutdown = fatal.isPresent() && (explained || second - fatal.get().second() > 1);
     if (same.isEmpty() && duringShutdown) {
@@ -39,15 +39,15 @@ final class RunErrors {
     if (!root.isEmpty()) {
       lastWithCause = last;
     }
-    if (fatal.filter(one -> one.number() == number).isPresent()) {
+    if (fatal.filter(message -> message.number() == number).isPresent()) {
       fatal = Optional.of(new Message(number, fatal.get().line(), root, fatal.get().second()));
     }
   }
 
   /** The first message that says that the process gives up. Its lines are added afterwards. */
   void giveUp(long number, String line, double second) {
-    if (lastWithCause.filter(one -> second - one.second() <= RECENT).isEmpty()) {
-      lastWithCause = last.filter(one -> second - one.second() <= RECENT);
+    if (lastWithCause.filter(message -> second - message.second() <= RECENT).isEmpty()) {
+      lastWithCause = last.filter(message -> second - message.second() <= RECENT);
     }
     fatal = Optional.of(new Message(number, line, "", second));
   }
@@ -71,30 +71,30 @@ final class RunErrors {
   private Optional<Message> explanation() {
     if (fatal.isPresent()) {
       return fatal
-          .filter(one -> !one.rootCause().isEmpty())
+          .filter(message -> !message.rootCause().isEmpty())
           .or(() -> lastWithCause)
           .or(() -> fatal);
     }
     double newest = last.map(Message::second).orElse(0.0);
-    return lastWithCause.filter(one -> newest - one.second() <= RECENT).or(() -> last);
+    return lastWithCause.filter(message -> newest - message.second() <= RECENT).or(() -> last);
   }
 
   boolean hasRootCause() {
-    return explanation().filter(one -> !one.rootCause().isEmpty()).isPresent();
+    return explanation().filter(message -> !message.rootCause().isEmpty()).isPresent();
   }
 
   /** Whether that message is the fatal one, the last error, or the error that explains them. */
   boolean explains(long number) {
     return Stream.of(explanation(), fatal.or(() -> last))
         .flatMap(Optional::stream)
-        .anyMatch(one -> one.number() == number);
+        .anyMatch(message -> message.number() == number);
   }
 
   /** The root cause, its message and the fatal message, as they may be shown; empty if none. */
   String shown() {
     List<String> lines = new ArrayList<>();
-    explanation().ifPresent(one -> lines.addAll(List.of(one.rootCause(), one.line())));
-    fatal.ifPresent(one -> lines.add(one.line()));
+    explanation().ifPresent(message -> lines.addAll(List.of(message.rootCause(), message.line())));
+    fatal.ifPresent(message -> lines.add(message.line()));
     Set<String> shown = new LinkedHashSet<>();
     for (String line : lines) {
       boolean repeatsRootCause =

@@ -73,7 +73,7 @@ public final class LoadingRate {
       return Observed.unknown(Reason.RECOVERING, stuck);
     }
     List<Reading> comparable =
-        readings.stream().filter(one -> one.countsBytes() == last.countsBytes()).toList();
+        readings.stream().filter(reading -> reading.countsBytes() == last.countsBytes()).toList();
     Reading first = comparable.get(0);
     int loaded = first.logs() - last.logs();
     double seconds = last.second() - first.second();

@@ -222,13 +222,13 @@ public final class RecoveryWatch implements AutoCloseable {
   }
 
   private static <T> Observed<T> both(Observed<T> answer, Observed<T> next) {
-    Unknown<T> one = answer.why().orElseThrow();
+    Unknown<T> unknown = answer.why().orElseThrow();
     Unknown<T> other = next.why().orElseThrow();
     // One closed port does not show that the broker is down while another source gives an error.
     boolean saysLess =
         other.reason() == Reason.NOT_REQUESTED || other.reason() == Reason.UNREACHABLE;
     return Observed.unknown(
-        saysLess ? one.reason() : other.reason(), one.detail() + "; " + other.detail());
+        saysLess ? unknown.reason() : other.reason(), unknown.detail() + "; " + other.detail());
   }
 
   private static void note(Watched watched, Broker broker, Observed<RecoveryGauges> answer) {

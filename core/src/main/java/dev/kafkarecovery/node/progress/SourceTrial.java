@@ -37,7 +37,7 @@ public record SourceTrial(
   public boolean works() {
     return addresses.kind().gauges()
         ? anyState(readings)
-        : readings.stream().anyMatch(one -> !one.sourceFailed() || one.silent());
+        : readings.stream().anyMatch(node -> !node.sourceFailed() || node.silent());
   }
 
   /** Takes a first reading of logs or disks, and closes the inspector. */
@@ -48,23 +48,28 @@ public record SourceTrial(
       watch.watch(
           brokers.stream()
               .map(
-                  one ->
-                      new Broker(one.id(), one.host(), one.port(), one.rack(), Broker.State.FENCED))
+                  broker ->
+                      new Broker(
+                          broker.id(),
+                          broker.host(),
+                          broker.port(),
+                          broker.rack(),
+                          Broker.State.FENCED))
               .toList());
       return new SourceTrial(
           addresses,
-          watch.await(one -> !one.start().pending(), LIMIT).values().stream()
+          watch.await(node -> !node.start().pending(), LIMIT).values().stream()
               .filter(
-                  one ->
-                      !one.start().pending()
-                          && !(one.timeLeft().isUnknown(Reason.NOT_REQUESTED)
-                              && one.start().equals(BrokerStart.NONE)))
+                  node ->
+                      !node.start().pending()
+                          && !(node.timeLeft().isUnknown(Reason.NOT_REQUESTED)
+                              && node.start().equals(BrokerStart.NONE)))
               .toList());
     }
   }
 
   private static boolean anyState(Collection<BrokerRecovery> readings) {
-    return readings.stream().anyMatch(one -> one.state() != BrokerRecovery.State.UNKNOWN);
+    return readings.stream().anyMatch(node -> node.state() != BrokerRecovery.State.UNKNOWN);
   }
 
   /** Tries all candidates at once. Returns the first that works, or else every failure. */
@@ -74,9 +79,9 @@ public record SourceTrial(
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
       CompletionService<SourceTrial> trials = new ExecutorCompletionService<>(threads);
-      for (Map.Entry<SourceAddresses, RecoverySource> one : candidates.entrySet()) {
+      for (Map.Entry<SourceAddresses, RecoverySource> entry : candidates.entrySet()) {
         var unused =
-            trials.submit(() -> new SourceTrial(one.getKey(), read(one.getValue(), brokers)));
+            trials.submit(() -> new SourceTrial(entry.getKey(), read(entry.getValue(), brokers)));
       }
       List<SourceTrial> failed = new ArrayList<>();
       while (failed.size() < candidates.size()) {
@@ -103,18 +108,22 @@ public record SourceTrial(
       watch.watch(
           brokers.stream()
               .map(
-                  one ->
-                      one.live()
+                  broker ->
+                      broker.live()
                           ? new Broker(
-                              one.id(), one.host(), one.port(), one.rack(), Broker.State.FENCED)
-                          : one)
+                              broker.id(),
+                              broker.host(),
+                              broker.port(),
+                              broker.rack(),
+                              Broker.State.FENCED)
+                          : broker)
               .toList());
       Collection<BrokerRecovery> readings;
       do {
         readings = watch.await(any -> true, STRAGGLERS).values();
       } while (readings.size() < brokers.size() && !anyState(readings));
       return readings.stream()
-          .filter(one -> !one.timeLeft().isUnknown(Reason.NOT_REQUESTED))
+          .filter(node -> !node.timeLeft().isUnknown(Reason.NOT_REQUESTED))
           .toList();
     }
   }

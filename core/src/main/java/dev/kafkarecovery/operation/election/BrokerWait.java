@@ -44,7 +44,9 @@ public record BrokerWait(
   public static Set<TopicPartition> worthwhile(
       Collection<Decision> decisions, Map<Integer, BrokerRecovery> recovery) {
     return decisions.stream()
-        .filter(one -> recovery.keySet().containsAll(one.brokers()) && coming(one, recovery))
+        .filter(
+            decision ->
+                recovery.keySet().containsAll(decision.brokers()) && coming(decision, recovery))
         .map(Decision::id)
         .collect(Collectors.toSet());
   }

@@ -114,7 +114,14 @@ public final class ElectionOperation extends LeaderOperation {
     List<PlannedElection> overLimit = new ArrayList<>();
     List<Checked> checked =
         plan.elections().parallelStream()
-            .map(one -> check(one, Optional.ofNullable(byId.get(one.id())), plan, snapshot, wait))
+            .map(
+                election ->
+                    check(
+                        election,
+                        Optional.ofNullable(byId.get(election.id())),
+                        plan,
+                        snapshot,
+                        wait))
             .toList();
     for (Checked one : checked) {
       if (one.unsent().isPresent()) {
@@ -127,7 +134,7 @@ public final class ElectionOperation extends LeaderOperation {
     }
     if (ready.size() < byId.size()) {
       Set<TopicPartition> concerned = new HashSet<>(wait.partitions());
-      plan.elections().forEach(one -> concerned.add(one.id()));
+      plan.elections().forEach(election -> concerned.add(election.id()));
       byId.keySet().retainAll(concerned);
     }
     return new ElectionProposal(
@@ -188,7 +195,7 @@ public final class ElectionOperation extends LeaderOperation {
                   .plan()
                   .with(
                       proposal.plan().elections().stream()
-                          .filter(one -> wanted.test(one.id()))
+                          .filter(election -> wanted.test(election.id()))
                           .toList());
           if (!part.elections().isEmpty()) {
             run.take(

@@ -61,7 +61,7 @@ public record ElectionProposal(
     Set<TopicPartition> copied) {
   /** How many elections may lose records; an unknown loss counts. */
   public int lossy() {
-    return (int) plan.elections().stream().filter(one -> !one.losesNothing()).count();
+    return (int) plan.elections().stream().filter(election -> !election.losesNothing()).count();
   }
 
   public Consent consent() {
@@ -79,10 +79,12 @@ public record ElectionProposal(
    * The offline partitions of __consumer_offsets, if electing them first would show more groups.
    */
   public List<TopicPartition> offsetsFirst() {
-    return plan.elections().stream().allMatch(one -> one.id().internal())
+    return plan.elections().stream().allMatch(election -> election.id().internal())
         ? List.of()
         : snapshot.partitions().stream()
-            .filter(one -> one.offline() && one.id().topic().equals(ClusterHealth.OFFSETS))
+            .filter(
+                partition ->
+                    partition.offline() && partition.id().topic().equals(ClusterHealth.OFFSETS))
             .map(PartitionState::id)
             .toList();
   }
@@ -120,23 +122,25 @@ public record ElectionProposal(
     return plan.elections().stream()
         .filter(election -> state(election).offloaded() && !copied.contains(election.id()))
         .mapToLong(
-            one ->
+            election ->
                 Truncation.offloaded(
-                    state(one), one.leader(), ReplicaRanking.rank(state(one)).get(0).broker()))
+                    state(election),
+                    election.leader(),
+                    ReplicaRanking.rank(state(election)).get(0).broker()))
         .sum();
   }
 
   /** How many of the offsets to be removed are only in logs that cannot be read any more. */
   public long onlyLastSeen() {
     return plan.elections().stream()
-        .mapToLong(one -> DataLoss.onlyLastSeen(state(one), one.leader()))
+        .mapToLong(election -> DataLoss.onlyLastSeen(state(election), election.leader()))
         .sum();
   }
 
   /** What to copy in remote storage first. */
   public List<RemoteRange> remote() {
     return plan.elections().stream()
-        .flatMap(one -> RemoteRange.of(state(one), one.leader()).stream())
+        .flatMap(election -> RemoteRange.of(state(election), election.leader()).stream())
         .toList();
   }
 
@@ -156,14 +160,16 @@ public record ElectionProposal(
   }
 
   List<Removal> removals() {
-    return plan.elections().stream().map(one -> new Removal(state(one), one)).toList();
+    return plan.elections().stream()
+        .map(election -> new Removal(state(election), election))
+        .toList();
   }
 
   /** The partitions that will have too few live replicas for {@code acks=all} writes. */
   public List<TopicPartition> belowMinIsr() {
     Map<String, Integer> minIsr = clients.orElse(AffectedClients.UNKNOWN).minIsr();
     return plan.elections().stream()
-        .filter(one -> newReplicas.isEmpty())
+        .filter(election -> newReplicas.isEmpty())
         .map(this::state)
         .filter(
             state ->
@@ -177,10 +183,10 @@ public record ElectionProposal(
   public List<TopicPartition> ofApplications() {
     Map<String, Boolean> topics = new HashMap<>();
     List<TopicPartition> ids = new ArrayList<>();
-    for (PlannedElection one : plan.elections()) {
-      if (!one.losesNothing()
-          && topics.computeIfAbsent(one.id().topic(), TopicKind::suggestsApplication)) {
-        ids.add(one.id());
+    for (PlannedElection election : plan.elections()) {
+      if (!election.losesNothing()
+          && topics.computeIfAbsent(election.id().topic(), TopicKind::suggestsApplication)) {
+        ids.add(election.id());
       }
     }
     return ids;
@@ -189,8 +195,15 @@ public record ElectionProposal(
   /** The partitions of __consumer_offsets that lose everything to a leader without any record. */
   public List<TopicPartition> withoutCommits() {
     return plan.elections().stream()
-        .filter(one -> one.id().topic().equals(ClusterHealth.OFFSETS) && !one.losesNothing())
-        .filter(one -> state(one).log(one.leader()).filter(log -> log.endOffset() == 0).isPresent())
+        .filter(
+            election ->
+                election.id().topic().equals(ClusterHealth.OFFSETS) && !election.losesNothing())
+        .filter(
+            election ->
+                state(election)
+                    .log(election.leader())
+                    .filter(log -> log.endOffset() == 0)
+                    .isPresent())
         .map(PlannedElection::id)
         .toList();
   }
@@ -200,10 +213,10 @@ public record ElectionProposal(
     var committed = clients.orElse(AffectedClients.UNKNOWN).committed();
     return plan.elections().parallelStream()
         .flatMap(
-            one ->
+            election ->
                 RepairEvent.beforeElection(
-                    Divergence.of(state(one), one.leader(), one.loss()),
-                    committed.getOrDefault(one.id(), Map.of()))
+                    Divergence.of(state(election), election.leader(), election.loss()),
+                    committed.getOrDefault(election.id(), Map.of()))
                     .stream())
         .toList();
   }
@@ -211,14 +224,14 @@ public record ElectionProposal(
   List<IncidentEvent.Decided> decided() {
     return plan.elections().parallelStream()
         .map(
-            one ->
+            election ->
                 new IncidentEvent.Decided(
-                    one.id(),
-                    one.leader(),
-                    overrides(one),
-                    one.note(),
+                    election.id(),
+                    election.leader(),
+                    overrides(election),
+                    election.note(),
                     !newReplicas.isEmpty(),
-                    impact(one)))
+                    impact(election)))
         .toList();
   }
 
@@ -242,10 +255,10 @@ public record ElectionProposal(
    */
   public ElectionProposal reviewed(LeaderChoices choices) {
     Map<TopicPartition, LeaderChoice.Named> earlier = new HashMap<>();
-    for (PlannedElection one : plan.elections()) {
-      Optional<LeaderChoice.Named> named = choices.review(state(one), one.leader());
+    for (PlannedElection election : plan.elections()) {
+      Optional<LeaderChoice.Named> named = choices.review(state(election), election.leader());
       if (named.isPresent()) {
-        earlier.put(one.id(), named.get());
+        earlier.put(election.id(), named.get());
       }
     }
     return new ElectionProposal(

@@ -73,10 +73,10 @@ final class ElectionRun implements AutoCloseable {
           NotStartedException.guarding(
               () ->
                   target.map(
-                      one ->
-                          one.folderPerRun() || one.bestEffort()
-                              ? new Salvager(one.directory(), clusterId, logs)
-                              : Salvager.open(one.directory(), clusterId, logs)));
+                      target ->
+                          target.folderPerRun() || target.bestEffort()
+                              ? new Salvager(target.directory(), clusterId, logs)
+                              : Salvager.open(target.directory(), clusterId, logs)));
     } catch (RuntimeException e) {
       change.close();
       throw e;
@@ -92,14 +92,15 @@ final class ElectionRun implements AutoCloseable {
     clients = proposal.clients().orElse(AffectedClients.UNKNOWN);
     asked =
         proposal.plan().elections().stream()
-            .filter(one -> !one.losesNothing())
+            .filter(election -> !election.losesNothing())
             .map(PlannedElection::id)
             .collect(Collectors.toSet());
     Set<TopicPartition> ids = proposal.partitions();
     change.add(
         context
             .log()
-            .sightings(proposal.snapshot().only(one -> ids.contains(one.id())).partitions()));
+            .sightings(
+                proposal.snapshot().only(partition -> ids.contains(partition.id())).partitions()));
     change.add(IncidentEvent.Declared.lost(proposal.plan().declaredLost()));
     change.add(proposal.decided());
     change.add(proposal.remote().stream().map(IncidentEvent.Remote::new).toList());
@@ -114,12 +115,13 @@ final class ElectionRun implements AutoCloseable {
   /** Saves records and journals which; empty without a salvage directory. */
   Optional<RecordSaver> saver() {
     return salvager.map(
-        one ->
+        salvager ->
             (removals, stop) -> {
               SalvageTarget where = target.orElseThrow();
               RecordSaver.Saved outcome =
-                  (where.bestEffort() ? new BestEffortSaver(one) : one).save(removals, stop);
-              for (SavedContent content : one.takeContents()) {
+                  (where.bestEffort() ? new BestEffortSaver(salvager) : salvager)
+                      .save(removals, stop);
+              for (SavedContent content : salvager.takeContents()) {
                 saved = true;
                 add(
                     new IncidentEvent.Saved(
@@ -216,7 +218,7 @@ final class ElectionRun implements AutoCloseable {
     try (change) {
       change.elected(
           results.values().stream()
-              .filter(one -> one.code().sent())
+              .filter(result -> result.code().sent())
               .map(ElectionResult::id)
               .toList());
       salvager.ifPresent(Salvager::close);

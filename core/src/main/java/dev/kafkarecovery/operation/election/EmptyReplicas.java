@@ -89,8 +89,8 @@ public final class EmptyReplicas {
         stepUntilServed();
         Map<String, ResultCode> left = new TreeMap<>();
         results.values().stream()
-            .filter(one -> one.code() != ResultCode.ELECTED)
-            .forEach(one -> left.put(one.id().toString(), one.code()));
+            .filter(result -> result.code() != ResultCode.ELECTED)
+            .forEach(result -> left.put(result.id().toString(), result.code()));
         journal.write("run-ended", Map.of("notServed", left, "partitions", Map.of()));
       }
     } catch (UncheckedIOException e) {
@@ -135,7 +135,8 @@ public final class EmptyReplicas {
       } else if (oldReplicaIsBack(now)) {
         note(id, ResultCode.REPLICA_RETURNED, OptionalInt.empty(), "");
         open.remove(id);
-        List<Integer> unregistered = now.brokers(one -> one.is(Replica.Restriction.UNREGISTERED));
+        List<Integer> unregistered =
+            now.brokers(replica -> replica.is(Replica.Restriction.UNREGISTERED));
         Optional.ofNullable(before.get(id))
             .ifPresent(
                 old ->
@@ -211,10 +212,10 @@ public final class EmptyReplicas {
     return now.offline()
         ? now.replicas().stream()
             .anyMatch(
-                one ->
-                    one.online()
-                        && !fresh.contains(one.broker())
-                        && !one.log().isUnknown(Reason.NO_REPLICA))
+                replica ->
+                    replica.online()
+                        && !fresh.contains(replica.broker())
+                        && !replica.log().isUnknown(Reason.NO_REPLICA))
         : !fresh.contains(now.leader().orElse(-1));
   }
 

@@ -121,7 +121,7 @@ public final class EmptyReplicasOperation extends LeaderOperation {
     ElectionProposal proposal = proposal();
     Map<TopicPartition, PlannedElection> elections =
         proposal.plan().elections().stream()
-            .collect(Collectors.toMap(PlannedElection::id, one -> one));
+            .collect(Collectors.toMap(PlannedElection::id, election -> election));
     Map<TopicPartition, List<Integer>> replicas = new HashMap<>(proposal.newReplicas());
     Optional<RecordSaver> saver = run.saver();
     if (saver.isPresent()) {

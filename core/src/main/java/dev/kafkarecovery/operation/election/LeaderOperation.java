@@ -40,7 +40,7 @@ public abstract sealed class LeaderOperation implements Operation<ElectionProgre
     if (known.clients().isEmpty()) {
       List<PartitionState> lossy =
           known.plan().elections().stream()
-              .filter(one -> !one.losesNothing())
+              .filter(election -> !election.losesNothing())
               .map(known::state)
               .map(state -> known.newReplicas().isEmpty() ? state : state.withReplicas(List.of()))
               .toList();
@@ -50,7 +50,7 @@ public abstract sealed class LeaderOperation implements Operation<ElectionProgre
                   .withMinIsr(
                       minIsr(
                           known.plan().elections().stream()
-                              .map(one -> one.id().topic())
+                              .map(election -> election.id().topic())
                               .collect(Collectors.toSet()))));
     }
     return proposal;

@@ -23,7 +23,7 @@ public final class OrderRestoreOperation implements Operation<Void, OrderRestore
   /** What became of each order. In a dry run, {@code RESTORED} means that it can be. */
   public record Orders(List<OrderResult> results) implements Outcome {
     public long restored() {
-      return results.stream().filter(one -> one.code() == OrderResult.Code.RESTORED).count();
+      return results.stream().filter(result -> result.code() == OrderResult.Code.RESTORED).count();
     }
 
     @Override
@@ -69,8 +69,8 @@ public final class OrderRestoreOperation implements Operation<Void, OrderRestore
           preview.restored() > 0 ? orders(change.journal()).restore(Set.of()) : preview.results();
       Map<String, OrderResult.Code> closed = new TreeMap<>();
       results.stream()
-          .filter(one -> one.success() || one.code() == OrderResult.Code.CHANGED_SINCE)
-          .forEach(one -> closed.put(one.id().toString(), one.code()));
+          .filter(result -> result.success() || result.code() == OrderResult.Code.CHANGED_SINCE)
+          .forEach(result -> closed.put(result.id().toString(), result.code()));
       change.add(results.stream().map(IncidentEvent.Order::new).toList());
       change.journal().write("order-left", Map.of("partitions", closed));
       return new Orders(results);

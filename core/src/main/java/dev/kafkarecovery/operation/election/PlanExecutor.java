@@ -175,7 +175,8 @@ public final class PlanExecutor {
       // To save records can take long: what removes none comes first, in parts of its own.
       Map<Boolean, List<PlannedElection>> saving =
           plan.elections().stream()
-              .collect(Collectors.partitioningBy(one -> saver.isPresent() && removes(one)));
+              .collect(
+                  Collectors.partitioningBy(election -> saver.isPresent() && removes(election)));
       List<PlannedElection> coming = new ArrayList<>();
       List<List<PlannedElection>> chunks = new ArrayList<>();
       for (boolean saves : new boolean[] {false, true}) {
@@ -299,27 +300,30 @@ public final class PlanExecutor {
           saver
               .get()
               .save(
-                  open.stream().map(one -> new Removal(one.partition(), one.election())).toList(),
+                  open.stream()
+                      .map(election -> new Removal(election.partition(), election.election()))
+                      .toList(),
                   stop);
       saved.notes().forEach(note -> notes.add(new Note(Note.Kind.SALVAGE, note)));
       if (stop.getAsBoolean()) {
         return List.of();
       }
       open.stream()
-          .filter(one -> saved.failed().containsKey(one.id()))
+          .filter(election -> saved.failed().containsKey(election.id()))
           .forEach(
-              one ->
+              election ->
                   settle(
-                      one.election(),
+                      election.election(),
                       ResultCode.SALVAGE_FAILED,
-                      saved.failed().getOrDefault(one.id(), "")));
-      open = open.stream().filter(one -> !results.containsKey(one.id())).toList();
+                      saved.failed().getOrDefault(election.id(), "")));
+      open = open.stream().filter(election -> !results.containsKey(election.id())).toList();
       if (!saved.wrote()) {
         return open;
       }
       List<PlannedElection> kept = open.stream().map(ReadyElection::election).toList();
       if (round == SAVING_ROUNDS) {
-        kept.forEach(one -> settle(one, ResultCode.SALVAGE_FAILED, "its logs keep changing"));
+        kept.forEach(
+            election -> settle(election, ResultCode.SALVAGE_FAILED, "its logs keep changing"));
         return List.of();
       }
       snapshots.outdate();
@@ -346,27 +350,29 @@ public final class PlanExecutor {
     }
     Map<TopicPartition, PlannedElection> elections = new LinkedHashMap<>();
     Map<TopicPartition, PartitionState> partitions = new HashMap<>();
-    for (ReadyElection one : ready) {
-      elections.put(one.id(), one.election());
-      partitions.put(one.id(), one.partition());
+    for (ReadyElection election : ready) {
+      elections.put(election.id(), election.election());
+      partitions.put(election.id(), election.partition());
     }
     Set<TopicPartition> earlier = sent.ids();
     listener.onStep(Phase.ELECTING);
     Map<TopicPartition, Answer> answers =
         requests.elect(elections, ids -> sent.add(ids, elections, partitions));
     listener.onStep(Phase.VERIFYING);
-    for (ReadyElection one : ready) {
-      Answer answer = answers.getOrDefault(one.id(), SentElections.NO_ANSWER);
-      sent.answered(one.id(), answer);
+    for (ReadyElection election : ready) {
+      Answer answer = answers.getOrDefault(election.id(), SentElections.NO_ANSWER);
+      sent.answered(election.id(), answer);
       if (answer.status() == Status.REFUSED || answer.status() == Status.TOO_LARGE) {
-        sent.remove(one.id());
-        settle(one.election(), ResultCode.REFUSED, answer.text());
+        sent.remove(election.id());
+        settle(election.election(), ResultCode.REFUSED, answer.text());
       } else if (answer.status() == Status.NOT_TAKEN && !last) {
-        retry.add(one.election());
-      } else if (answer.status() == Status.NOT_NEEDED && !last && !earlier.contains(one.id())) {
+        retry.add(election.election());
+      } else if (answer.status() == Status.NOT_NEEDED
+          && !last
+          && !earlier.contains(election.id())) {
         // Somebody leads since: the next look shows who, and what that cost.
-        sent.remove(one.id());
-        retry.add(one.election());
+        sent.remove(election.id());
+        retry.add(election.election());
       }
     }
   }

@@ -45,7 +45,7 @@ public final class Reassignments {
     Map<TopicPartition, Answer> answers = new HashMap<>();
     for (var chunk : Chunks.of(replicas.entrySet(), settings.chunk())) {
       Map<TopicPartition, List<Integer>> open = new HashMap<>();
-      chunk.forEach(one -> open.put(one.getKey(), one.getValue()));
+      chunk.forEach(entry -> open.put(entry.getKey(), entry.getValue()));
       for (int attempt = 0; !open.isEmpty() && attempt <= settings.retries(); attempt++) {
         if (attempt > 0) {
           ticker.sleep(RESEND.after(attempt - 1));

@@ -64,43 +64,47 @@ final class Reordering {
       return elections;
     }
     Map<TopicPartition, OrderChange> wanted = new HashMap<>();
-    elections.forEach(one -> change(one).ifPresent(change -> wanted.put(one.id(), change)));
+    elections.forEach(
+        election -> change(election).ifPresent(change -> wanted.put(election.id(), change)));
     List<ReadyElection> current = unchanged(elections, wanted, retry);
     Map<TopicPartition, Answer> answers = orders.set(wanted);
     List<ReadyElection> ready = new ArrayList<>();
     List<ReadyElection> again = new ArrayList<>();
-    for (ReadyElection one : current) {
-      OrderChange change = wanted.get(one.id());
+    for (ReadyElection election : current) {
+      OrderChange change = wanted.get(election.id());
       if (change == null) {
-        ready.add(one);
+        ready.add(election);
         continue;
       }
-      Answer answer = answers.getOrDefault(one.id(), SentElections.NO_ANSWER);
+      Answer answer = answers.getOrDefault(election.id(), SentElections.NO_ANSWER);
       switch (answer.status()) {
         case DONE, NOT_NEEDED -> {
-          ready.add(one);
+          ready.add(election);
           change
               .unregistered()
               .forEach(
-                  broker -> removed.computeIfAbsent(broker, any -> new TreeSet<>()).add(one.id()));
+                  broker ->
+                      removed.computeIfAbsent(broker, any -> new TreeSet<>()).add(election.id()));
         }
         case NOT_TAKEN, UNKNOWN ->
-            retry.of(one.election(), ResultCode.NO_CONTROLLER, answer.text());
+            retry.of(election.election(), ResultCode.NO_CONTROLLER, answer.text());
         case REFUSED, TOO_LARGE -> {
           Optional<Map.Entry<Integer, Restriction>> broker =
               answer.refusedBroker().filter(named -> change.set().contains(named.getKey()));
-          if (!needsReorder(one)) {
-            ready.add(one);
+          if (!needsReorder(election)) {
+            ready.add(election);
           } else if (broker.isPresent()
               && broker.get().getValue() == Restriction.UNREGISTERED
-              && !online(one, broker.get().getKey())) {
+              && !online(election, broker.get().getKey())) {
             unregistered.add(broker.get().getKey());
-            again.add(one);
+            again.add(election);
           } else {
             boolean cordoned =
                 broker.isPresent() && broker.get().getValue() == Restriction.CORDONED;
             refused.of(
-                one.election(), cordoned ? ResultCode.CORDONED : ResultCode.REFUSED, answer.text());
+                election.election(),
+                cordoned ? ResultCode.CORDONED : ResultCode.REFUSED,
+                answer.text());
           }
         }
       }
@@ -124,50 +128,51 @@ final class Reordering {
         cluster.leaders(
             elections.stream().map(ReadyElection::id).collect(Collectors.toSet()), readTimeout);
     List<ReadyElection> current = new ArrayList<>();
-    for (ReadyElection one : elections) {
-      OrderChange change = wanted.remove(one.id());
-      Observed<Reassignment> seen = one.partition().reassignment();
+    for (ReadyElection election : elections) {
+      OrderChange change = wanted.remove(election.id());
+      Observed<Reassignment> seen = election.partition().reassignment();
       Observed<Reassignment> now =
           change == null || !seen.isKnown()
               ? seen
-              : inFlight.map(all -> all.getOrDefault(one.id(), Reassignment.NONE));
-      Leadership shown = leaders.get(one.id());
-      if (shown == null || !shown.replicas().equals(one.partition().assignment())) {
-        retry.of(one.election(), ResultCode.REPLICAS_CHANGED, "");
-      } else if (!one.partition().brokers(Replica::online).containsAll(shown.online())) {
+              : inFlight.map(all -> all.getOrDefault(election.id(), Reassignment.NONE));
+      Leadership shown = leaders.get(election.id());
+      if (shown == null || !shown.replicas().equals(election.partition().assignment())) {
+        retry.of(election.election(), ResultCode.REPLICAS_CHANGED, "");
+      } else if (!election.partition().brokers(Replica::online).containsAll(shown.online())) {
         // Its log was not compared, and may be the newest.
-        retry.of(one.election(), ResultCode.LOSS_GREW, RETURNED);
+        retry.of(election.election(), ResultCode.LOSS_GREW, RETURNED);
       } else if (now instanceof Observed.Unknown<Reassignment> why) {
         // An election can complete a reassignment, and so remove the new leader.
-        if (why.reason() == Reason.NOT_AUTHORIZED && !needsReorder(one)) {
-          current.add(one);
+        if (why.reason() == Reason.NOT_AUTHORIZED && !needsReorder(election)) {
+          current.add(election);
         } else {
-          retry.of(one.election(), ResultCode.REASSIGNMENT_UNKNOWN, why.detail());
+          retry.of(election.election(), ResultCode.REASSIGNMENT_UNKNOWN, why.detail());
         }
       } else if (change == null) {
-        current.add(one);
+        current.add(election);
       } else if (now.map(Reassignment::removing).equals(seen.map(Reassignment::removing))
           && change.before().containsAll(now.asOptional().orElseThrow().adding())) {
-        current.add(one);
-        wanted.put(one.id(), change);
+        current.add(election);
+        wanted.put(election.id(), change);
       } else {
-        retry.of(one.election(), ResultCode.REASSIGNMENT, "");
+        retry.of(election.election(), ResultCode.REASSIGNMENT, "");
       }
     }
     return current;
   }
 
-  private Optional<OrderChange> change(ReadyElection one) {
+  private Optional<OrderChange> change(ReadyElection election) {
     PartitionState partition =
         unregistered.isEmpty()
-            ? one.partition()
-            : one.partition()
+            ? election.partition()
+            : election
+                .partition()
                 .mapReplicas(
                     replica ->
                         unregistered.contains(replica.broker()) && !replica.online()
                             ? replica.withRestriction(Optional.of(Restriction.UNREGISTERED))
                             : replica);
-    return ControllerRule.orderFor(partition, one.election().leader())
+    return ControllerRule.orderFor(partition, election.election().leader())
         .map(
             order ->
                 new OrderChange(
@@ -176,27 +181,27 @@ final class Reordering {
                     partition.reassignment().asOptional().filter(Reassignment::inFlight)));
   }
 
-  private static boolean needsReorder(ReadyElection one) {
-    return ControllerRule.needsReorder(one.partition(), one.election().leader());
+  private static boolean needsReorder(ReadyElection election) {
+    return ControllerRule.needsReorder(election.partition(), election.election().leader());
   }
 
-  private static boolean online(ReadyElection one, int broker) {
-    return one.partition().replica(broker).filter(Replica::online).isPresent();
+  private static boolean online(ReadyElection election, int broker) {
+    return election.partition().replica(broker).filter(Replica::online).isPresent();
   }
 
   /** A note for each unregistered broker that was removed from assignments. */
   List<Note> notes() {
     return removed.entrySet().stream()
         .map(
-            one ->
+            entry ->
                 new Note(
                     Note.Kind.UNREGISTERED,
                     "broker %d from %s"
                         .formatted(
-                            one.getKey(),
-                            one.getValue().size() == 1
-                                ? one.getValue().iterator().next()
-                                : one.getValue().size() + " partitions")))
+                            entry.getKey(),
+                            entry.getValue().size() == 1
+                                ? entry.getValue().iterator().next()
+                                : entry.getValue().size() + " partitions")))
         .toList();
   }
 }

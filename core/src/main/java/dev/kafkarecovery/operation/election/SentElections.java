@@ -74,8 +74,9 @@ final class SentElections {
   void answered(TopicPartition id, Answer answer) {
     open.computeIfPresent(
         id,
-        (same, one) ->
-            new Sent(one.election(), one.partition(), answer, cluster.ticker().nanoTime()));
+        (same, election) ->
+            new Sent(
+                election.election(), election.partition(), answer, cluster.ticker().nanoTime()));
   }
 
   void remove(TopicPartition id) {
@@ -93,17 +94,17 @@ final class SentElections {
   /** Whether an election may be under way. */
   boolean maybeElected(TopicPartition id) {
     return Optional.ofNullable(open.get(id))
-        .filter(one -> one.answer().status() != Status.NOT_TAKEN)
+        .filter(election -> election.answer().status() != Status.NOT_TAKEN)
         .isPresent();
   }
 
   /** Whether one has been unverified for long. */
   boolean overdue() {
-    return open.values().stream().anyMatch(one -> olderThan(one, UNVERIFIED));
+    return open.values().stream().anyMatch(election -> olderThan(election, UNVERIFIED));
   }
 
-  private boolean olderThan(Sent one, Duration age) {
-    return cluster.ticker().since(one.nanoTime()).compareTo(age) > 0;
+  private boolean olderThan(Sent election, Duration age) {
+    return cluster.ticker().since(election.nanoTime()).compareTo(age) > 0;
   }
 
   void verifyAll() throws InterruptedException {
@@ -127,7 +128,8 @@ final class SentElections {
     List<Sent> all = new ArrayList<>(open.values());
     Collections.shuffle(all);
     Map<TopicPartition, Integer> sample = new HashMap<>();
-    all.subList(0, SAMPLE).forEach(one -> sample.put(one.election().id(), one.election().leader()));
+    all.subList(0, SAMPLE)
+        .forEach(election -> sample.put(election.election().id(), election.election().leader()));
     cluster.ticker().sleep(SAMPLES.after(0));
     cluster
         .ticker()
@@ -149,12 +151,14 @@ final class SentElections {
       return;
     }
     Map<TopicPartition, Integer> expected = new HashMap<>();
-    open.forEach((id, one) -> expected.put(id, one.election().leader()));
+    open.forEach((id, election) -> expected.put(id, election.election().leader()));
     Set<TopicPartition> served = cluster.served(expected, LEADER_TIMEOUT);
     for (TopicPartition id : served) {
       Optional.ofNullable(open.get(id))
           .ifPresent(
-              one -> settle(one, ResultCode.ELECTED, OptionalInt.of(one.election().leader())));
+              election ->
+                  settle(
+                      election, ResultCode.ELECTED, OptionalInt.of(election.election().leader())));
     }
     if (!served.isEmpty()) {
       return;
@@ -166,14 +170,14 @@ final class SentElections {
       leaders = Map.of();
     }
     Map<Sent, Leadership> moved = new HashMap<>();
-    for (Sent one : List.copyOf(open.values())) {
-      Leadership shown = leaders.get(one.election().id());
+    for (Sent election : List.copyOf(open.values())) {
+      Leadership shown = leaders.get(election.election().id());
       if (shown != null
-          && shown.leaderEpoch() > one.partition().leaderEpoch() + 1
-          && shown.leader().orElse(one.election().leader()) != one.election().leader()) {
-        moved.put(one, shown);
+          && shown.leaderEpoch() > election.partition().leaderEpoch() + 1
+          && shown.leader().orElse(election.election().leader()) != election.election().leader()) {
+        moved.put(election, shown);
       } else {
-        checkLeader(one, Optional.ofNullable(shown));
+        checkLeader(election, Optional.ofNullable(shown));
       }
     }
     if (!moved.isEmpty()) {
@@ -187,7 +191,8 @@ final class SentElections {
    */
   private void checkSuccessors(Map<Sent, Leadership> moved) throws InterruptedException {
     Map<TopicPartition, Integer> leaders = new HashMap<>();
-    moved.forEach((one, shown) -> leaders.put(one.election().id(), shown.leader().orElseThrow()));
+    moved.forEach(
+        (election, shown) -> leaders.put(election.election().id(), shown.leader().orElseThrow()));
     Map<TopicPartition, PartitionState> states = new HashMap<>();
     try {
       cluster
@@ -198,71 +203,75 @@ final class SentElections {
       // Asked again until the time is up.
     }
     moved.forEach(
-        (one, shown) -> {
+        (election, shown) -> {
           int leader = shown.leader().orElseThrow();
           Optional<ReplicaLog> log =
-              Optional.ofNullable(states.get(one.election().id())).flatMap(now -> now.log(leader));
-          if (log.isPresent() || olderThan(one, settings.verifyTimeout())) {
+              Optional.ofNullable(states.get(election.election().id()))
+                  .flatMap(now -> now.log(leader));
+          if (log.isPresent() || olderThan(election, settings.verifyTimeout())) {
             Optional<ReplicaLog> inherited =
-                log.flatMap(known -> ElectionResult.inherited(one.partition(), known));
+                log.flatMap(known -> ElectionResult.inherited(election.partition(), known));
             boolean same =
                 inherited.isPresent()
-                    && one.partition()
-                        .log(one.election().leader())
+                    && election
+                        .partition()
+                        .log(election.election().leader())
                         .filter(inherited.get()::sameEnd)
                         .isPresent();
             PartitionState seen =
-                same ? one.partition() : ElectionResult.withLog(one.partition(), leader, inherited);
+                same
+                    ? election.partition()
+                    : ElectionResult.withLog(election.partition(), leader, inherited);
             settle(
-                new Sent(one.election(), seen, one.answer(), one.nanoTime()),
+                new Sent(election.election(), seen, election.answer(), election.nanoTime()),
                 same ? ResultCode.ELECTED : ResultCode.OTHER_LEADER,
                 shown.leader());
           }
         });
   }
 
-  private void checkLeader(Sent one, Optional<Leadership> shown) {
+  private void checkLeader(Sent election, Optional<Leadership> shown) {
     // An older epoch is a broker's memory of the leader before the partition went offline.
     OptionalInt leader =
         shown
-            .filter(now -> now.leaderEpoch() > one.partition().leaderEpoch())
+            .filter(now -> now.leaderEpoch() > election.partition().leaderEpoch())
             .map(Leadership::leader)
             .orElse(OptionalInt.empty());
-    if (leader.isPresent() && leader.getAsInt() != one.election().leader()) {
-      settle(one, ResultCode.OTHER_LEADER, leader);
-    } else if (leader.isPresent() && olderThan(one, settings.verifyTimeout())) {
-      settle(one, ResultCode.NOT_SERVING, leader);
-    } else if (leader.isEmpty() && one.answer().status() == Status.NOT_TAKEN) {
+    if (leader.isPresent() && leader.getAsInt() != election.election().leader()) {
+      settle(election, ResultCode.OTHER_LEADER, leader);
+    } else if (leader.isPresent() && olderThan(election, settings.verifyTimeout())) {
+      settle(election, ResultCode.NOT_SERVING, leader);
+    } else if (leader.isEmpty() && election.answer().status() == Status.NOT_TAKEN) {
       // What nobody took is hardly ever done all the same.
-      if (olderThan(one, LEADER_TIMEOUT)) {
-        settle(one, ResultCode.NO_CONTROLLER, leader);
+      if (olderThan(election, LEADER_TIMEOUT)) {
+        settle(election, ResultCode.NO_CONTROLLER, leader);
       }
-    } else if (olderThan(one, settings.verifyTimeout())) {
-      settle(one, ResultCode.NO_LEADER_YET, leader);
+    } else if (olderThan(election, settings.verifyTimeout())) {
+      settle(election, ResultCode.NO_LEADER_YET, leader);
     }
   }
 
   /** The rest stays unknown. */
   void giveUp() {
     List.copyOf(open.values())
-        .forEach(one -> settle(one, ResultCode.NO_LEADER_YET, OptionalInt.empty()));
+        .forEach(election -> settle(election, ResultCode.NO_LEADER_YET, OptionalInt.empty()));
   }
 
-  private void settle(Sent one, ResultCode code, OptionalInt leader) {
-    open.remove(one.election().id());
+  private void settle(Sent election, ResultCode code, OptionalInt leader) {
+    open.remove(election.election().id());
     // It led before the request came: one that was in sync is no loss.
     boolean notNeeded =
-        one.answer().status() == Status.NOT_NEEDED
+        election.answer().status() == Status.NOT_NEEDED
             && (code == ResultCode.ELECTED
                 || (code == ResultCode.OTHER_LEADER
-                    && one.partition().lastInSync().contains(leader.orElse(-1))));
-    String detail = one.answer().status() == Status.DONE ? "" : one.answer().text();
+                    && election.partition().lastInSync().contains(leader.orElse(-1))));
+    String detail = election.answer().status() == Status.DONE ? "" : election.answer().text();
     settled.accept(
         new ElectionResult(
-            one.election(),
+            election.election(),
             notNeeded ? ResultCode.HAS_LEADER : code,
             leader,
-            Optional.of(one.partition()),
+            Optional.of(election.partition()),
             detail));
   }
 }

@@ -127,11 +127,11 @@ public final class DiskComparison {
       TopicPartition id = partition.id();
       partition.replicas().stream()
           .filter(
-              one ->
-                  brokers.contains(one.broker())
-                      && !one.readable()
-                      && !one.log().isUnknown(Reason.NO_REPLICA))
-          .forEach(one -> unreadable.add(new Unreadable(id, one)));
+              replica ->
+                  brokers.contains(replica.broker())
+                      && !replica.readable()
+                      && !replica.log().isUnknown(Reason.NO_REPLICA))
+          .forEach(replica -> unreadable.add(new Unreadable(id, replica)));
       OptionalInt next =
           partition.offline()
               ? RecoveryPlanner.SNAPSHOT_ONLY.decide(partition).leader()
@@ -144,7 +144,7 @@ public final class DiskComparison {
         // Other live replicas follow the leader, and may be behind for a moment.
         List<Replica> compared =
             partition.replicas().stream()
-                .filter(one -> one.broker() == leader || one.onDisk())
+                .filter(replica -> replica.broker() == leader || replica.onDisk())
                 .toList();
         removals.add(
             new Removal(
@@ -166,9 +166,9 @@ public final class DiskComparison {
               partition.log(broker).map(log -> log.localStartOffset().orElse(0)).orElse(0L);
           if (saved.of(id).stream()
               .anyMatch(
-                  one ->
-                      one.range().broker() == broker
-                          && one.deleted().stream().anyMatch(hole -> hole.to() > localStart))) {
+                  range ->
+                      range.range().broker() == broker
+                          && range.deleted().stream().anyMatch(hole -> hole.to() > localStart))) {
             withHoles.add(broker);
           }
           offloaded |= Truncation.offloaded(partition, leader, broker) > 0;

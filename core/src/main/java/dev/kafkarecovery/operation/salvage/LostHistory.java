@@ -120,9 +120,9 @@ final class LostHistory {
   }
 
   private void addSaved(List<SavedRange> saved, List<Part> all) throws InterruptedException {
-    for (SavedRange one : saved) {
-      TruncatedRange range = one.range();
-      List<EpochRange> epochs = EpochRange.of(Path.of(""), one);
+    for (SavedRange savedRange : saved) {
+      TruncatedRange range = savedRange.range();
+      List<EpochRange> epochs = EpochRange.of(Path.of(""), savedRange);
       boolean leaderHasIt =
           !epochs.isEmpty()
               && leaderEpochs.lack(epochs).isEmpty()
@@ -135,7 +135,7 @@ final class LostHistory {
                 new LeaderEpochs.Lack(range.from(), /* exact= */ true),
                 range.to(),
                 Optional.empty(),
-                Optional.of(one),
+                Optional.of(savedRange),
                 Optional.empty()));
       }
     }
@@ -158,11 +158,11 @@ final class LostHistory {
         lineage.merge(
             range.epoch(),
             range,
-            (one, other) ->
+            (epochRange, other) ->
                 new EpochRange(
-                    one.epoch(),
-                    Math.min(one.from(), other.from()),
-                    Math.max(one.to(), other.to())));
+                    epochRange.epoch(),
+                    Math.min(epochRange.from(), other.from()),
+                    Math.max(epochRange.to(), other.to())));
       }
       if (!exact || part.segment().isEmpty()) {
         from = Math.min(from, part.lack().from());
@@ -214,7 +214,7 @@ final class LostHistory {
   /** The offsets that the leader has in uploaded segments which lie wholly in its own history. */
   List<Offsets> intact() {
     return kept.stream()
-        .filter(one -> one.state() == RemoteSegment.State.COPIED)
+        .filter(segment -> segment.state() == RemoteSegment.State.COPIED)
         .map(RemoteSegment::offsets)
         .toList();
   }
@@ -265,7 +265,7 @@ final class LostHistory {
     long to = parts.stream().mapToLong(Part::to).max().orElseThrow();
     OptionalLong leaderEnd =
         savedAtElection()
-            .map(one -> one.range().leaderEnd())
+            .map(range -> range.range().leaderEnd())
             .orElse(
                 OptionalLong.of(
                     partition.offline() ? partition.log(leader).orElseThrow().endOffset() : from));
@@ -276,7 +276,8 @@ final class LostHistory {
 
   private Optional<SavedRange> savedAtElection() {
     return saved().stream()
-        .filter(one -> one.election().isPresent() && one.range().broker() == replica().broker())
+        .filter(
+            range -> range.election().isPresent() && range.range().broker() == replica().broker())
         .findFirst();
   }
 

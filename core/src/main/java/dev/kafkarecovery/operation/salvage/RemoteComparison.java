@@ -54,7 +54,7 @@ public final class RemoteComparison {
     history = context.log().history();
     unread = history.repairs().withUnreadLogs();
     Set<Path> directories = new LinkedHashSet<>();
-    directory.ifPresent(one -> directories.add(one.toAbsolutePath()));
+    directory.ifPresent(path -> directories.add(path.toAbsolutePath()));
     directories.addAll(history.salvage().directories());
     directories.forEach(this::addSaved);
   }
@@ -62,23 +62,23 @@ public final class RemoteComparison {
   private void addSaved(Path directory) {
     try {
       Salvage salvage = Salvage.read(directory);
-      for (SavedRange one : salvage.ranges()) {
-        if (one.files().stream()
+      for (SavedRange range : salvage.ranges()) {
+        if (range.files().stream()
             .allMatch(
                 file ->
-                    one.directory(directory).resolve(file.name()).toFile().length()
+                    range.directory(directory).resolve(file.name()).toFile().length()
                         == file.bytes())) {
           saved
-              .computeIfAbsent(one.range().partition(), id -> new ArrayList<>())
+              .computeIfAbsent(range.range().partition(), id -> new ArrayList<>())
               .add(
                   new SavedRange(
-                      one.range(),
-                      one.savedAt(),
-                      one.deleted(),
-                      one.files(),
-                      one.election(),
+                      range.range(),
+                      range.savedAt(),
+                      range.deleted(),
+                      range.files(),
+                      range.election(),
                       Optional.of(directory.toString()),
-                      one.lastEpoch()));
+                      range.lastEpoch()));
         }
       }
     } catch (SalvageException e) {
@@ -101,7 +101,9 @@ public final class RemoteComparison {
     Set<Long> sizes = copies.sizes();
     try (TopicClient client = context.cluster().topicClient()) {
       RemoteMetadata metadata =
-          metadata(client, one -> all || ids.contains(one.id()) || sizes.contains(one.bytes()));
+          metadata(
+              client,
+              segment -> all || ids.contains(segment.id()) || sizes.contains(segment.bytes()));
 
       Map<TopicPartition, List<RemoteSegment>> segments =
           metadata.segments().stream().collect(Collectors.groupingBy(RemoteSegment::id));
@@ -116,7 +118,7 @@ public final class RemoteComparison {
       for (PartitionState partition : snapshot.partitions()) {
         List<RemoteSegment> own =
             segments.getOrDefault(partition.id(), List.of()).stream()
-                .filter(one -> one.topicId().equals(partition.topicId()))
+                .filter(segment -> segment.topicId().equals(partition.topicId()))
                 .toList();
         boolean tiered =
             !own.isEmpty()
@@ -124,8 +126,9 @@ public final class RemoteComparison {
                 || journalled.contains(partition.id())
                 || partition.replicas().stream()
                     .anyMatch(
-                        one ->
-                            one.log()
+                        replica ->
+                            replica
+                                .log()
                                 .asOptional()
                                 .filter(log -> log.localStartOffset().isPresent())
                                 .isPresent());
@@ -213,7 +216,7 @@ public final class RemoteComparison {
     TopicPartition id = partition.id();
     List<SavedRange> ranges =
         saved.getOrDefault(id, List.of()).stream()
-            .filter(one -> one.range().topicId().equals(partition.topicId()))
+            .filter(range -> range.range().topicId().equals(partition.topicId()))
             .toList();
     LostHistory lostHistory = new LostHistory(partition, leader, epochs, segments, ranges);
     List<Offsets> remote = new ArrayList<>(lostHistory.remote());
@@ -233,7 +236,7 @@ public final class RemoteComparison {
     }
     List<Offsets> lost = RemoteLoss.without(remote, lostHistory.local());
     List<Offsets> held = new ArrayList<>();
-    lostHistory.saved().forEach(one -> held.addAll(held(one)));
+    lostHistory.saved().forEach(range -> held.addAll(held(range)));
     List<Offsets> unverified = RemoteLoss.without(atRisk, lostHistory.intact());
     return Optional.of(
         new RemoteLoss(
@@ -267,7 +270,7 @@ public final class RemoteComparison {
     boolean hasRemote = log.held().stream().anyMatch(part -> RemoteLoss.overlaps(part, lost));
     boolean isSaved =
         lostHistory.saved().stream()
-            .anyMatch(one -> RemoteLoss.without(log.held(), held(one)).isEmpty());
+            .anyMatch(savedRange -> RemoteLoss.without(log.held(), held(savedRange)).isEmpty());
     if (!hasRemote || isSaved) {
       return Optional.empty();
     }

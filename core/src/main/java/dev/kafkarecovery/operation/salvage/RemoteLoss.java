@@ -62,7 +62,8 @@ public record RemoteLoss(
 
   /** The same once its join is saved. */
   RemoteLoss joined() {
-    List<Offsets> missing = without(missing(), join.map(one -> one.log().held()).orElse(List.of()));
+    List<Offsets> missing =
+        without(missing(), join.map(join -> join.log().held()).orElse(List.of()));
     return new RemoteLoss(
         id,
         topicId,
@@ -76,8 +77,9 @@ public record RemoteLoss(
         Optional.empty());
   }
 
-  static boolean overlaps(Offsets one, List<Offsets> others) {
-    return others.stream().anyMatch(other -> other.from() < one.to() && one.from() < other.to());
+  static boolean overlaps(Offsets offsets, List<Offsets> others) {
+    return others.stream()
+        .anyMatch(other -> other.from() < offsets.to() && offsets.from() < other.to());
   }
 
   /** The offsets of the first list that the second lacks, in order and without overlaps. */

@@ -80,7 +80,8 @@ public record RemoteSurvey(
     // The outages tell which incident the segments belong to.
     List<IncidentEvent> events =
         new ArrayList<>(
-            log.sightings(seen.stream().filter(one -> ids.contains(one.id())).toList()));
+            log.sightings(
+                seen.stream().filter(partition -> ids.contains(partition.id())).toList()));
     SalvageLedger ledger = log.history().salvage();
     for (RemoteLoss loss : losses) {
       Optional<IncidentEvent.Segments> last = ledger.segments(loss.id());

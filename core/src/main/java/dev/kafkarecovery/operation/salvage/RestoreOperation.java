@@ -71,18 +71,24 @@ public final class RestoreOperation implements Operation<RestoreProgress, Restor
         journal.accept(
             proposal.partitions().stream()
                 .flatMap(
-                    one ->
+                    partition ->
                         RestoreRecorder.events(
-                            one.task(), one.statuses(), /* running= */ false, one.blocker())
+                            partition.task(),
+                            partition.statuses(),
+                            /* running= */ false,
+                            partition.blocker())
                             .stream())
                 .toList());
       } catch (UncheckedIOException e) {
         throw new NotStartedException(new FileException(String.valueOf(e.getMessage()), e));
       }
       proposal.partitions().stream()
-          .filter(one -> one.records() == 0)
+          .filter(partition -> partition.records() == 0)
           .forEach(
-              one -> one.blocker().ifPresent(why -> progress.stopped(one.task().target(), why)));
+              partition ->
+                  partition
+                      .blocker()
+                      .ifPresent(why -> progress.stopped(partition.task().target(), why)));
       if (proposal.records() == 0) {
         return progress.now();
       }
@@ -132,9 +138,9 @@ public final class RestoreOperation implements Operation<RestoreProgress, Restor
   /** Logs that are replayed in order come first, unless the run resumes by position. */
   private List<PartitionReview> toWrite(boolean plain) {
     List<PartitionReview> reviews = new ArrayList<>(proposal.partitions());
-    reviews.removeIf(one -> one.records() == 0);
+    reviews.removeIf(partition -> partition.records() == 0);
     if (!plain) {
-      reviews.sort(Comparator.comparing(one -> !one.task().ordered()));
+      reviews.sort(Comparator.comparing(partition -> !partition.task().ordered()));
     }
     return reviews;
   }

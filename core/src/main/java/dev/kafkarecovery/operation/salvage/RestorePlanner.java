@@ -230,11 +230,12 @@ public record RestorePlanner(RecoveryContext context) {
     proposal
         .partitions()
         .forEach(
-            one ->
-                one.task()
+            partition ->
+                partition
+                    .task()
                     .topic()
                     .ifPresent(
-                        topic -> reviewed.put(one.task().target().topic(), topic.topicId())));
+                        topic -> reviewed.put(partition.task().target().topic(), topic.topicId())));
     ask(
             "the target topics cannot be described",
             client -> client.describe(Set.copyOf(reviewed.keySet())),

@@ -33,8 +33,8 @@ public record RestoreProposal(
   /** The topics that were taken for an application's, or that the operator said are none. */
   public List<Recognition> recognized() {
     return partitions.stream()
-        .map(one -> one.task().purpose())
-        .filter(one -> !one.signs().isEmpty())
+        .map(partition -> partition.task().purpose())
+        .filter(recognition -> !recognition.signs().isEmpty())
         .distinct()
         .toList();
   }
@@ -69,7 +69,10 @@ public record RestoreProposal(
   private Map<RecordStatus, Long> sum(Function<PartitionReview, Map<RecordStatus, Long>> counts) {
     Map<RecordStatus, Long> sum = new EnumMap<>(RecordStatus.class);
     partitions.forEach(
-        one -> counts.apply(one).forEach((status, count) -> sum.merge(status, count, Long::sum)));
+        partition ->
+            counts
+                .apply(partition)
+                .forEach((status, count) -> sum.merge(status, count, Long::sum)));
     return sum;
   }
 
@@ -77,10 +80,11 @@ public record RestoreProposal(
   public SortedSet<String> topics() {
     SortedSet<String> topics = new TreeSet<>();
     partitions.stream()
-        .filter(one -> one.records() > 0)
+        .filter(partition -> partition.records() > 0)
         .forEach(
-            one ->
-                one.statuses()
+            partition ->
+                partition
+                    .statuses()
                     .forEach(
                         (source, ranges) -> {
                           if (ranges.stream()
@@ -95,7 +99,8 @@ public record RestoreProposal(
   public Map<TopicPartition, RestoreBlocker> blockers() {
     Map<TopicPartition, RestoreBlocker> blockers = new TreeMap<>();
     partitions.forEach(
-        one -> one.blocker().ifPresent(why -> blockers.put(one.task().target(), why)));
+        partition ->
+            partition.blocker().ifPresent(why -> blockers.put(partition.task().target(), why)));
     return blockers;
   }
 
@@ -103,7 +108,8 @@ public record RestoreProposal(
   public boolean needsNewTimestamps() {
     return blockers().values().stream()
         .anyMatch(
-            one ->
-                one.cause() == Cause.TIMESTAMP_EXPIRED || one.cause() == Cause.TIMESTAMP_REJECTED);
+            blocker ->
+                blocker.cause() == Cause.TIMESTAMP_EXPIRED
+                    || blocker.cause() == Cause.TIMESTAMP_REJECTED);
   }
 }

@@ -132,7 +132,9 @@ public final class SaveOperation
       journal(
           proposal.removals().stream()
               .filter(removal -> !removal.partition().offline())
-              .flatMap(one -> RemoteRange.lost(one.partition(), one.election().leader()).stream())
+              .flatMap(
+                  removal ->
+                      RemoteRange.lost(removal.partition(), removal.election().leader()).stream())
               .map(IncidentEvent.Remote::new)
               .toList());
       bytesSaved = salvager::bytesWritten;
@@ -176,8 +178,8 @@ public final class SaveOperation
   private void findElections(ClusterSnapshot snapshot) throws InterruptedException {
     Set<String> topics = new TreeSet<>();
     snapshot.partitions().stream()
-        .filter(one -> !one.offline())
-        .forEach(one -> topics.add(one.id().topic()));
+        .filter(partition -> !partition.offline())
+        .forEach(partition -> topics.add(partition.id().topic()));
     if (topics.isEmpty()) {
       return;
     }
@@ -204,14 +206,17 @@ public final class SaveOperation
   private static IncidentEvent ended(int broker, SaveProposal after, RecordSaver.Saved saved) {
     boolean sound = !SaveProposal.damaged(after.snapshot(), broker);
     Set<TopicPartition> compared =
-        after.removals().stream().map(one -> one.partition().id()).collect(Collectors.toSet());
+        after.removals().stream()
+            .map(removal -> removal.partition().id())
+            .collect(Collectors.toSet());
     return new IncidentEvent.Collected(
         broker,
         /* running= */ false,
         after.snapshot().partitions().stream()
             .filter(
-                one ->
-                    one.replica(broker)
+                partition ->
+                    partition
+                        .replica(broker)
                         .filter(replica -> sound && replica.state() == Replica.State.ON_DISK)
                         .isPresent())
             .map(PartitionState::id)
@@ -250,24 +255,24 @@ public final class SaveOperation
             .compare(
                 snapshot,
                 snapshot.partitions().stream()
-                    .flatMap(one -> one.brokers(Replica::onDisk).stream())
+                    .flatMap(partition -> partition.brokers(Replica::onDisk).stream())
                     .collect(Collectors.toSet()),
                 Map.of());
     Map<TopicPartition, String> unsaved = new TreeMap<>();
     for (PartitionState partition : snapshot.partitions()) {
       partition.replicas().stream()
           .filter(
-              one ->
-                  !one.readable()
-                      && !one.log().isUnknown(Reason.NO_REPLICA)
-                      && (proposal.brokers().contains(one.broker())
-                          || SaveProposal.damaged(snapshot, one.broker())
-                          || one.log().isUnknown(Reason.NOT_SUPPLIED)))
+              replica ->
+                  !replica.readable()
+                      && !replica.log().isUnknown(Reason.NO_REPLICA)
+                      && (proposal.brokers().contains(replica.broker())
+                          || SaveProposal.damaged(snapshot, replica.broker())
+                          || replica.log().isUnknown(Reason.NOT_SUPPLIED)))
           .forEach(
-              one ->
+              replica ->
                   unsaved.put(
                       partition.id(),
-                      "its log cannot be read from the disk of broker " + one.broker()));
+                      "its log cannot be read from the disk of broker " + replica.broker()));
     }
 
     if (folder.isEmpty()) {

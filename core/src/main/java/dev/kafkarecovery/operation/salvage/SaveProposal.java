@@ -100,12 +100,12 @@ public record SaveProposal(
             || snapshot.has(MissingEvidence.Kind.CONTROLLER)
             || damaged(snapshot, broker)
             || !undecided.isEmpty()
-            || unreadable.stream().anyMatch(one -> one.replica().broker() == broker)
+            || unreadable.stream().anyMatch(unreadable -> unreadable.replica().broker() == broker)
             || unlisted.containsKey(broker)
             || withHoles.contains(broker)
             || disk.folders().values().stream().anyMatch(count -> count > 1)
             || !snapshot.partitions().stream()
-                .filter(one -> one.log(broker).isPresent())
+                .filter(partition -> partition.log(broker).isPresent())
                 .map(PartitionState::id)
                 .collect(Collectors.toSet())
                 .containsAll(disk.folders().keySet());
@@ -183,12 +183,14 @@ public record SaveProposal(
   public List<TopicPartition> olderRecords(int broker) {
     return snapshot.partitions().stream()
         .filter(
-            one ->
-                one.log(broker)
+            partition ->
+                partition
+                    .log(broker)
                     .filter(disk -> !disk.empty())
                     .flatMap(
                         disk ->
-                            one.log(one.leader().orElse(-1))
+                            partition
+                                .log(partition.leader().orElse(-1))
                                 .filter(
                                     kept ->
                                         disk.startOffset()

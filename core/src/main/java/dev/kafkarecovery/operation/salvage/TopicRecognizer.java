@@ -68,10 +68,10 @@ public final class TopicRecognizer {
   /** The first salvaged records of a topic, replica by replica, with the longest last. */
   public TopicSamples lost(String topic, int limit) {
     List<Salvage> ranges = new ArrayList<>(saved.getOrDefault(topic, List.of()));
-    ranges.sort(Comparator.comparingLong(one -> one.ranges().get(0).range().to()));
+    ranges.sort(Comparator.comparingLong(salvage -> salvage.ranges().get(0).range().to()));
     TopicSamples sample = new TopicSamples(limit);
-    for (Salvage one : ranges) {
-      sample.addSaved(one, one.ranges().get(0));
+    for (Salvage salvage : ranges) {
+      sample.addSaved(salvage, salvage.ranges().get(0));
     }
     return sample;
   }

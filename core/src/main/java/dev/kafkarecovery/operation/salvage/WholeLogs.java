@@ -141,12 +141,16 @@ public final class WholeLogs {
     for (NodeDisk disk : disks) {
       Set<LogTail> held = new HashSet<>();
       ranges.stream()
-          .filter(one -> one.broker() == disk.node())
+          .filter(range -> range.broker() == disk.node())
           .forEach(
-              one ->
+              range ->
                   held.add(
                       new LogTail(
-                          one.partition(), one.topicId(), one.broker(), one.from(), one.to())));
+                          range.partition(),
+                          range.topicId(),
+                          range.broker(),
+                          range.from(),
+                          range.to())));
       Set<String> topicIds =
           held.stream().map(LogTail::topicId).collect(Collectors.toCollection(HashSet::new));
       disk.wholeLogs(Set.copyOf(topicIds)::contains).stream()

@@ -24,13 +24,16 @@ final class Abandonment {
       List<RangeOutline> ranges, Set<Integer> journalled, NavigableSet<Integer> leaderEpochs) {
     NavigableSet<Integer> outages = new TreeSet<>(journalled);
     ranges.forEach(
-        range -> range.saved.election().ifPresent(one -> outages.add(one.offlineEpoch())));
+        range ->
+            range.saved.election().ifPresent(election -> outages.add(election.offlineEpoch())));
     for (RangeOutline range : ranges) {
       Integer outage = outages.ceiling(range.lastEpoch());
       RangeOutline newest =
           ranges.stream()
               .filter(other -> outage == null || other.lastEpoch() <= outage)
-              .reduce(range, (one, other) -> other.lastEpoch() > one.lastEpoch() ? other : one);
+              .reduce(
+                  range,
+                  (outline, other) -> other.lastEpoch() > outline.lastEpoch() ? other : outline);
       Integer leader = outage == null ? null : leaderEpochs.floor(outage);
       boolean leaderIsNewest = leader != null && leader > newest.lastEpoch();
       range.epochEnds.forEach(

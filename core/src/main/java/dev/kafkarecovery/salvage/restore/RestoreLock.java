@@ -113,7 +113,7 @@ public final class RestoreLock implements AutoCloseable {
     try {
       for (Path path :
           files.keySet().stream()
-              .sorted(Comparator.comparingLong(one -> one.toFile().lastModified()))
+              .sorted(Comparator.comparingLong(file -> file.toFile().lastModified()))
               .toList()) {
         RandomAccessFile file = Objects.requireNonNull(files.get(path));
         byte[] tail = new byte[(int) Math.min(MAX_BYTES, file.length())];

@@ -114,7 +114,7 @@ final class SplitTransactions {
     Map<Long, Long> uncopied = new HashMap<>(hidden);
     uncopied
         .entrySet()
-        .removeIf(one -> one.getValue() >= copied.getOrDefault(one.getKey(), Long.MAX_VALUE));
+        .removeIf(entry -> entry.getValue() >= copied.getOrDefault(entry.getKey(), Long.MAX_VALUE));
     LeaderBatches leader = leaderBatches(uncopied);
     try (BatchRecords records = new BatchRecords(range.partition(), range.broker(), 0)) {
       Consumer<RecordBatch> visit =

@@ -239,10 +239,10 @@ final class TargetLog implements AutoCloseable {
   private void add(SalvagedRecord record) {
     Position at = record.position();
     Position origin = null;
-    for (Position one : OriginHeaders.read(record)) {
-      restored.add(one);
+    for (Position position : OriginHeaders.read(record)) {
+      restored.add(position);
       // An application may pass on the headers of a record that was restored elsewhere.
-      origin = home.isEmpty() || one.partition().equals(id) ? one : origin;
+      origin = home.isEmpty() || position.partition().equals(id) ? position : origin;
     }
     if (origin == null && at.offset() >= divergence && resends.isPresent()) {
       resends.get().add(record);
