@@ -74,7 +74,7 @@ public final class ConnectionText {
 
   private static String line(Attempt attempt) {
     return attempt.detail().contains(attempt.address())
-        ? DecisionText.capital(attempt.detail())
+        ? Words.capital(attempt.detail())
         : attempt.address() + ": " + attempt.detail();
   }
 }

@@ -24,35 +24,6 @@ public final class DecisionText {
 
   private DecisionText() {}
 
-  /** {@code none}, {@code 1,377 records}, {@code 665 records + unknown (broker 4)}. */
-  public static String loss(DataLoss loss) {
-    if (loss.none()) {
-      return "none";
-    }
-    List<String> parts = new ArrayList<>();
-    if (loss.lost().orElse(0) > 0) {
-      parts.add(records(loss, loss.lost().getAsLong(), "record"));
-    }
-    if (!loss.unreadBrokers().isEmpty()) {
-      parts.add("unknown (" + Words.brokers(loss.unreadBrokers()) + ")");
-    }
-    return loss.lost().isEmpty() ? "unknown" : String.join(" + ", parts);
-  }
-
-  /** The loss without the brokers that could not be read: {@code 20 records + unknown}. */
-  public static String briefLoss(DataLoss loss) {
-    if (loss.unreadBrokers().isEmpty()) {
-      return loss(loss);
-    }
-    long counted = loss.lost().orElse(0);
-    return counted == 0 ? "unknown" : records(loss, counted, "record") + " + unknown";
-  }
-
-  /** One of a loss's counts; with {@code up to} where offsets may outnumber records. */
-  public static String records(DataLoss loss, long count, String noun) {
-    return (loss.upperBound().isPresent() ? "up to " : "") + Words.count(count, noun);
-  }
-
   /** The same where this leader is designated. What holds only for the recommended one says so. */
   public static List<String> sentences(
       Decision decision, OptionalInt leader, Map<Integer, BrokerRecovery> recovery) {
@@ -107,7 +78,7 @@ public final class DecisionText {
     int leader = decision.leader().orElse(-1);
     sentences.addAll(WarningText.limits(decision.partition(), leader));
     if (ControllerRule.removes(decision.partition(), leader)) {
-      sentences.add(capital(removedNext(leader)) + ".");
+      sentences.add(Words.capital(removedNext(leader)) + ".");
     } else if (decision
         .partition()
         .reassignment()
@@ -193,7 +164,8 @@ public final class DecisionText {
               .formatted(
                   brokers,
                   decision.leader().orElseThrow(),
-                  records(decision.loss(), decision.committedOnlyOnLeader(), "committed record")));
+                  LossText.records(
+                      decision.loss(), decision.committedOnlyOnLeader(), "committed record")));
     }
     if (!decision.notLoadable().isEmpty()) {
       sentences.add(
@@ -240,7 +212,7 @@ public final class DecisionText {
     if (!alone) {
       sentences.add(
           "If it becomes leader, other replicas truncate the records it lacks. Data loss: %s."
-              .formatted(loss(decision.loss())));
+              .formatted(LossText.loss(decision.loss())));
       sentences.add(
           decision.loss().removed() > 0
               ? "Stop broker %d to keep them, and elect another replica.".formatted(leader)
@@ -254,7 +226,7 @@ public final class DecisionText {
     sentences.add(
         "%s %s last in sync and %s starting%s."
             .formatted(
-                capital(Words.brokers(decision.brokers())),
+                Words.capital(Words.brokers(decision.brokers())),
                 one ? "was" : "were",
                 one ? "is" : "are",
                 decision
@@ -283,7 +255,7 @@ public final class DecisionText {
             leader ->
                 sentences.add(
                     "Data loss if broker %d is elected now: %s."
-                        .formatted(leader, loss(decision.loss()))));
+                        .formatted(leader, LossText.loss(decision.loss()))));
   }
 
   private static void newest(Decision decision, List<String> sentences) {
@@ -305,7 +277,7 @@ public final class DecisionText {
     } else if (loss.lost().getAsLong() > 0) {
       sentences.add(
           "An election would truncate %s on other replicas."
-              .formatted(records(loss, loss.lost().getAsLong(), "record")));
+              .formatted(LossText.records(loss, loss.lost().getAsLong(), "record")));
     }
     List<Integer> disks = decision.disksWithMore();
     if (!disks.isEmpty()) {
@@ -332,7 +304,7 @@ public final class DecisionText {
       sentences.add(
           "%s cannot be read in full, so an election would lose an unknown number of records%s."
               .formatted(
-                  capital(Words.brokers(unread)),
+                  Words.capital(Words.brokers(unread)),
                   Impact.of(
                           decision.partition(),
                           decision.leader().orElseThrow(),
@@ -353,19 +325,20 @@ public final class DecisionText {
       sentences.add(
           "%s may have some of the lost records, and %s them if another replica is elected."
               .formatted(
-                  capital(Words.brokers(partly)), partly.size() == 1 ? "truncates" : "truncate"));
+                  Words.capital(Words.brokers(partly)),
+                  partly.size() == 1 ? "truncates" : "truncate"));
     }
     if (!loss.gone().isEmpty()) {
       sentences.add(
           "%s %s declared lost: records that existed only there are lost."
-              .formatted(capital(Words.brokers(loss.gone())), Words.are(loss.gone().size())));
+              .formatted(Words.capital(Words.brokers(loss.gone())), Words.are(loss.gone().size())));
     }
     if (loss.abandoned() > 0) {
       sentences.add(
           ("%s on other replicas %s truncated. They are older, even if that log is"
                   + " longer: an earlier election dropped them.")
               .formatted(
-                  capital(records(loss, loss.abandoned(), "abandoned record")),
+                  Words.capital(LossText.records(loss, loss.abandoned(), "abandoned record")),
                   Words.are(loss.abandoned())));
     }
   }
@@ -439,9 +412,5 @@ public final class DecisionText {
           case FAILED -> "failed";
         };
     return why.detail().isEmpty() ? reason : "%s (%s)".formatted(reason, why.detail());
-  }
-
-  public static String capital(String text) {
-    return text.substring(0, 1).toUpperCase(java.util.Locale.ROOT) + text.substring(1);
   }
 }

@@ -18,7 +18,7 @@ final class ImpactText {
   static String amount(Impact impact) {
     return impact.atLeast().isPresent()
         ? "at least " + Words.count(impact.atLeast().getAsLong(), "offset")
-        : DecisionText.loss(impact.loss());
+        : LossText.loss(impact.loss());
   }
 
   /** The same with the records of older histories, and without a certainty that nobody has. */
@@ -28,7 +28,7 @@ final class ImpactText {
       return impact.unreadLeader().isPresent() ? "none seen" : amount(impact);
     }
     return (loss.none() ? "" : amount(impact) + " + ")
-        + DecisionText.records(loss, loss.abandoned(), "abandoned record");
+        + LossText.records(loss, loss.abandoned(), "abandoned record");
   }
 
   /** {@code 665 records}, {@code unknown: writes after 03:19:49}. */
@@ -62,7 +62,7 @@ final class ImpactText {
         ? Optional.empty()
         : Optional.of(
             "Visible to consumers again: %s that an earlier election had dropped."
-                .formatted(DecisionText.records(loss, loss.revived(), "abandoned record")));
+                .formatted(LossText.records(loss, loss.revived(), "abandoned record")));
   }
 
   private static String tail(Impact impact) {

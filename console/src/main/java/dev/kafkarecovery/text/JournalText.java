@@ -58,8 +58,7 @@ public final class JournalText {
     Declarations.Lost last = Collections.max(lost, Comparator.comparing(Declarations.Lost::at));
     return "%s %s declared lost at %s%s."
         .formatted(
-            DecisionText.capital(
-                Words.brokers(lost.stream().map(Declarations.Lost::broker).toList())),
+            Words.capital(Words.brokers(lost.stream().map(Declarations.Lost::broker).toList())),
             lost.size() == 1 ? "was" : "were",
             Words.moment(last.at()),
             last.by().isEmpty() ? "" : " by " + last.by());

@@ -149,7 +149,7 @@ public record NetText(NetResult net) {
   List<String> details() {
     return counted().stream()
         .filter(part -> !part.detail().isEmpty())
-        .map(part -> DecisionText.capital(part.amount() + " " + part.words() + "."))
+        .map(part -> Words.capital(part.amount() + " " + part.words() + "."))
         .toList();
   }
 

@@ -296,7 +296,7 @@ public record NextText(Advice advice, Step step) {
     }
     return "no current record is lost, but %s %s truncated"
         .formatted(
-            DecisionText.records(loss, loss.abandoned(), "abandoned record"),
+            LossText.records(loss, loss.abandoned(), "abandoned record"),
             Words.are(loss.abandoned()));
   }
 

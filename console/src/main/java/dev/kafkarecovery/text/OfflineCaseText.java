@@ -12,7 +12,7 @@ public final class OfflineCaseText {
 
   /** A statement, as the heading of the group. */
   public static String cause(OfflineCase offlineCase) {
-    String brokers = DecisionText.capital(Words.brokers(offlineCase.about()));
+    String brokers = Words.capital(Words.brokers(offlineCase.about()));
     boolean one = offlineCase.about().size() == 1;
     String are = one ? "is" : "are";
     String cause =

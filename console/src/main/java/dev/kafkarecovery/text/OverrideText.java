@@ -12,7 +12,7 @@ public final class OverrideText {
 
   public static String designated(int broker, DataLoss loss) {
     return "The plan designates broker %d; data loss: %s. The recommendation follows."
-        .formatted(broker, DecisionText.loss(loss));
+        .formatted(broker, LossText.loss(loss));
   }
 
   public static String chosen(LeaderChoice.Named named, DataLoss loss) {
@@ -20,9 +20,9 @@ public final class OverrideText {
         .formatted(
             named.source() == LeaderChoice.Source.OVERRIDE
                 ? "You chose"
-                : DecisionText.capital(JournalText.source(named.source())) + " names",
+                : Words.capital(JournalText.source(named.source())) + " names",
             named.leader(),
-            DecisionText.loss(loss));
+            LossText.loss(loss));
   }
 
   /** For a designated leader that cannot lead. */
@@ -69,9 +69,9 @@ public final class OverrideText {
     return loss.revived() > 0
         ? "This replaces %s with %s that an earlier election had abandoned."
             .formatted(
-                DecisionText.records(loss, loss.lost().getAsLong(), "current record"),
+                LossText.records(loss, loss.lost().getAsLong(), "current record"),
                 Words.number(loss.revived()))
         : "Truncated: %s that another replica has."
-            .formatted(DecisionText.records(loss, loss.lost().getAsLong(), "current record"));
+            .formatted(LossText.records(loss, loss.lost().getAsLong(), "current record"));
   }
 }

@@ -94,8 +94,7 @@ public final class PartitionReport {
                   leaders.isEmpty() ? "-" : leaders,
                   leaders.isEmpty()
                       ? "-"
-                      : DecisionText.loss(
-                          DataLoss.sum(group.stream().map(Decision::loss).toList())),
+                      : LossText.loss(DataLoss.sum(group.stream().map(Decision::loss).toList())),
                   first.kind() == Kind.UNDECIDED
                       ? "--details shows why"
                       : OfflineCaseText.nextStep(OfflineCase.of(first), recovery));

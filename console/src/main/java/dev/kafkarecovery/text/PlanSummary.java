@@ -59,8 +59,7 @@ public final class PlanSummary {
         : Optional.of(
             "%s %s truncated from other replicas of %s: an earlier election dropped them."
                 .formatted(
-                    DecisionText.capital(
-                        DecisionText.records(total, abandoned, "abandoned record")),
+                    Words.capital(LossText.records(total, abandoned, "abandoned record")),
                     Words.are(abandoned),
                     Words.few(partitions)));
   }
@@ -79,10 +78,10 @@ public final class PlanSummary {
     }
     List<String> not = unread();
     if (offloaded > 0) {
-      not.add(DecisionText.records(total, offloaded, "record") + " in tiered storage");
+      not.add(LossText.records(total, offloaded, "record") + " in tiered storage");
     }
     if (lastSeen > 0) {
-      not.add(DecisionText.records(total, lastSeen, "record") + " that can no longer be read");
+      not.add(LossText.records(total, lastSeen, "record") + " that can no longer be read");
     }
     if (unknown > 0) {
       not.add("an unknown number of records in " + Words.count(unknown, "partition"));
@@ -91,7 +90,7 @@ public final class PlanSummary {
         "Salvaged first to %s: %s on other replicas, where readable.%s"
             .formatted(
                 Words.place(directory),
-                DecisionText.records(total, Math.max(0, removed - offloaded - lastSeen), "record"),
+                LossText.records(total, Math.max(0, removed - offloaded - lastSeen), "record"),
                 not.isEmpty() ? "" : " Cannot be salvaged: %s.".formatted(String.join(", ", not))));
   }
 
@@ -122,7 +121,7 @@ public final class PlanSummary {
   private String amounts() {
     List<String> what = new ArrayList<>();
     if (lost > 0) {
-      what.add(DecisionText.records(total, lost, "record"));
+      what.add(LossText.records(total, lost, "record"));
     }
     if (unknown > 0) {
       what.add("an unknown number of records in " + Words.count(unknown, "partition"));
@@ -138,7 +137,7 @@ public final class PlanSummary {
     }
     List<String> what = new ArrayList<>();
     if (lost > 0) {
-      what.add(DecisionText.records(total, lost, "record"));
+      what.add(LossText.records(total, lost, "record"));
     }
     if (!total.unreadBrokers().isEmpty()) {
       what.add(unknownNumber(what) + " on " + Words.brokers(total.unreadBrokers()));
@@ -160,6 +159,6 @@ public final class PlanSummary {
 
   /** {@code 30 abandoned records}. */
   String abandonedRecords() {
-    return DecisionText.records(total, abandoned, "abandoned record");
+    return LossText.records(total, abandoned, "abandoned record");
   }
 }

@@ -83,7 +83,7 @@ public final class ProposalText {
                 Words.count(elections.size(), "partition"),
                 Words.few(elections.stream().map(election -> election.id().toString()).toList())),
         "They are recreated empty on live brokers. Data loss: %s. A lost broker that returns may delete its copies."
-            .formatted(DecisionText.loss(summary.total())));
+            .formatted(LossText.loss(summary.total())));
   }
 
   /** What a review begins with: what is lost, and then what is saved. */
@@ -326,7 +326,7 @@ public final class ProposalText {
             sentence ->
                 notices.add(
                     new Notice(
-                        DecisionText.capital(summary.abandonedRecords()) + " truncated too",
+                        Words.capital(summary.abandonedRecords()) + " truncated too",
                         sentence,
                         ids(election -> election.loss().abandoned() > 0))));
     return notices;

@@ -50,7 +50,7 @@ public final class RepairText {
             lines.add(
                 "%s: %s: %s"
                     .formatted(
-                        DecisionText.capital(word(cause.status())),
+                        Words.capital(word(cause.status())),
                         Words.few(names, 3),
                         cause.detail().endsWith(".") ? cause.detail() : cause.detail() + ".")));
     return lines;

@@ -177,7 +177,7 @@ public final class ReplicaText {
         ? "truncates "
             + (log.sparse().isPresent() ? "up to " : "")
             + Words.count(removed, "abandoned record")
-        : "truncates " + DecisionText.records(loss, removed, "record");
+        : "truncates " + LossText.records(loss, removed, "record");
   }
 
   /** Where a log in the table comes from, or why there is none. */

@@ -240,7 +240,7 @@ public record ReportText(IncidentReport report, String cluster) {
     state(net).forEach(paragraph -> lines.addAll(List.of("", escaped(paragraph, markdown))));
     lines.addAll(remarks);
     List<String> left = RepairText.facts(report, Math.min(named, 20));
-    reminders(net).forEach(reminder -> left.add(DecisionText.capital(reminder)));
+    reminders(net).forEach(reminder -> left.add(Words.capital(reminder)));
     report
         .topics()
         .forEach(

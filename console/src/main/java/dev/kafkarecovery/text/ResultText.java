@@ -238,7 +238,7 @@ public final class ResultText {
   /** Why an election is left out by {@code --max-loss}. */
   public static String overLimit(PlannedElection election, long limit) {
     return "%s: skipped, it may lose more than %s: %s"
-        .formatted(election.id(), Words.count(limit, "record"), DecisionText.loss(election.loss()));
+        .formatted(election.id(), Words.count(limit, "record"), LossText.loss(election.loss()));
   }
 
   /** What the election cost, as it was agreed to; empty if nothing. */
@@ -246,15 +246,14 @@ public final class ResultText {
     Optional<DataLoss> loss = result.election().basis().map(Basis::loss);
     String lost =
         loss.filter(dataLoss -> !dataLoss.none())
-            .map(dataLoss -> "; " + status + ": " + DecisionText.loss(dataLoss))
+            .map(dataLoss -> "; " + status + ": " + LossText.loss(dataLoss))
             .orElse("");
     return loss.filter(dataLoss -> dataLoss.abandoned() > 0)
         .map(
             dataLoss ->
                 "%s; %s truncated from other replicas"
                     .formatted(
-                        lost,
-                        DecisionText.records(dataLoss, dataLoss.abandoned(), "abandoned record")))
+                        lost, LossText.records(dataLoss, dataLoss.abandoned(), "abandoned record")))
         .orElse(lost);
   }
 
@@ -337,13 +336,13 @@ public final class ResultText {
       return "it would have lost more than was approved; review it again";
     }
     Optional<DataLoss> before = result.election().basis().map(Basis::loss);
-    String accepted = before.map(DecisionText::loss).orElse("unknown");
+    String accepted = before.map(LossText::loss).orElse("unknown");
     Set<Integer> gone = Set.copyOf(before.map(DataLoss::gone).orElse(List.of()));
     String now =
         result
             .seen()
             .map(partition -> DataLoss.of(partition, result.election().leader(), gone))
-            .map(DecisionText::loss)
+            .map(LossText::loss)
             .orElse("unknown");
     return ("the data loss differs from the accepted one; now: %s; accepted: %s; review it"
             + " again, with the same --log-dirs if there were any")
@@ -356,7 +355,7 @@ public final class ResultText {
     String cost =
         seen.isPresent() && result.leader().isPresent()
             ? "; lost: "
-                + DecisionText.loss(DataLoss.of(seen.get(), result.leader().getAsInt(), Set.of()))
+                + LossText.loss(DataLoss.of(seen.get(), result.leader().getAsInt(), Set.of()))
             : "";
     return "%s was elected, not broker %d%s".formatted(leader, result.election().leader(), cost);
   }

@@ -33,7 +33,7 @@ public final class SaveText {
   }
 
   public static String started(List<Integer> brokers) {
-    return DecisionText.capital(Words.brokers(brokers)) + " started during the salvage.";
+    return Words.capital(Words.brokers(brokers)) + " started during the salvage.";
   }
 
   public static String incomplete(Set<Integer> brokers) {

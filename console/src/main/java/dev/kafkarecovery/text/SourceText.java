@@ -66,7 +66,7 @@ public final class SourceText {
       return "Broker %d: the shell works. f shows what is found there.".formatted(node.broker());
     }
     return !node.start().equals(BrokerStart.NONE) && !node.sourceFailed()
-        ? DecisionText.capital(StartText.line(node))
+        ? Words.capital(StartText.line(node))
         : "Broker %d: %s"
             .formatted(
                 node.broker(),

@@ -178,7 +178,7 @@ record TopicText(IncidentReport report) {
     List<DataLoss> losses = impacts(topic).map(Impact::loss).toList();
     DataLoss counted = counted(topic);
     if (losses.stream().anyMatch(loss -> !loss.none())) {
-      String amount = DecisionText.loss(counted);
+      String amount = LossText.loss(counted);
       if (losses.stream().anyMatch(loss -> loss.lost().isEmpty())) {
         amount = counted.none() ? "unknown" : amount + ", and more that could not be counted";
       }
@@ -212,7 +212,7 @@ record TopicText(IncidentReport report) {
     if (counted.abandoned() > 0) {
       facts.add(
           "Among the truncated records: %s. An earlier election, or a broker that returned without them, had replaced that history. They may have been acknowledged."
-              .formatted(DecisionText.records(counted, counted.abandoned(), "abandoned record")));
+              .formatted(LossText.records(counted, counted.abandoned(), "abandoned record")));
     }
   }
 

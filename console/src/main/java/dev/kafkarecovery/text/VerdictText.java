@@ -100,9 +100,7 @@ public final class VerdictText {
                 ? AdviceLine.Kind.WARNING
                 : AdviceLine.Kind.TEXT,
             headline(subject) + " " + reasons.get(0)));
-    reasons.stream()
-        .skip(1)
-        .forEach(reason -> lines.add(AdviceLine.detail(DecisionText.capital(reason))));
+    reasons.stream().skip(1).forEach(reason -> lines.add(AdviceLine.detail(Words.capital(reason))));
     if (verdict.kind() == StartVerdict.Kind.SAVE_FIRST) {
       costOfSaving(subject, unsaved).forEach(sentence -> lines.add(AdviceLine.detail(sentence)));
     }
@@ -184,7 +182,7 @@ public final class VerdictText {
         + reasons.get(0)
         + reasons.stream()
             .skip(1)
-            .map(reason -> " " + DecisionText.capital(reason))
+            .map(reason -> " " + Words.capital(reason))
             .collect(Collectors.joining());
   }
 

@@ -198,4 +198,8 @@ public final class Words {
         file.startsWith("/dev/fd") || file.startsWith("/dev/stdin") || file.startsWith("/proc");
     return pipe ? "\"${COMMAND_CONFIG:?set it to a file with your --command-config}\"" : path(file);
   }
+
+  public static String capital(String text) {
+    return text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1);
+  }
 }

@@ -97,7 +97,7 @@ class SentencesTest {
   @MethodSource("decisions")
   void decisions(Decision decision) {
     clause(OfflineCaseText.cause(OfflineCase.of(decision)));
-    clause(DecisionText.loss(decision.loss()));
+    clause(LossText.loss(decision.loss()));
     if (decision.kind() != Kind.HAS_LEADER) {
       clause(OfflineCaseText.nextStep(OfflineCase.of(decision), Map.of()));
     }

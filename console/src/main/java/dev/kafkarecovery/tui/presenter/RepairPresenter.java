@@ -14,7 +14,6 @@ import dev.kafkarecovery.check.unfinished.DismissRepair;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.journal.repairs.Unfinished;
 import dev.kafkarecovery.node.disk.BrokerDisks;
-import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.FindingTexts;
 import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.RepairText;
@@ -117,8 +116,7 @@ public final class RepairPresenter {
   private StepRow row(CheckPresenter.FindingRow step) {
     NextStep next = step.finding().step();
     List<String> details =
-        new ArrayList<>(
-            List.of("%s: %s.".formatted(DecisionText.capital(step.problem()), step.effect())));
+        new ArrayList<>(List.of("%s: %s.".formatted(Words.capital(step.problem()), step.effect())));
     details.addAll(step.details());
     // A move covers more partitions than any one finding counts.
     String cost = step.problem();

@@ -20,7 +20,6 @@ import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.check.transactions.TransactionCheck;
 import dev.kafkarecovery.check.transactions.TransactionsRepair;
 import dev.kafkarecovery.node.disk.BrokerDisks;
-import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.RateText;
 import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.Review;
@@ -304,7 +303,7 @@ record RepairReviews(
           app.open(
               new PromptScreen(
                   app,
-                  DecisionText.capital(label),
+                  Words.capital(label),
                   hint,
                   "",
                   typed -> {

@@ -12,7 +12,6 @@ import dev.kafkarecovery.operation.salvage.DiskComparison;
 import dev.kafkarecovery.operation.salvage.SaveOperation;
 import dev.kafkarecovery.operation.salvage.SaveProposal;
 import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.SaveText;
@@ -142,7 +141,7 @@ public final class SavePresenter {
             failure -> {
               comparing = false;
               compared = Optional.empty();
-              trouble = List.of(DecisionText.capital(RunText.cause(failure) + "."));
+              trouble = List.of(Words.capital(RunText.cause(failure) + "."));
             });
   }
 

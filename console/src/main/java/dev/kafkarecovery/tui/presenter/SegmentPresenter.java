@@ -12,7 +12,6 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.salvage.CopiedSegments;
 import dev.kafkarecovery.salvage.RemoteMetadata;
 import dev.kafkarecovery.store.FileException;
-import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.SegmentText;
@@ -132,7 +131,7 @@ final class SegmentPresenter {
             },
             failure -> {
               comparing = false;
-              trouble = List.of(DecisionText.capital(RunText.cause(failure) + "."));
+              trouble = List.of(Words.capital(RunText.cause(failure) + "."));
             });
   }
 

@@ -2,7 +2,7 @@ package dev.kafkarecovery.tui.presenter;
 
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
-import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.Words;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -39,13 +39,7 @@ public record StepRow(
   public static StepRow of(
       String key, State state, String title, String cost, List<String> details) {
     return new StepRow(
-        key,
-        state,
-        DecisionText.capital(title),
-        cost,
-        OptionalDouble.empty(),
-        details,
-        Optional.empty());
+        key, state, Words.capital(title), cost, OptionalDouble.empty(), details, Optional.empty());
   }
 
   public StepRow reviewedBy(Runnable action) {

@@ -4,8 +4,8 @@ import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.ElectionCost;
 import dev.kafkarecovery.plan.PlannedElection;
-import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.KafkaTools;
+import dev.kafkarecovery.text.LossText;
 import dev.kafkarecovery.text.Notice;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.RunText;
@@ -283,9 +283,7 @@ public final class ElectionPage implements Page {
       canvas.put(
           loss,
           y + 1,
-          Text.width(cost) <= canvas.width() - loss
-              ? cost
-              : DecisionText.briefLoss(election.loss()),
+          Text.width(cost) <= canvas.width() - loss ? cost : LossText.briefLoss(election.loss()),
           role(election));
       canvas.put(
           loss + losses + 2,

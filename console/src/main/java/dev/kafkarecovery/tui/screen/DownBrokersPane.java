@@ -8,7 +8,6 @@ import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.text.AdviceLine;
 import dev.kafkarecovery.text.ConnectionText;
-import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.MissingEvidenceText;
 import dev.kafkarecovery.text.OutageText;
 import dev.kafkarecovery.text.PodText;
@@ -16,6 +15,7 @@ import dev.kafkarecovery.text.RemedyScript;
 import dev.kafkarecovery.text.Sanitizer;
 import dev.kafkarecovery.text.ShellWord;
 import dev.kafkarecovery.text.StartText;
+import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Key;
@@ -110,7 +110,7 @@ record DownBrokersPane(App app, Session session) {
               "copy " + fix,
               "copy %s, to paste into a shell %s".formatted(fix, where),
               () -> {
-                Copying.copy(app, script, DecisionText.capital(fix));
+                Copying.copy(app, script, Words.capital(fix));
                 copied++;
               }),
           Binding.of(

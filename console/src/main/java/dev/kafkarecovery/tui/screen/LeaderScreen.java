@@ -7,7 +7,7 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.Preconditions;
-import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.LossText;
 import dev.kafkarecovery.text.OverrideText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.Words;
@@ -157,7 +157,7 @@ final class LeaderScreen extends Screen {
       return one ? blocker(decisions.get(0).partition(), broker) : OverrideText.NOT_ELECTABLE;
     }
     String loss =
-        DecisionText.loss(
+        LossText.loss(
             DataLoss.sum(
                 possible.parallelStream().map(decision -> loss(decision, broker)).toList()));
     return one ? loss : OverrideText.groupLoss(loss, possible.size());

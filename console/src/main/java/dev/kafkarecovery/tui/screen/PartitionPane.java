@@ -60,7 +60,7 @@ final class PartitionPane {
       return draw(
           canvas,
           y,
-          DecisionText.capital(led.get().how()) + ".",
+          Words.capital(led.get().how()) + ".",
           led.get().alarm() ? Role.LOSS : Role.DONE);
     }
     Optional<ElectionResult> failure = incident.failure(id);

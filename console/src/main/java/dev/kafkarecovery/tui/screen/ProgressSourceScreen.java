@@ -7,7 +7,6 @@ import dev.kafkarecovery.node.progress.RecoverySource;
 import dev.kafkarecovery.node.progress.SourceAddresses;
 import dev.kafkarecovery.node.progress.SourceTrial;
 import dev.kafkarecovery.store.FileException;
-import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.SourceText;
 import dev.kafkarecovery.text.Words;
@@ -138,10 +137,10 @@ final class ProgressSourceScreen extends Screen {
           this::tested,
           failure -> {
             testing = false;
-            fail(DecisionText.capital(RunText.cause(failure)));
+            fail(Words.capital(RunText.cause(failure)));
           });
     } catch (InvalidOptionException e) {
-      fail(DecisionText.capital(e.problem()));
+      fail(Words.capital(e.problem()));
     }
   }
 

@@ -6,10 +6,10 @@ import dev.kafkarecovery.check.quorum.QuorumChoices;
 import dev.kafkarecovery.check.quorum.QuorumStep;
 import dev.kafkarecovery.host.PerBroker;
 import dev.kafkarecovery.text.AdviceLine;
-import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.QuorumStepText;
 import dev.kafkarecovery.text.RemedyScript;
 import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.tui.widget.App;
 import dev.kafkarecovery.tui.widget.Binding;
 import dev.kafkarecovery.tui.widget.Copying;
@@ -114,7 +114,7 @@ public final class QuorumSteps {
             },
             failure -> {
               if (own == reading) {
-                status = DecisionText.capital(RunText.cause(failure));
+                status = Words.capital(RunText.cause(failure));
               }
             });
   }
@@ -192,7 +192,7 @@ public final class QuorumSteps {
                 read(new QuorumChoices(configs, choices.lost(), choices.keep()));
                 return Optional.empty();
               } catch (IllegalArgumentException e) {
-                return Optional.of(DecisionText.capital(e.getMessage() + "."));
+                return Optional.of(Words.capital(e.getMessage() + "."));
               }
             }));
   }

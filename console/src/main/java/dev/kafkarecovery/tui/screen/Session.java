@@ -9,7 +9,6 @@ import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.election.OrderRestoreOperation;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.text.ConnectionText;
-import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.MissingEvidenceText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.RunText;
@@ -110,7 +109,7 @@ final class Session {
   }
 
   private void failed(RuntimeException failure) {
-    String sentence = DecisionText.capital(RunText.cause(failure));
+    String sentence = Words.capital(RunText.cause(failure));
     incident.event(sentence);
     app.say(sentence);
   }

@@ -7,7 +7,7 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.OfflineCase;
-import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.LossText;
 import dev.kafkarecovery.text.OverrideText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.RunText;
@@ -174,7 +174,7 @@ final class TableCells {
     if (loss.none() && loss.abandoned() > 0) {
       return new Cell(Words.number(loss.abandoned()) + " abandoned", Role.WAITING);
     }
-    return new Cell(DecisionText.briefLoss(loss), loss.none() ? Role.DONE : Role.LOSS);
+    return new Cell(LossText.briefLoss(loss), loss.none() ? Role.DONE : Role.LOSS);
   }
 
   /** The same without the unit, which the group's total has. */
