@@ -2,7 +2,6 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.applications.ApplicationCheck;
 import dev.kafkarecovery.check.applications.StreamsState;
 import dev.kafkarecovery.check.groups.GroupCheck;
@@ -11,6 +10,9 @@ import dev.kafkarecovery.journal.repairs.Unfinished;
 import dev.kafkarecovery.salvage.topics.LostChanges;
 import dev.kafkarecovery.salvage.topics.Recognition;
 import dev.kafkarecovery.salvage.topics.TopicKind;
+import dev.kafkarecovery.text.FindingTexts.Description;
+import dev.kafkarecovery.text.FindingTexts.Dismissal;
+import dev.kafkarecovery.text.FindingTexts.KindText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -20,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The words for the steps that applications need. */
-final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> {
+final class ApplicationFindingText {
   private static final int NAMES = 50;
   private static final String EXPORT_CONNECTORS =
       "export the connectors from each running worker, whose memory may hold the only copy (GET /connectors?expand=info, and /connectors/NAME/offsets if it answers)";
@@ -31,82 +33,40 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
   private static final Optional<Dismissal> MARK =
       Optional.of(new Dismissal("When the steps are done", Unfinished.APPLICATIONS));
 
-  @Override
-  public List<Entry<?>> findings() {
+  private ApplicationFindingText() {}
+
+  static List<KindText<?>> findings() {
     return List.of(
-        new Entry<>(
+        new KindText<>(
             ApplicationCheck.MUST_WAIT,
             "application topic",
             "not ready for use",
             "An election, a rewind or a restore is still to come for an [application](applications.md), which must not write until then.",
             ApplicationFindingText::waiting),
-        new Entry<>(
+        new KindText<>(
             ApplicationCheck.TRUNCATED,
             "application topic",
             "truncated",
             "A topic of Kafka Connect, MirrorMaker, a schema registry or Debezium has lost records, and needs [steps in that application](applications.md#steps).",
             ApplicationFindingText::truncated),
-        new Entry<>(
+        new KindText<>(
             ApplicationCheck.POSITIONS,
             "connector position",
             "in doubt",
             "A source connector's or a mirror's position may lie past records that a topic has lost.",
             ApplicationFindingText::positions),
-        new Entry<>(
+        new KindText<>(
             ApplicationCheck.STREAMS,
             "Streams application",
             "with state in doubt",
             "A Kafka Streams application's state [may not fit its commits](applications.md#kafka-streams).",
             ApplicationFindingText::streams),
-        new Entry<>(
+        new KindText<>(
             GroupCheck.WILL_REPEAT,
             "group",
             "before restored records",
             "A stopped group would read restored records a second time, and [can be moved past them](restore.md#records-that-groups-had-read).",
             ApplicationFindingText::repeats));
-  }
-
-  @Override
-  public Class<ApplicationCheck.Step> steps() {
-    return ApplicationCheck.Step.class;
-  }
-
-  @Override
-  public StepWords words(ApplicationCheck.Step action, NextStep step, Findings all) {
-    return switch (action) {
-      case KEEP_STOPPED ->
-          new StepWords(
-              "stop them for now",
-              "First "
-                  + stops(all.evidence(ApplicationCheck.MUST_WAIT))
-                  + ". After the restore, a check says how to start them.",
-              Optional.empty());
-      case RESTORE_POSITIONS ->
-          new StepWords(
-              "restore the positions",
-              "While the Connect workers are stopped",
-              Optional.of(restorePositions(all)));
-      case RESTORE_STATE ->
-          new StepWords(
-              "restore the state",
-              "While the Streams application is stopped",
-              Optional.of(restoreState(all)));
-      case SKIP_INPUT ->
-          new StepWords("skip what was read", "Before the Streams application starts");
-      case SKIP_RESTORED ->
-          new StepWords(
-              "skip what was read", "If what these groups did with the records has survived");
-      case FOLLOW_AND_MARK ->
-          new StepWords(
-              "take the steps, dismiss",
-              "Once the applications' steps, which a check lists, are done",
-              Optional.of(Verb.DISMISS.command("applications")));
-    };
-  }
-
-  @Override
-  public List<Review<?>> reviews() {
-    return List.of();
   }
 
   /** For the review of a move past restored records. */
@@ -115,7 +75,7 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
         .formatted(group, Words.count(-own.stream().mapToLong(Rewind::distance).sum(), "offset"));
   }
 
-  private static String restorePositions(Findings all) {
+  static String restorePositions(Findings all) {
     ApplicationCheck.TruncatedTopic first =
         all.evidence(ApplicationCheck.TRUNCATED).stream()
             .filter(topic -> topic.restoreFrom().isPresent())
@@ -124,7 +84,7 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
     return produce(first.restoreFrom().orElseThrow(), List.of(first.subject()));
   }
 
-  private static String restoreState(Findings all) {
+  static String restoreState(Findings all) {
     StreamsState first =
         all.evidence(ApplicationCheck.STREAMS).stream()
             .filter(state -> state.directory().isPresent())
@@ -139,7 +99,7 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
     return command.toString();
   }
 
-  private static String stops(List<Recognition> topics) {
+  static String stops(List<Recognition> topics) {
     Set<String> stops = new LinkedHashSet<>();
     topics.forEach(topic -> stops.add(stop(topic)));
     return String.join("; ", stops.stream().limit(6).toList())

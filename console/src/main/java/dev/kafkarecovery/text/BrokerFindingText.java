@@ -1,11 +1,10 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.brokers.BrokerCheck.FailedLeader;
-import dev.kafkarecovery.check.brokers.CoordinatorRepair;
 import dev.kafkarecovery.check.brokers.UnavailableCoordinator;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -13,6 +12,8 @@ import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.text.FindingTexts.Description;
+import dev.kafkarecovery.text.FindingTexts.KindText;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -22,83 +23,41 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** The words for faults of live brokers. */
-final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
-  @Override
-  public List<Entry<?>> findings() {
+final class BrokerFindingText {
+  private BrokerFindingText() {}
+
+  static List<KindText<?>> findings() {
     return List.of(
-        new Entry<>(
+        new KindText<>(
             BrokerCheck.SAME_ADDRESS,
             "broker",
             "with the same address",
             "Live brokers advertise one address, so clients and followers reach only one of them.",
             BrokerFindingText::sameAddress),
-        new Entry<>(
+        new KindText<>(
             BrokerCheck.LEADERS_NOT_SERVING,
             "leader",
             "not serving",
             "The leader in the metadata refuses clients. The details have its error and the probable cause.",
             BrokerFindingText::leaders),
-        new Entry<>(
+        new KindText<>(
             BrokerCheck.INTERNAL_TOPIC_MISSING,
             "internal topic",
             "cannot be created",
             "There are too few brokers to create a topic that groups need.",
             BrokerFindingText::missingTopics),
-        new Entry<>(
+        new KindText<>(
             BrokerCheck.COORDINATOR_UNAVAILABLE,
             "coordinator",
             "unavailable",
             "A group or transaction coordinator is loading, has failed to load, shows old commits, or does not respond. See [live brokers that fail](repair.md#live-brokers-that-fail).",
             BrokerFindingText::coordinators),
-        new Entry<>(
+        new KindText<>(
             BrokerCheck.TRANSACTIONS_CANNOT_START,
             "internal topic",
             "cannot be created",
             "There are too few brokers to create `__transaction_state`.",
             BrokerFindingText::missingTopics));
-  }
-
-  @Override
-  public Class<BrokerCheck.Step> steps() {
-    return BrokerCheck.Step.class;
-  }
-
-  @Override
-  public StepWords words(BrokerCheck.Step action, NextStep step, Findings all) {
-    return switch (action) {
-      case FIX_LEADERS ->
-          new StepWords(
-              "see the probable cause", "Once you have repaired or stopped those leaders");
-      case FIX_ADDRESSES ->
-          new StepWords(
-              "correct the listeners", "Once each broker advertises an address of its own");
-      case FIX_COORDINATORS ->
-          new StepWords(
-              "see the probable cause",
-              "Once you have repaired those coordinators or moved their leadership (check names the causes)");
-      case REFRESH_COORDINATORS -> new StepWords("refresh their commits", "Run");
-      case ADD_BROKERS ->
-          new StepWords("add brokers", "Once you have added brokers or lowered the setting");
-      case AWAIT_COORDINATORS ->
-          new StepWords(
-              "wait while they load",
-              "Once the coordinators have loaded (if they do not, read their brokers' logs)");
-    };
-  }
-
-  @Override
-  public List<Review<?>> reviews() {
-    return List.of(new Review<>(CoordinatorRepair.class, BrokerFindingText::review));
-  }
-
-  private static RepairReview review(CoordinatorRepair refresh) {
-    return new RepairReview(
-        refresh,
-        "Refresh " + Words.count(refresh.planned(), "coordinator"),
-        List.of(),
-        List.of(
-            "A commit for an unused group makes each coordinator show its latest commits, so that its groups can be checked. No application's group or topic is changed.",
-            "The unused group stays listed until its offset expires."));
   }
 
   private static Description sameAddress(Finding<Broker> finding, Findings all) {
@@ -140,7 +99,7 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
     byCause.forEach((cause, names) -> lines.add(cause + ": " + Words.few(names)));
     lines.addAll(logs.lines());
     String stopping =
-        finding.step().action() == BrokerCheck.Step.FIX_LEADERS
+        finding.step().action() == FindingAction.FIX_LEADERS
             ? " Stopping such a broker hands its partitions to other in-sync replicas."
             : "";
     return new Description(

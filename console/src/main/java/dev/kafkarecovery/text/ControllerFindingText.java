@@ -2,89 +2,56 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.controller.ControllerCheck;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
+import dev.kafkarecovery.text.FindingTexts.Description;
+import dev.kafkarecovery.text.FindingTexts.KindText;
 import java.util.List;
-import java.util.Optional;
 
 /** The words for faults of the controllers. */
-final class ControllerFindingText implements FamilyText<ControllerCheck.Step> {
-  @Override
-  public List<Entry<?>> findings() {
+final class ControllerFindingText {
+  private ControllerFindingText() {}
+
+  static List<KindText<?>> findings() {
     return List.of(
-        new Entry<>(
+        new KindText<>(
             ControllerCheck.NO_CONTROLLER,
             "",
             "no controller responds",
             "No controller shows that it is active, so the metadata may be stale. See [lost quorum](../incident/lost-quorum.md).",
             ControllerFindingText::noController),
-        new Entry<>(
+        new KindText<>(
             ControllerCheck.ZOOKEEPER_SUSPECTED,
             "silent broker",
             "still registered",
             "In ZooKeeper mode, a broker does not answer and is still listed as live. If it is dead, ZooKeeper or the controller does not work.",
             ControllerFindingText::zooKeeper),
-        new Entry<>(
+        new KindText<>(
             ControllerCheck.TOPICS_UNKNOWN,
             "disk",
             "with unknown topics",
             "A supplied disk holds topics, and the cluster knows neither them nor any replica of that node. The quorum may be a new, empty one.",
             ControllerFindingText::unknownTopics),
-        new Entry<>(
+        new KindText<>(
             ControllerCheck.REBUILD_UNFINISHED,
             "rebuilt voter",
             "without its broker",
             "`kafka-recovery quorum` has begun to rebuild a combined node, and its broker does not serve yet. Its steps come before any election or move.",
             ControllerFindingText::rebuilding),
-        new Entry<>(
+        new KindText<>(
             ControllerCheck.VOTERS_REPLACED,
             "controller",
             "cannot vote",
             "A controller of a dynamic quorum runs with a new disk. It only observes, and its old directory ID is a dead voter.",
             ControllerFindingText::voters),
-        new Entry<>(
+        new KindText<>(
             ControllerCheck.VOTERS_MISSING,
             "voter",
             "missing",
             "A voter does not follow the quorum's leader, as during its restart.",
             ControllerFindingText::voters));
-  }
-
-  @Override
-  public Class<ControllerCheck.Step> steps() {
-    return ControllerCheck.Step.class;
-  }
-
-  @Override
-  public StepWords words(ControllerCheck.Step action, NextStep step, Findings all) {
-    boolean zooKeeper =
-        all.health().cluster().controllers().filter(Controllers::zooKeeper).isPresent();
-    Optional<String> command = Optional.of((zooKeeper ? Verb.CHECK : Verb.QUORUM).command());
-    return switch (action) {
-      case RESTORE_CONTROLLER ->
-          new StepWords(
-              "restore it first",
-              zooKeeper ? "Once ZooKeeper and the controller work" : "To bring the quorum back",
-              command);
-      case CHECK_ZOOKEEPER ->
-          new StepWords("check ZooKeeper", "Once you have checked ZooKeeper and the controller");
-      case COMPARE_METADATA ->
-          new StepWords(
-              "keep it down",
-              zooKeeper ? "Once ZooKeeper has its data back" : "To compare the nodes' metadata",
-              command);
-      case FINISH_REBUILD ->
-          new StepWords("go on with its steps", "To finish the rebuild", command);
-      case RESTORE_VOTERS -> new StepWords("bring it back", "To bring the voters back", command);
-    };
-  }
-
-  @Override
-  public List<Review<?>> reviews() {
-    return List.of();
   }
 
   private static Description noController(Finding<ClusterSnapshot> finding, Findings all) {

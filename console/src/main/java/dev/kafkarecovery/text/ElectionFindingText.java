@@ -2,7 +2,6 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.elections.ElectionCheck.OldLeader;
 import dev.kafkarecovery.check.elections.StorageCheck;
@@ -11,100 +10,59 @@ import dev.kafkarecovery.cluster.StorageTraces.NewDisk;
 import dev.kafkarecovery.cluster.StorageTraces.Stray;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.ExternalElection;
+import dev.kafkarecovery.text.FindingTexts.Description;
+import dev.kafkarecovery.text.FindingTexts.KindText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
 /** The words for findings about elections that others made, and about losses without one. */
-final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
+final class ElectionFindingText {
 
   private static final String TIMES = " Times are by the nodes' clocks.";
 
-  @Override
-  public List<Entry<?>> findings() {
+  private ElectionFindingText() {}
+
+  static List<KindText<?>> findings() {
     return List.of(
-        new Entry<>(
+        new KindText<>(
             ElectionCheck.OLD_LEADERS_UNREAD,
             "stopped broker",
             "may hold lost records",
             "A broker was in sync before [somebody else's election](foreign-elections.md), and its disk was not read. Its start would truncate what only it has.",
             ElectionFindingText::oldLeaders),
-        new Entry<>(
+        new KindText<>(
             ElectionCheck.UNCLEAN_ELECTIONS,
             "partition",
             "elected uncleanly by others",
             "A controller recorded an [unclean election](foreign-elections.md) that is not in this user's journals.",
             ElectionFindingText::unclean),
-        new Entry<>(
+        new KindText<>(
             ElectionCheck.COMMITTED_RECORDS_DROPPED,
             "partition",
             "lost committed records",
             "A disk or a broker's log shows [committed records that the leader lacks](foreign-elections.md), and no election is known.",
             ElectionFindingText::dropped),
-        new Entry<>(
+        new KindText<>(
             ElectionCheck.COMMITS_DESTROYED,
             "offsets partition",
             "led from an empty log",
             "A partition of `__consumer_offsets` got a leader without any record, so any group that was stored there has lost all its commits.",
             ElectionFindingText::destroyed),
-        new Entry<>(
+        new KindText<>(
             StorageCheck.STRAY_LOGS,
             "partition",
             "in stray folders",
             "A live broker has [set aside a log](foreign-elections.md#losses-without-an-election) whose partition is offline, or whose topic the cluster has forgotten.",
             ElectionFindingText::strays),
-        new Entry<>(
+        new KindText<>(
             StorageCheck.LED_FROM_NEW_DISK,
             "partition",
             "led from a new disk",
             "The only in-sync replica returned with [another log directory](foreign-elections.md#losses-without-an-election), and the partition began again at offset 0.",
             ElectionFindingText::newDisks));
-  }
-
-  @Override
-  public Class<ElectionCheck.Step> steps() {
-    return ElectionCheck.Step.class;
-  }
-
-  @Override
-  public StepWords words(ElectionCheck.Step action, NextStep step, Findings all) {
-    return switch (action) {
-      case READ_DISKS -> readDisks(all);
-      case SAVE_STRAYS ->
-          new StepWords(
-              "save the stray logs",
-              "While such a broker is stopped, with DISKS set to its log directories",
-              Optional.of(Verb.SAVE.command("stray-logs --whole-logs --log-dirs \"${DISKS:?}\"")));
-      case FIND_OLD_DISK -> new StepWords("find the old disk", "", Optional.empty());
-      case REPORT ->
-          new StepWords(
-              "tell the owners", "For the topics' owners", Optional.of(Verb.REPORT.command()));
-      case SET_OFFSETS -> new StepWords("tell the owners", "", Optional.empty());
-    };
-  }
-
-  @Override
-  public List<Review<?>> reviews() {
-    return List.of();
-  }
-
-  private static StepWords readDisks(Findings all) {
-    List<Integer> brokers =
-        all.evidence(ElectionCheck.OLD_LEADERS_UNREAD).stream().map(OldLeader::broker).toList();
-    String names = Words.brokers(brokers);
-    if (all.offline().anyInPod(brokers)) {
-      return new StepWords(
-          "hold, read the disk",
-          "Hold %s at once, with the commands below the start verdict. Then".formatted(names),
-          Optional.of(Verb.READERS.command()));
-    }
-    return new StepWords(
-        "keep down, read the disk",
-        "Before %s may start, with DISKS set to the log directories".formatted(names),
-        Optional.of(Verb.CHECK.command("--log-dirs \"${DISKS:?}\"")));
   }
 
   private static Description oldLeaders(Finding<OldLeader> finding, Findings all) {

@@ -24,7 +24,7 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
    * @param connection the options that reach this cluster; empty in the console, which has keys
    */
   public static FindingText of(Finding<?> finding, Findings all, String connection) {
-    FamilyText.Description words =
+    FindingTexts.Description words =
         FindingTexts.entry(finding.kind().code()).orElseThrow().description(all);
     String dismissal = words.dismissal().map(one -> " " + one.sentence(connection)).orElse("");
     List<String> details = new ArrayList<>(List.of(words.explanation() + dismissal));
@@ -42,7 +42,7 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
 
   /** {@code 53 partitions below min ISR}. */
   static String problem(FindingSummary finding) {
-    Optional<FamilyText.Entry<?>> entry = FindingTexts.entry(finding.kind());
+    Optional<FindingTexts.KindText<?>> entry = FindingTexts.entry(finding.kind());
     if (entry.isEmpty()) {
       return "%s (%s)".formatted(finding.kind(), Words.number(finding.count()));
     }

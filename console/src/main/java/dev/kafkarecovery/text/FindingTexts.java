@@ -1,70 +1,86 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
-import dev.kafkarecovery.check.Repair;
-import java.util.ArrayList;
+import dev.kafkarecovery.journal.repairs.Unfinished;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.stream.Stream;
 
-/** Looks up the words for a finding, a next step or a repair in the family that has them. */
+/**
+ * The words for every kind of finding. Its step is in {@link StepText}, and its repair in {@link
+ * RepairReviews}.
+ */
 public final class FindingTexts {
-  private static final List<FamilyText<?>> ALL =
-      List.of(
-          new GroupFindingText(),
-          new TransactionFindingText(),
-          new ControllerFindingText(),
-          new BrokerFindingText(),
-          new ReplicaFindingText(),
-          new ElectionFindingText(),
-          new ApplicationFindingText(),
-          new UnfinishedFindingText());
+  /**
+   * The words for one kind of finding.
+   *
+   * @param noun what is counted, as in {@code 3 partitions below min ISR}; empty for no count
+   * @param state what follows it
+   * @param meaning its entry in the manual, in Markdown
+   */
+  record KindText<E>(
+      FindingKind<E> kind,
+      String noun,
+      String state,
+      String meaning,
+      BiFunction<Finding<E>, Findings, Description> describe) {
+    Description description(Findings all) {
+      return describe.apply(all.get(kind).orElseThrow(), all);
+    }
+  }
 
-  private static final List<FamilyText.Entry<?>> ENTRIES = entries();
+  /**
+   * One finding in words.
+   *
+   * @param effect on applications, for a column of a table
+   * @param affected a line for each partition, group or cause
+   * @param dismissal if the operator may leave it as it is
+   */
+  record Description(
+      String effect, String explanation, List<String> affected, Optional<Dismissal> dismissal) {
+    Description(String effect, String explanation, List<String> affected) {
+      this(effect, explanation, affected, Optional.empty());
+    }
+  }
+
+  /** How to dismiss a finding, after a clause that says what for. */
+  record Dismissal(String lead, Unfinished work) {
+    String sentence(String connection) {
+      String arguments = work.name().toLowerCase(Locale.ROOT) + " " + connection;
+      return connection.isEmpty()
+          ? lead + ", press x."
+          : lead + ": " + Verb.DISMISS.command(arguments);
+    }
+  }
+
+  private static final List<KindText<?>> ALL =
+      Stream.of(
+              GroupFindingText.findings(),
+              TransactionFindingText.findings(),
+              ControllerFindingText.findings(),
+              BrokerFindingText.findings(),
+              ReplicaFindingText.findings(),
+              ElectionFindingText.findings(),
+              ApplicationFindingText.findings(),
+              UnfinishedFindingText.findings())
+          .flatMap(List::stream)
+          .sorted(Comparator.comparing(text -> text.kind().stage()))
+          .toList();
 
   private FindingTexts() {}
 
-  private static List<FamilyText.Entry<?>> entries() {
-    List<FamilyText.Entry<?>> entries = new ArrayList<>();
-    ALL.forEach(family -> entries.addAll(family.findings()));
-    entries.sort(Comparator.comparing(entry -> entry.kind().stage()));
-    return List.copyOf(entries);
-  }
-
   /** Every kind of finding, in the order in which a check lists them. */
   public static List<FindingKind<?>> kinds() {
-    return ENTRIES.stream().<FindingKind<?>>map(FamilyText.Entry::kind).toList();
+    return ALL.stream().<FindingKind<?>>map(KindText::kind).toList();
   }
 
   /** Empty for a code that a later release has journalled. */
-  static Optional<FamilyText.Entry<?>> entry(String code) {
-    return ENTRIES.stream().filter(entry -> entry.kind().code().equals(code)).findFirst();
-  }
-
-  static FamilyText.StepWords words(NextStep step, Findings all) {
-    for (FamilyText<?> family : ALL) {
-      if (family.steps().isInstance(step.action())) {
-        return words(family, step, all);
-      }
-    }
-    throw new IllegalStateException("no family has words for " + step.action());
-  }
-
-  private static <A extends NextStep.Action> FamilyText.StepWords words(
-      FamilyText<A> family, NextStep step, Findings all) {
-    return family.words(family.steps().cast(step.action()), step, all);
-  }
-
-  static RepairReview review(Repair repair) {
-    for (FamilyText<?> family : ALL) {
-      for (FamilyText.Review<?> review : family.reviews()) {
-        if (review.type().isInstance(repair)) {
-          return review.of(repair);
-        }
-      }
-    }
-    throw new IllegalStateException("no family reviews " + repair.getClass().getSimpleName());
+  static Optional<KindText<?>> entry(String code) {
+    return ALL.stream().filter(text -> text.kind().code().equals(code)).findFirst();
   }
 }

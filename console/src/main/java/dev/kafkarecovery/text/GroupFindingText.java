@@ -2,15 +2,15 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.Unread;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.LostCommits;
-import dev.kafkarecovery.check.groups.OffsetsRepair;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.repairs.RepairResult;
 import dev.kafkarecovery.journal.repairs.Rewind;
+import dev.kafkarecovery.text.FindingTexts.Description;
+import dev.kafkarecovery.text.FindingTexts.KindText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,100 +18,59 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The words for findings about consumer groups. */
-final class GroupFindingText implements FamilyText<GroupCheck.Step> {
-  @Override
-  public List<Entry<?>> findings() {
+final class GroupFindingText {
+  private GroupFindingText() {}
+
+  static List<KindText<?>> findings() {
     return List.of(
-        new Entry<>(
+        new KindText<>(
             GroupCheck.WILL_SKIP,
             "group",
             "past the truncation offset",
             "A commit belongs to truncated records. See [offsets](repair.md#offsets).",
             GroupFindingText::willSkip),
-        new Entry<>(
+        new KindText<>(
             GroupCheck.UNCERTAIN,
             "group",
             "with uncertain commits",
             "A commit may belong to truncated records, or to the present history. See [offsets](repair.md#offsets).",
             GroupFindingText::uncertain),
-        new Entry<>(
+        new KindText<>(
             GroupCheck.UNCHECKED,
             "group",
             "not checked",
             "A group's offsets cannot be read after an election.",
             GroupFindingText::unchecked),
-        new Entry<>(
+        new KindText<>(
             GroupCheck.AT_CORRUPT_BATCH,
             "group",
             "at a corrupt batch",
             "The batch at a commit [fails its checksum](repair.md#commits-that-cannot-be-read).",
             GroupFindingText::corrupt),
-        new Entry<>(
+        new KindText<>(
             GroupCheck.ROLLED_BACK,
             "group",
             "may have lost recent commits",
             "An election may have removed commits, so the group may read records again. Tell its owners.",
             GroupFindingText::rolledBack),
-        new Entry<>(
+        new KindText<>(
             GroupCheck.MOVED_ON,
             "commit",
             "of running consumers",
             "A group committed again before it was rewound, and may have skipped records. Tell its owners.",
             GroupFindingText::movedOn),
-        new Entry<>(
+        new KindText<>(
             GroupCheck.BEFORE_LOG_START,
             "group",
             "before the log start",
             "A commit's records [were deleted](repair.md#commits-that-cannot-be-read).",
             GroupFindingText::beforeLogStart),
-        new Entry<>(
+        new KindText<>(
             GroupCheck.OLD_EPOCH,
             "group",
             "with an old leader epoch",
             "A commit's leader epoch [ends before it](repair.md#offsets), and no election is journalled.",
             GroupFindingText::oldEpoch));
-  }
-
-  @Override
-  public Class<GroupCheck.Step> steps() {
-    return GroupCheck.Step.class;
-  }
-
-  @Override
-  public StepWords words(GroupCheck.Step action, NextStep step, Findings all) {
-    return switch (action) {
-      case REWIND ->
-          new StepWords(StepText.label(step, "rewind offsets", "rewind"), StepText.next(step));
-      case STOP_AND_REWIND ->
-          new StepWords(
-              "stop them, then rewind",
-              "Once you have stopped " + Words.few(active(all.evidence(GroupCheck.WILL_SKIP))));
-      case REWIND_OR_KEEP ->
-          new StepWords(
-              "rewind or keep",
-              "If repeating records is better than skipping them (else --uncertain keep)");
-      case ACCEPT ->
-          new StepWords(
-              "check by hand, accept", "Once you have checked these groups with their own tool");
-      case MOVE_LEADERSHIP ->
-          new StepWords(
-              "move the leadership",
-              "Once you have moved the leadership to the intact copies (check prints the commands)");
-      case SKIP_CORRUPT_BATCH ->
-          new StepWords(
-              "skip the batch", "Only if these groups can do without the corrupt records");
-      case RESET_TO_LOG_START ->
-          new StepWords(
-              "reset to the log start", "To go on with the oldest record, once they are stopped");
-      case RESET_TO_EPOCH_END ->
-          new StepWords("see details", "Only if there was an unclean election");
-      case TELL_OWNERS -> new StepWords("tell their owners", "", Optional.empty());
-    };
-  }
-
-  @Override
-  public List<Review<?>> reviews() {
-    return List.of(new Review<>(OffsetsRepair.class, OffsetsReview::of));
   }
 
   private static Description willSkip(Finding<Rewind> finding, Findings all) {
@@ -137,7 +96,7 @@ final class GroupFindingText implements FamilyText<GroupCheck.Step> {
     return rewinds.stream().mapToLong(Rewind::distance).sum();
   }
 
-  private static List<String> active(List<Rewind> rewinds) {
+  static List<String> active(List<Rewind> rewinds) {
     return rewinds.stream().filter(Rewind::active).map(Rewind::group).distinct().toList();
   }
 

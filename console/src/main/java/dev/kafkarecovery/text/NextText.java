@@ -4,12 +4,12 @@ import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.replicas.MoveRequest;
-import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.OfflineCase;
@@ -234,7 +234,7 @@ public record NextText(Advice advice, Step step) {
         ? "only if %s will not come back, %s"
             .formatted(ReplicaFindingText.down(advice.findings().orElseThrow()), label)
         : label
-            + (next.action() == ReplicaCheck.Step.MOVE
+            + (next.action() == FindingAction.MOVE
                 ? " off " + ReplicaFindingText.down(advice.findings().orElseThrow())
                 : "");
   }

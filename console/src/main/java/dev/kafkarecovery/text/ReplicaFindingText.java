@@ -1,141 +1,84 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.NextStep;
-import dev.kafkarecovery.check.replicas.MinIsrRepair;
-import dev.kafkarecovery.check.replicas.MoveRepair;
-import dev.kafkarecovery.check.replicas.RecreateRepair;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck.Affected;
-import dev.kafkarecovery.check.replicas.ReplicaCheck.Step;
-import dev.kafkarecovery.check.replicas.SettingsRepair;
 import dev.kafkarecovery.check.replicas.StalledFollower;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.TieredReplicas;
+import dev.kafkarecovery.text.FindingTexts.Description;
+import dev.kafkarecovery.text.FindingTexts.KindText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** The words for findings about leaders and replicas. */
-final class ReplicaFindingText implements FamilyText<Step> {
+final class ReplicaFindingText {
   private static final String MOVE_BEGUN =
       "A move has begun. If no console or command is running it any more, continue it: Kafka does not send its remaining steps or remove its throttle.";
 
-  @Override
-  public List<Entry<?>> findings() {
+  private ReplicaFindingText() {}
+
+  static List<KindText<?>> findings() {
     return List.of(
-        new Entry<>(
+        new KindText<>(
             ReplicaCheck.OFFLINE,
             "partition",
             "without a leader",
             "A partition has no leader.",
             ReplicaFindingText::offline),
-        new Entry<>(
+        new KindText<>(
             ReplicaCheck.INTERNAL_BELOW_MIN_ISR,
             "internal partition",
             "below min ISR",
             "The ISR of a partition of one of Kafka's own topics is smaller than the leader's `min.insync.replicas`.",
             ReplicaFindingText::internalBelowMinIsr),
-        new Entry<>(
+        new KindText<>(
             ReplicaCheck.BELOW_MIN_ISR,
             "partition",
             "below min ISR",
             "The ISR is smaller than the leader's `min.insync.replicas`. From Kafka 3.7 that is capped at the replica count.",
             ReplicaFindingText::belowMinIsr),
-        new Entry<>(
+        new KindText<>(
             ReplicaCheck.HIGH_WATERMARK_BEHIND,
             "high watermark",
             "behind",
             "The last records cannot be read until the next write, move or [`min-isr`](repair.md#minimum-isr). If followers could move the high watermark, it must not advance for 1.5 s; a slow follower can cause that too.",
             ReplicaFindingText::highWatermarks),
-        new Entry<>(
+        new KindText<>(
             ReplicaCheck.REPLICAS_SWAPPED,
             "partition",
             "with swapped replicas",
             "A run of [`min-isr`](repair.md#minimum-isr) was killed before it had restored a replica order.",
             ReplicaFindingText::swapped),
-        new Entry<>(
+        new KindText<>(
             ReplicaCheck.REPLICAS_OFFLINE,
             "partition",
             "with offline replicas",
             "A partition has a leader, but some of its replicas are on stopped brokers or in failed log directories. See [replicas](repair.md#replicas).",
             ReplicaFindingText::offlineReplicas),
-        new Entry<>(
+        new KindText<>(
             ReplicaCheck.REPLICAS_OUT_OF_SYNC,
             "partition",
             "with lagging replicas",
             "Live replicas are [not in the ISR](repair.md#lagging-replicas).",
             ReplicaFindingText::outOfSync),
-        new Entry<>(
+        new KindText<>(
             ReplicaCheck.DELETES_BEFORE_UPLOAD,
             "partition",
             "deleted before upload",
             "A follower of a tiered partition [deletes segments that are not uploaded](kafka-facts.md#tiered-storage), after it truncated while it ran. Needs Kafka 3.9.",
             ReplicaFindingText::uploads),
-        new Entry<>(
+        new KindText<>(
             ReplicaCheck.REASSIGNMENTS_STALLED,
             "reassignment",
             "not advancing",
             "A reassignment copies nothing, or needs more than a day at its throttle. While a replica is offline, this tool's own move reports that itself.",
             ReplicaFindingText::reassignments));
-  }
-
-  @Override
-  public Class<Step> steps() {
-    return Step.class;
-  }
-
-  @Override
-  public StepWords words(Step action, NextStep step, Findings all) {
-    return switch (action) {
-      case ELECT ->
-          new StepWords("bring back, or elect", "Run", Optional.of(Verb.PARTITIONS.command()));
-      case MOVE -> new StepWords("move replicas", "If %s will not come back".formatted(down(all)));
-      case CONTINUE_MOVE -> new StepWords("continue the move", "Run");
-      case LOWER_MIN_ISR -> new StepWords("lower min ISR", "Run");
-      case ADVANCE -> new StepWords("advance", "Run");
-      case SWAP_BACK -> new StepWords("swap back", "Run");
-      case RECREATE ->
-          new StepWords(
-              StepText.label(step, "recreate the followers", "recreate"),
-              step.after().isEmpty()
-                  ? "If their brokers' logs say \"marked as failed\""
-                  : StepText.next(step));
-      case FIX_FOLLOWERS ->
-          new StepWords(
-              "see the probable cause",
-              "Once you have removed what keeps the followers from copying");
-      case PROTECT_UPLOADS ->
-          new StepWords(
-              "keep them from leading",
-              "Once you have done what check lists for those followers, and their leaders have uploaded");
-      case AWAIT_FOLLOWERS ->
-          new StepWords(
-              "wait for followers",
-              "Once the followers have caught up (if they do not, read their brokers' logs)");
-      case AWAIT_REASSIGNMENT ->
-          new StepWords(
-              "wait for the reassignment",
-              "Once the reassignments that somebody else began have completed");
-      case AWAIT_WRITE ->
-          new StepWords(
-              "wait for a write",
-              "Once those partitions have had a write or a new in-sync replica");
-      case AWAIT_LEADERS ->
-          new StepWords("see details", "Once you have fixed what could not be read");
-    };
-  }
-
-  @Override
-  public List<Review<?>> reviews() {
-    return List.of(
-        new Review<>(MoveRepair.class, MoveReview::of),
-        new Review<>(MinIsrRepair.class, ReplicaFindingText::review),
-        new Review<>(SettingsRepair.class, ReplicaFindingText::review),
-        new Review<>(RecreateRepair.class, ReplicaFindingText::review));
   }
 
   private static Description offline(Finding<Affected> finding, Findings all) {
@@ -158,16 +101,16 @@ final class ReplicaFindingText implements FamilyText<Step> {
 
   private static String tooFewInSync(Finding<Affected> finding, Findings all) {
     NextStep step = finding.step();
-    if (step.action() == Step.CONTINUE_MOVE) {
+    if (step.action() == FindingAction.CONTINUE_MOVE) {
       return MOVE_BEGUN;
     }
     if (followersAreStalled(step)) {
       return stalled(finding) + " You can lower min ISR meanwhile.";
     }
-    if (step.action() == Step.AWAIT_FOLLOWERS) {
+    if (step.action() == FindingAction.AWAIT_FOLLOWERS) {
       return "Enough replicas are live, but not in sync yet. If catching up takes too long, lower min ISR meanwhile.";
     }
-    if (step.action() == Step.LOWER_MIN_ISR) {
+    if (step.action() == FindingAction.LOWER_MIN_ISR) {
       return "min.insync.replicas is higher than the replica count, which Kafka before 3.7 does not allow for.";
     }
     return "Too few replicas are live. %s If copying takes too long, lower min ISR meanwhile."
@@ -185,7 +128,7 @@ final class ReplicaFindingText implements FamilyText<Step> {
   }
 
   private static boolean followersAreStalled(NextStep step) {
-    return step.action() == Step.FIX_FOLLOWERS || step.action() == Step.RECREATE;
+    return step.action() == FindingAction.FIX_FOLLOWERS || step.action() == FindingAction.RECREATE;
   }
 
   private static Description highWatermarks(Finding<Affected> finding, Findings all) {
@@ -213,7 +156,7 @@ final class ReplicaFindingText implements FamilyText<Step> {
 
   private static Description offlineReplicas(Finding<Affected> finding, Findings all) {
     String explanation =
-        finding.step().action() == Step.CONTINUE_MOVE ? MOVE_BEGUN : moveIfLost(all);
+        finding.step().action() == FindingAction.CONTINUE_MOVE ? MOVE_BEGUN : moveIfLost(all);
     return new Description(
         "no copy on " + Words.brokers(all.health().downBrokers()),
         explanation,
@@ -329,72 +272,6 @@ final class ReplicaFindingText implements FamilyText<Step> {
       case REMOVED ->
           "broker %d was removed to be recreated, and not added again".formatted(follower.broker());
     };
-  }
-
-  private static RepairReview review(MinIsrRepair lower) {
-    List<String> remarks = new ArrayList<>();
-    if (lower.advanced() > 0) {
-      remarks.add(
-          "Consumers cannot read the last records of %s. To advance the high watermark there, the last two replicas of the assignment are swapped and swapped back. No record is written or copied."
-              .formatted(Words.count(lower.advanced(), "partition")));
-      if (lower.lowered() == 0) {
-        return new RepairReview(
-            lower,
-            "Advance " + Words.count(lower.advanced(), "high watermark"),
-            List.of(),
-            remarks);
-      }
-    }
-    remarks.add(
-        0,
-        "Previous values are journalled. They are restored when a move completes, or on request once the replicas have caught up.");
-
-    List<String> warnings =
-        new ArrayList<>(
-            List.of(
-                "Writes are then acknowledged with fewer copies. With a minimum of 1, losing one more broker loses acknowledged records.",
-                "Rewind groups and abort hanging transactions before producers resume.",
-                "Where Kafka keeps eligible leader replicas (ELR), it forgets those of these topics. If you delete such a topic later, those brokers can fail to register after a crash."));
-    if (lower.unblocksProducers()) {
-      GroupFindingText.unreadGroups(lower.findings()).ifPresent(warnings::add);
-    }
-    return new RepairReview(
-        lower,
-        "Lower min.insync.replicas of " + Words.count(lower.lowered(), "topic"),
-        warnings,
-        remarks);
-  }
-
-  private static RepairReview review(SettingsRepair restore) {
-    List<String> warnings = new ArrayList<>();
-    if (restore.blocksAgain()) {
-      warnings.add(
-          "Before Kafka 3.7, a minimum ISR above the replica count refuses acks=all writes again.");
-    }
-    return new RepairReview(
-        restore,
-        "Restore " + Words.count(restore.planned(), "temporary setting"),
-        warnings,
-        List.of("A value that somebody else has changed since is left as it is."));
-  }
-
-  private static RepairReview review(RecreateRepair recreate) {
-    List<String> warnings =
-        new ArrayList<>(
-            List.of(
-                "These followers' logs are DELETED, with any record that the leader lacks. To keep those, copy the partitions' folders first.",
-                "Continue only if their brokers' logs say \"marked as failed\". A broker that cannot connect to the leader copies nothing back.",
-                "Until they have caught up, writes have fewer copies or are refused."));
-    if (!recreate.unverified().isEmpty()) {
-      warnings.add(
-          "The leaders' logs of %s could not be verified to their ends. If one is corrupt, its follower may have the only intact copy: copy that folder first."
-              .formatted(Words.partitions(recreate.unverified())));
-    }
-    return new RepairReview(
-        recreate,
-        "Recreate " + Words.count(recreate.planned(), "follower"),
-        warnings,
-        List.of("Each broker is removed from its partition and added again."));
   }
 
   private static String moveIfLost(Findings all) {

@@ -1,46 +1,48 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
-import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.Unread;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
-import dev.kafkarecovery.check.unfinished.DismissRepair;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.Unfinished;
 import dev.kafkarecovery.salvage.Unrestored;
+import dev.kafkarecovery.text.FindingTexts.Description;
+import dev.kafkarecovery.text.FindingTexts.Dismissal;
+import dev.kafkarecovery.text.FindingTexts.KindText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
 /** The words for what a recovery has left undone or unread. */
-final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
-  @Override
-  public List<Entry<?>> findings() {
+final class UnfinishedFindingText {
+  private UnfinishedFindingText() {}
+
+  static List<KindText<?>> findings() {
     return List.of(
-        new Entry<>(
+        new KindText<>(
             UnfinishedCheck.UNSAVED_RECORDS,
             "log",
             "with unsaved records",
             "A stopped broker has records that no leader has and that are not salvaged. Its [start](../incident/down-brokers.md#the-verdict) can truncate them.",
             UnfinishedFindingText::unsaved),
-        new Entry<>(
+        new KindText<>(
             UnfinishedCheck.NOT_RESTORED,
             "salvaged record",
             "not restored",
             "Salvaged records are missing from their topics. See [restore](restore.md).",
             UnfinishedFindingText::unrestored),
-        new Entry<>(
+        new KindText<>(
             TemporarySettings.IN_FORCE,
             "temporary setting",
             "in force",
             "This tool has lowered a minimum ISR or set a throttle, and has not restored it.",
             UnfinishedFindingText::settings),
-        new Entry<>(
+        new KindText<>(
             Unread.UNKNOWN,
             "check",
             "incomplete",
@@ -48,52 +50,8 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
             UnfinishedFindingText::unread));
   }
 
-  @Override
-  public Class<UnfinishedCheck.Step> steps() {
-    return UnfinishedCheck.Step.class;
-  }
-
-  @Override
-  public StepWords words(UnfinishedCheck.Step action, NextStep step, Findings all) {
-    return switch (action) {
-      case COLLECT ->
-          new StepWords(
-              "save records",
-              "With their disks and before those brokers start",
-              all.offline().unsaved().directory().map(VerdictText::collect));
-      case ACCEPT_LOSS ->
-          new StepWords("tell the owners, dismiss", "Once the topics' owners know of the loss");
-      case RESTORE_RECORDS ->
-          new StepWords(
-              StepText.label(step, "restore", "restore"),
-              StepText.next(step),
-              Optional.of(produce(all.evidence(UnfinishedCheck.NOT_RESTORED).get(0).directory())));
-      case RESTORE_SETTINGS -> new StepWords(settingsLabel(step), StepText.next(step));
-      case KEEP_SETTINGS ->
-          new StepWords(
-              "keep the settings",
-              "To keep the lower min ISR (repair min-isr --restore reverts it)");
-      case AWAIT_ANSWERS ->
-          new StepWords("see details", "Once you have fixed what could not be read");
-    };
-  }
-
-  @Override
-  public List<Review<?>> reviews() {
-    return List.of(new Review<>(DismissRepair.class, UnfinishedFindingText::review));
-  }
-
   static String produce(Path directory) {
     return Verb.RESTORE.command("%s --into-source-topic".formatted(Words.path(directory)));
-  }
-
-  private static String settingsLabel(NextStep step) {
-    if (step.after().isEmpty()) {
-      return "restore settings";
-    }
-    return step.after().contains(Stage.OFFLINE_REPLICAS)
-        ? "undone by the move"
-        : "restore, once in sync";
   }
 
   private static Description unsaved(Finding<LogTail> finding, Findings all) {
@@ -105,7 +63,7 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
     }
     List<Integer> brokers = finding.evidence().stream().map(LogTail::broker).toList();
     return new Description(
-        finding.step().action() == UnfinishedCheck.Step.COLLECT
+        finding.step().action() == FindingAction.COLLECT
             ? "truncated at startup"
             : "probably truncated",
         "The leader lacks these records, or a replica that may become it does, so a start can truncate them. Save them before that%s."
@@ -134,7 +92,7 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
       effect = "min ISR is lowered";
     }
     String explanation =
-        finding.step().action() == UnfinishedCheck.Step.KEEP_SETTINGS
+        finding.step().action() == FindingAction.KEEP_SETTINGS
             ? "The previous min.insync.replicas is above the replica count. Before Kafka 3.7, reverting it makes acks=all writes fail again, unless you add replicas first."
             : "This tool changed them. A move restores them when it completes.";
     return new Description(
@@ -164,26 +122,5 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
 
   private static Optional<Dismissal> dismissal(String lead, Unfinished work) {
     return Optional.of(new Dismissal(lead, work));
-  }
-
-  private static RepairReview review(DismissRepair dismiss) {
-    return new RepairReview(
-        dismiss,
-        "Dismiss " + Words.count(dismiss.planned(), "finding"),
-        List.of(
-            switch (dismiss.work()) {
-              case RECORDS ->
-                  "These records stay missing from their topics. The files are kept, and kafka-recovery restore can still restore them.";
-              case UNSAVED ->
-                  "These records are lost once their broker starts, and its start verdict no longer waits for them.";
-              case SETTINGS ->
-                  "These settings stay in force, and this tool will no longer revert them.";
-              case JOURNALS ->
-                  "What these lines recorded stays unknown. It may be a lowered min.insync.replicas, a throttle, unrestored records or commits that need a rewind: check those by hand.";
-              case APPLICATIONS ->
-                  "This tool cannot see whether these applications' steps were taken. Without them, records may be skipped or counted twice.";
-            }),
-        List.of(
-            "Nothing is sent to the cluster. The check stops listing them, and the report names them."));
   }
 }

@@ -1,11 +1,11 @@
 package dev.kafkarecovery.advice;
 
 import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.controller.ControllerCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
-import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
@@ -156,7 +156,7 @@ public final class Advisor {
         outOfDate |= partitions.groups().isEmpty();
       } else if (finding.is(ControllerCheck.NO_CONTROLLER)) {
         outOfDate |= evidence.controllerResponds();
-      } else if (finding.step().action() != UnfinishedCheck.Step.COLLECT && !finding.optional()) {
+      } else if (finding.step().action() != FindingAction.COLLECT && !finding.optional()) {
         steps.add(Step.of(finding));
       }
     }

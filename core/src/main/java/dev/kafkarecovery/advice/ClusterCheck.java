@@ -3,6 +3,7 @@ package dev.kafkarecovery.advice;
 import dev.kafkarecovery.check.Check;
 import dev.kafkarecovery.check.CheckInput;
 import dev.kafkarecovery.check.FaultSearch;
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.RepairInput;
@@ -149,14 +150,14 @@ public final class ClusterCheck implements RepairInput.Recheck {
     if (evidence.incident().needsChecks() || !evidence.offline().unsaved().open().isEmpty()) {
       journalIfChanged(evidence, found);
     }
-    return found.toFindings(evidence, UnfinishedCheck.Step.AWAIT_ANSWERS);
+    return found.toFindings(evidence, FindingAction.AWAIT_ANSWERS);
   }
 
   /** A failure to journal the findings becomes one of them. */
   private void journalIfChanged(CheckInput evidence, FindingList found) {
     List<FindingSummary> summaries = new ArrayList<>();
     for (FindingSummary finding :
-        found.toFindings(evidence, UnfinishedCheck.Step.AWAIT_ANSWERS).summaries()) {
+        found.toFindings(evidence, FindingAction.AWAIT_ANSWERS).summaries()) {
       summaries.add(finding.shortened(NAMES_IN_JOURNAL));
     }
     Optional<RepairHistory.LastCheck> last = evidence.history().lastCheck();

@@ -1,9 +1,9 @@
 package dev.kafkarecovery.advice;
 
 import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.Stage;
-import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.NodePod;
@@ -224,7 +224,7 @@ record NodeSteps(
       return node.faulty() ? Optional.of(Stage.OFFLINE_REPLICAS) : Optional.empty();
     }
     for (Finding<?> finding : findings.get().all()) {
-      if (finding.step().action() == ReplicaCheck.Step.MOVE) {
+      if (finding.step().action() == FindingAction.MOVE) {
         return Optional.of(finding.kind().stage());
       }
     }

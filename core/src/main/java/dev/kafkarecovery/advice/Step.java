@@ -1,9 +1,9 @@
 package dev.kafkarecovery.advice;
 
 import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.Stage;
-import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
@@ -85,8 +85,8 @@ public record Step(
   }
 
   public boolean movesReplicas() {
-    NextStep.Action repair = finding.map(found -> found.step().action()).orElse(null);
-    return repair == ReplicaCheck.Step.MOVE || repair == ReplicaCheck.Step.CONTINUE_MOVE;
+    FindingAction repair = finding.map(found -> found.step().action()).orElse(null);
+    return repair == FindingAction.MOVE || repair == FindingAction.CONTINUE_MOVE;
   }
 
   /** False while it has to wait for a step of a later stage, or for time to pass. */
@@ -100,6 +100,6 @@ public record Step(
       return action != Action.RESTORE_ORDER && action != Action.CHECK;
     }
     NextStep next = finding.get().step();
-    return next.action().mode() == NextStep.Mode.IF_POSSIBLE || (due() && next.waits());
+    return next.action().allowsLaterSteps() || (due() && next.waits());
   }
 }

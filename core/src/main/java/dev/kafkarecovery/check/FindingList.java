@@ -27,7 +27,7 @@ public final class FindingList {
   }
 
   /** The same for a finding whose step is always this one, and is no repair. */
-  public <E> void add(FindingKind<E> kind, List<E> evidence, NextStep.Action action) {
+  public <E> void add(FindingKind<E> kind, List<E> evidence, FindingAction action) {
     add(kind, evidence, any -> NextStep.manual(action));
   }
 
@@ -81,7 +81,7 @@ public final class FindingList {
   }
 
   /** Everything so far, in the order of the stages, with one finding for all that is unread. */
-  public Findings toFindings(CheckInput evidence, NextStep.Action ifUnread) {
+  public Findings toFindings(CheckInput evidence, FindingAction ifUnread) {
     ClusterSnapshot cluster = evidence.health().cluster();
     List<Unread> unread = new ArrayList<>();
     // Without a controller, that finding carries the gaps, since most of them follow from it.

@@ -11,31 +11,12 @@ import java.util.stream.Stream;
  * @param repair empty if no repair helps
  * @param after the stages that have to be repaired first
  */
-public record NextStep(Action action, Optional<RepairRequest> repair, List<Stage> after) {
-  /** A kind of step. Each family has an enum of them. */
-  public interface Action {
-    Mode mode();
-
-    /** Whether its command must not be given to scripts, although it is no repair. */
-    default boolean needsOperator() {
-      return false;
-    }
-  }
-
-  /** How a step is taken. */
-  public enum Mode {
-    /** It is taken before any later step. */
-    IN_ORDER,
-    /** It takes a decision or work by hand, which may be impossible, so it hides no later step. */
-    IF_POSSIBLE,
-    WAIT
-  }
-
-  public static NextStep manual(Action action) {
+public record NextStep(FindingAction action, Optional<RepairRequest> repair, List<Stage> after) {
+  public static NextStep manual(FindingAction action) {
     return new NextStep(action, Optional.empty(), List.of());
   }
 
-  public static NextStep repair(Action action, RepairRequest request) {
+  public static NextStep repair(FindingAction action, RepairRequest request) {
     return new NextStep(action, Optional.of(request), List.of());
   }
 
@@ -49,7 +30,7 @@ public record NextStep(Action action, Optional<RepairRequest> repair, List<Stage
 
   /** Whether nothing can be done about it before an earlier step, or before time has passed. */
   public boolean waits() {
-    return !after.isEmpty() || action.mode() == Mode.WAIT;
+    return !after.isEmpty() || action.waits();
   }
 
   /** The repair as a script may run it unread; empty if there is none, or it needs the operator. */

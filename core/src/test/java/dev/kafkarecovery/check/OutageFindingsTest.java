@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.kafkarecovery.advice.Collector;
-import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.Uncertain;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
@@ -18,7 +17,6 @@ import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.check.replicas.Throttle;
 import dev.kafkarecovery.check.transactions.ProducerEpochRepair;
 import dev.kafkarecovery.check.transactions.TransactionsRepair;
-import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.Observed;
@@ -193,7 +191,7 @@ final class OutageFindingsTest {
   void a_leader_that_refuses_clients_blocks_unless_it_is_only_handing_over()
       throws InterruptedException {
     rig.kafka.errors.put(ORDERS, "KAFKA_STORAGE_ERROR");
-    assertThat(RepairRig.actions(rig.watched())).containsExactly(BrokerCheck.Step.FIX_LEADERS);
+    assertThat(RepairRig.actions(rig.watched())).containsExactly(FindingAction.FIX_LEADERS);
     AtomicInteger calls = new AtomicInteger();
     rig.kafka.step =
         () -> {
@@ -223,7 +221,7 @@ final class OutageFindingsTest {
   @ParameterizedTest
   @CsvSource({"FAILED, RECREATE", "NO_CONNECTION, FIX_FOLLOWERS", "THROTTLED, FIX_FOLLOWERS"})
   void a_follower_that_is_stalled_is_not_waited_for(
-      StalledFollower.Cause cause, ReplicaCheck.Step action) throws InterruptedException {
+      StalledFollower.Cause cause, FindingAction action) throws InterruptedException {
     rig.cluster.put(partition("lagging", 0).alive(1, "0:100").alive(2, "0:10").isr(1).leader(1));
     if (cause == StalledFollower.Cause.NO_CONNECTION) {
       rig.cluster.put(partition("orders", 0).alive(1, "0:100").alive(2, "0:100").isr(1).leader(1));
@@ -232,7 +230,7 @@ final class OutageFindingsTest {
       rig.kafka.settings.putAll(Map.of(keys.get(2), "0:2", keys.get(3), "10"));
     }
     assertThat(RepairRig.step(rig.check(), ReplicaCheck.REPLICAS_OUT_OF_SYNC).action())
-        .isEqualTo(ReplicaCheck.Step.AWAIT_FOLLOWERS);
+        .isEqualTo(FindingAction.AWAIT_FOLLOWERS);
     Findings found = rig.watched();
     assertThat(ReplicaCheck.stalledFollowers(found))
         .extracting(StalledFollower::cause)
@@ -250,7 +248,7 @@ final class OutageFindingsTest {
         (leavingInSync ? lagging.alive(3, "0:100").isr(1, 3) : lagging.isr(1))
             .reassigning(List.of(), leavingInSync ? List.of(3, 4) : List.of(4)));
     NextStep step = RepairRig.step(rig.watched(), ReplicaCheck.REPLICAS_OUT_OF_SYNC);
-    assertThat(step.action()).isEqualTo(ReplicaCheck.Step.RECREATE);
+    assertThat(step.action()).isEqualTo(FindingAction.RECREATE);
     assertThat(step.waits()).isEqualTo(waits);
     assertThat(rig.step(ReplicaCheck.REPLICAS_OUT_OF_SYNC).changes())
         .extracting(RepairResult::status)
@@ -269,7 +267,7 @@ final class OutageFindingsTest {
                     .isr(1)
                     .leader(1));
     assertThat(RepairRig.step(rig.watched(), ReplicaCheck.REPLICAS_OUT_OF_SYNC).action())
-        .isEqualTo(ReplicaCheck.Step.AWAIT_FOLLOWERS);
+        .isEqualTo(FindingAction.AWAIT_FOLLOWERS);
   }
 
   @Test
@@ -313,7 +311,7 @@ final class OutageFindingsTest {
     rig.kafka.settings.put(SettingKey.minIsr("orders"), "3");
     apply(rig.step(ReplicaCheck.BELOW_MIN_ISR));
     assertThat(RepairRig.step(rig.check(), TemporarySettings.IN_FORCE).action())
-        .isEqualTo(UnfinishedCheck.Step.KEEP_SETTINGS);
+        .isEqualTo(FindingAction.KEEP_SETTINGS);
     apply(rig.restore());
     assertThat(rig.kafka.settings).containsEntry(SettingKey.minIsr("orders"), "3");
   }

@@ -92,7 +92,7 @@ public final class RepairRig {
     return GroupCheck.rewinds(check());
   }
 
-  public static List<NextStep.Action> actions(Findings found) {
+  public static List<FindingAction> actions(Findings found) {
     return found.all().stream().map(one -> one.step().action()).toList();
   }
 

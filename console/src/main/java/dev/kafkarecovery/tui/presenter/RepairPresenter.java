@@ -1,6 +1,7 @@
 package dev.kafkarecovery.tui.presenter;
 
 import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.MoveProgress;
 import dev.kafkarecovery.check.NextStep;
@@ -120,13 +121,13 @@ public final class RepairPresenter {
     details.addAll(step.details());
     // A move covers more partitions than any one finding counts.
     String cost = step.problem();
-    if (next.action() == ReplicaCheck.Step.MOVE) {
+    if (next.action() == FindingAction.MOVE) {
       cost =
           step.kind().equals(ReplicaCheck.REPLICAS_OFFLINE)
               ? "those replicas are offline"
               : step.effect() + " until then";
     }
-    if (waiting.isPresent() && next.action() == ReplicaCheck.Step.MOVE) {
+    if (waiting.isPresent() && next.action() == FindingAction.MOVE) {
       cost =
           GroupCheck.allRead(checks.findings().orElseThrow())
               ? "confirmed; follows by itself"

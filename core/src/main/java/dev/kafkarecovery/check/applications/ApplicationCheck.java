@@ -2,11 +2,11 @@ package dev.kafkarecovery.check.applications;
 
 import dev.kafkarecovery.check.Check;
 import dev.kafkarecovery.check.CheckInput;
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.NextStep;
-import dev.kafkarecovery.check.NextStep.Mode;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.groups.GroupCheck;
@@ -64,27 +64,6 @@ public final class ApplicationCheck implements Check {
 
   /** The findings that the operator marks as done. */
   public static final List<FindingKind<?>> MARKED_AS_DONE = List.of(TRUNCATED, POSITIONS, STREAMS);
-
-  /** The next steps of this family. */
-  public enum Step implements NextStep.Action {
-    KEEP_STOPPED,
-    RESTORE_POSITIONS,
-    RESTORE_STATE,
-    SKIP_INPUT,
-    SKIP_RESTORED,
-    FOLLOW_AND_MARK;
-
-    /** One application's steps hide neither another's nor the repairs of the cluster. */
-    @Override
-    public Mode mode() {
-      return Mode.IF_POSSIBLE;
-    }
-
-    @Override
-    public boolean needsOperator() {
-      return true;
-    }
-  }
 
   /**
    * A topic of Connect, a mirror or a schema store that has lost records.
@@ -197,21 +176,21 @@ public final class ApplicationCheck implements Check {
     positions.removeIf(position -> ledger.done(position.subject()));
     List<Rewind> skips = repeats.values().stream().flatMap(one -> one.skips().stream()).toList();
 
-    found.add(MUST_WAIT, waiting, Step.KEEP_STOPPED);
+    found.add(MUST_WAIT, waiting, FindingAction.KEEP_STOPPED);
     found.add(
         TRUNCATED,
         truncated,
         all ->
             NextStep.manual(
                 all.stream().anyMatch(topic -> topic.restoreFrom().isPresent())
-                    ? Step.RESTORE_POSITIONS
-                    : Step.FOLLOW_AND_MARK));
-    found.add(POSITIONS, positions, Step.FOLLOW_AND_MARK);
+                    ? FindingAction.RESTORE_POSITIONS
+                    : FindingAction.FOLLOW_AND_MARK));
+    found.add(POSITIONS, positions, FindingAction.FOLLOW_AND_MARK);
     found.add(STREAMS, streams, ApplicationCheck::streamsStep);
     found.add(
         GroupCheck.WILL_REPEAT,
         skips,
-        all -> skip(Step.SKIP_RESTORED, all.stream().map(Rewind::group).toList()));
+        all -> skip(FindingAction.SKIP_RESTORED, all.stream().map(Rewind::group).toList()));
   }
 
   private void readTopics(CheckInput evidence, Losses losses, FindingList found)
@@ -335,17 +314,19 @@ public final class ApplicationCheck implements Check {
   private static NextStep streamsStep(List<StreamsState> applications) {
     if (applications.stream()
         .anyMatch(state -> state.advice() == StreamsState.Advice.RESTORE_STATE)) {
-      return NextStep.manual(Step.RESTORE_STATE);
+      return NextStep.manual(FindingAction.RESTORE_STATE);
     }
     List<String> groups =
         applications.stream()
             .filter(state -> state.advice() == StreamsState.Advice.SKIP_INPUT)
             .map(StreamsState::name)
             .toList();
-    return groups.isEmpty() ? NextStep.manual(Step.FOLLOW_AND_MARK) : skip(Step.SKIP_INPUT, groups);
+    return groups.isEmpty()
+        ? NextStep.manual(FindingAction.FOLLOW_AND_MARK)
+        : skip(FindingAction.SKIP_INPUT, groups);
   }
 
-  private static NextStep skip(Step step, List<String> groups) {
+  private static NextStep skip(FindingAction step, List<String> groups) {
     return NextStep.repair(
         step, new OffsetsRepair.ResetRequest(Rewind.Cause.RESTORED, new TreeSet<>(groups)));
   }

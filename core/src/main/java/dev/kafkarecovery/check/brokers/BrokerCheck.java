@@ -3,10 +3,10 @@ package dev.kafkarecovery.check.brokers;
 import dev.kafkarecovery.check.Check;
 import dev.kafkarecovery.check.CheckInput;
 import dev.kafkarecovery.check.FaultSearch;
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.check.NextStep;
-import dev.kafkarecovery.check.NextStep.Mode;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.Broker;
@@ -52,32 +52,6 @@ public final class BrokerCheck implements Check {
       new FindingKind<>(
           "TRANSACTIONS_CANNOT_START", Severity.NOTICE, Stage.NOTICES, MissingTopic::name);
 
-  /** The next steps of this family. */
-  public enum Step implements NextStep.Action {
-
-    /** Leaders that refuse clients have to be repaired or stopped. */
-    FIX_LEADERS(Mode.IF_POSSIBLE),
-    FIX_ADDRESSES(Mode.IF_POSSIBLE),
-    ADD_BROKERS(Mode.IF_POSSIBLE),
-    /** They have failed or do not answer. */
-    FIX_COORDINATORS(Mode.IF_POSSIBLE),
-    /** They show old commits until their next write. */
-    REFRESH_COORDINATORS(Mode.IN_ORDER),
-    /** Only while their brokers say that they are loading. */
-    AWAIT_COORDINATORS(Mode.WAIT);
-
-    private final Mode mode;
-
-    Step(Mode mode) {
-      this.mode = mode;
-    }
-
-    @Override
-    public Mode mode() {
-      return mode;
-    }
-  }
-
   /**
    * A partition whose leader refuses every client.
    *
@@ -102,7 +76,7 @@ public final class BrokerCheck implements Check {
     boolean noController = health.cluster().has(MissingEvidence.Kind.CONTROLLER);
 
     List<Broker> sameAddress = sharingAnAddress(health);
-    found.add(SAME_ADDRESS, sameAddress, Step.FIX_ADDRESSES);
+    found.add(SAME_ADDRESS, sameAddress, FindingAction.FIX_ADDRESSES);
     List<FailedLeader> leaders = new ArrayList<>();
     for (PartitionHealth partition : health.where(partition -> !partition.error().isEmpty())) {
       leaders.add(
@@ -115,7 +89,10 @@ public final class BrokerCheck implements Check {
                 leader ->
                     sameAddress.stream()
                         .anyMatch(broker -> broker.id() == leader.partition().leader()));
-    found.add(LEADERS_NOT_SERVING, leaders, unreached ? Step.FIX_ADDRESSES : Step.FIX_LEADERS);
+    found.add(
+        LEADERS_NOT_SERVING,
+        leaders,
+        unreached ? FindingAction.FIX_ADDRESSES : FindingAction.FIX_LEADERS);
     found.add(
         COORDINATOR_UNAVAILABLE, coordinators.find(evidence, found), BrokerCheck::coordinatorStep);
     if (!noController) {
@@ -140,10 +117,11 @@ public final class BrokerCheck implements Check {
     Set<CoordinatorFault> faults = EnumSet.noneOf(CoordinatorFault.class);
     unavailable.forEach(coordinator -> faults.add(coordinator.fault()));
     if (faults.contains(CoordinatorFault.BEHIND)) {
-      return NextStep.repair(Step.REFRESH_COORDINATORS, new CoordinatorRepair.Request());
+      return NextStep.repair(FindingAction.REFRESH_COORDINATORS, new CoordinatorRepair.Request());
     }
     boolean loading = faults.equals(Set.of(CoordinatorFault.LOADING));
-    return NextStep.manual(loading ? Step.AWAIT_COORDINATORS : Step.FIX_COORDINATORS);
+    return NextStep.manual(
+        loading ? FindingAction.AWAIT_COORDINATORS : FindingAction.FIX_COORDINATORS);
   }
 
   private void addMissingTopics(CheckInput evidence, FindingList found)
@@ -174,7 +152,7 @@ public final class BrokerCheck implements Check {
     for (MissingTopic topic : missing.asOptional().orElse(List.of())) {
       (topic.name().equals(ClusterHealth.TRANSACTIONS) ? forTransactions : forGroups).add(topic);
     }
-    found.add(INTERNAL_TOPIC_MISSING, forGroups, Step.ADD_BROKERS);
-    found.add(TRANSACTIONS_CANNOT_START, forTransactions, Step.ADD_BROKERS);
+    found.add(INTERNAL_TOPIC_MISSING, forGroups, FindingAction.ADD_BROKERS);
+    found.add(TRANSACTIONS_CANNOT_START, forTransactions, FindingAction.ADD_BROKERS);
   }
 }

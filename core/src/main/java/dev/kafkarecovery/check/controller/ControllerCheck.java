@@ -2,10 +2,9 @@ package dev.kafkarecovery.check.controller;
 
 import dev.kafkarecovery.check.Check;
 import dev.kafkarecovery.check.CheckInput;
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
-import dev.kafkarecovery.check.NextStep;
-import dev.kafkarecovery.check.NextStep.Mode;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.Broker;
@@ -39,26 +38,6 @@ public final class ControllerCheck implements Check {
   public static final FindingKind<Controllers.Member> VOTERS_MISSING =
       new FindingKind<>("VOTERS_MISSING", Severity.NOTICE, Stage.NOTICES, Controllers.Member::id);
 
-  /** The next steps of this family. */
-  public enum Step implements NextStep.Action {
-    RESTORE_CONTROLLER(Mode.IN_ORDER),
-    CHECK_ZOOKEEPER(Mode.IF_POSSIBLE),
-    COMPARE_METADATA(Mode.IN_ORDER),
-    FINISH_REBUILD(Mode.IN_ORDER),
-    RESTORE_VOTERS(Mode.IF_POSSIBLE);
-
-    private final Mode mode;
-
-    Step(Mode mode) {
-      this.mode = mode;
-    }
-
-    @Override
-    public Mode mode() {
-      return mode;
-    }
-  }
-
   private final RecoveryContext context;
 
   public ControllerCheck(RecoveryContext context) {
@@ -69,11 +48,11 @@ public final class ControllerCheck implements Check {
   public void run(CheckInput evidence, FindingList found) {
     ClusterSnapshot cluster = evidence.health().cluster();
     if (cluster.has(MissingEvidence.Kind.CONTROLLER)) {
-      found.add(NO_CONTROLLER, List.of(cluster), Step.RESTORE_CONTROLLER);
+      found.add(NO_CONTROLLER, List.of(cluster), FindingAction.RESTORE_CONTROLLER);
     } else {
-      found.add(ZOOKEEPER_SUSPECTED, cluster.silentInZooKeeper(), Step.CHECK_ZOOKEEPER);
+      found.add(ZOOKEEPER_SUSPECTED, cluster.silentInZooKeeper(), FindingAction.CHECK_ZOOKEEPER);
     }
-    found.add(TOPICS_UNKNOWN, withUnknownTopics(evidence), Step.COMPARE_METADATA);
+    found.add(TOPICS_UNKNOWN, withUnknownTopics(evidence), FindingAction.COMPARE_METADATA);
     if (cluster.controllers().isPresent()) {
       List<Controllers.Member> replaced = cluster.controllers().get().replaced();
       List<Controllers.Member> missing = new ArrayList<>(cluster.controllers().get().missing());
@@ -84,9 +63,9 @@ public final class ControllerCheck implements Check {
           cluster.brokers().stream()
               .filter(broker -> rebuilt.contains(broker.id()) && !broker.serving())
               .toList(),
-          Step.FINISH_REBUILD);
-      found.add(VOTERS_REPLACED, replaced, Step.RESTORE_VOTERS);
-      found.add(VOTERS_MISSING, missing, Step.RESTORE_VOTERS);
+          FindingAction.FINISH_REBUILD);
+      found.add(VOTERS_REPLACED, replaced, FindingAction.RESTORE_VOTERS);
+      found.add(VOTERS_MISSING, missing, FindingAction.RESTORE_VOTERS);
     }
     try {
       if (context.readOnly().isEmpty()) {

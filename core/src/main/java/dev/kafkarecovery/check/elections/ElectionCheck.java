@@ -2,11 +2,10 @@ package dev.kafkarecovery.check.elections;
 
 import dev.kafkarecovery.check.Check;
 import dev.kafkarecovery.check.CheckInput;
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
-import dev.kafkarecovery.check.NextStep.Mode;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -41,26 +40,6 @@ public final class ElectionCheck implements Check {
   public static final FindingKind<TopicPartition> COMMITS_DESTROYED =
       new FindingKind<>("COMMITS_DESTROYED", Severity.NOTICE, Stage.NOTICES, id -> id);
 
-  /** The next steps of this family. */
-  public enum Step implements NextStep.Action {
-    READ_DISKS(Mode.IF_POSSIBLE),
-    SAVE_STRAYS(Mode.IF_POSSIBLE),
-    FIND_OLD_DISK(Mode.IN_ORDER),
-    REPORT(Mode.IN_ORDER),
-    SET_OFFSETS(Mode.IN_ORDER);
-
-    private final Mode mode;
-
-    Step(Mode mode) {
-      this.mode = mode;
-    }
-
-    @Override
-    public Mode mode() {
-      return mode;
-    }
-  }
-
   /** A stopped broker that was in sync before somebody's election, and whose disk was not read. */
   public record OldLeader(int broker, List<TopicPartition> partitions) {}
 
@@ -82,10 +61,10 @@ public final class ElectionCheck implements Check {
     found.add(
         OLD_LEADERS_UNREAD,
         oldLeaders(Stream.concat(recorded.stream(), dropped.stream()).toList(), evidence),
-        Step.READ_DISKS);
-    found.add(UNCLEAN_ELECTIONS, recorded, Step.REPORT);
-    found.add(COMMITTED_RECORDS_DROPPED, dropped, Step.REPORT);
-    found.add(COMMITS_DESTROYED, destroyed(evidence, since), Step.SET_OFFSETS);
+        FindingAction.READ_DISKS);
+    found.add(UNCLEAN_ELECTIONS, recorded, FindingAction.REPORT);
+    found.add(COMMITTED_RECORDS_DROPPED, dropped, FindingAction.REPORT);
+    found.add(COMMITS_DESTROYED, destroyed(evidence, since), FindingAction.SET_OFFSETS);
     List<Searched> metadataLogs =
         evidence.searched().stream()
             .filter(source -> source.source() == Source.METADATA_LOG)

@@ -2,6 +2,7 @@ package dev.kafkarecovery.check.elections;
 
 import dev.kafkarecovery.check.Check;
 import dev.kafkarecovery.check.CheckInput;
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.check.Severity;
@@ -70,7 +71,7 @@ public final class StorageCheck implements Check {
         others.add(stray.id());
       }
     }
-    found.add(STRAY_LOGS, unserved, ElectionCheck.Step.SAVE_STRAYS);
+    found.add(STRAY_LOGS, unserved, FindingAction.SAVE_STRAYS);
     found.limit(
         "Not read, since a deletion or a reassignment leaves them too: the stray logs of", others);
   }
@@ -109,7 +110,7 @@ public final class StorageCheck implements Check {
         unknown.add(disk.id());
       }
     }
-    found.add(LED_FROM_NEW_DISK, emptied, ElectionCheck.Step.FIND_OLD_DISK);
+    found.add(LED_FROM_NEW_DISK, emptied, FindingAction.FIND_OLD_DISK);
     found.limit("It is unknown whether a replaced log directory lost records of", unknown);
   }
 

@@ -4,11 +4,11 @@ import dev.kafkarecovery.check.Check;
 import dev.kafkarecovery.check.CheckInput;
 import dev.kafkarecovery.check.CorruptBatch;
 import dev.kafkarecovery.check.FaultSearch;
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.NextStep;
-import dev.kafkarecovery.check.NextStep.Mode;
 import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
@@ -61,32 +61,6 @@ public final class GroupCheck implements Check {
   /** Found by the check of applications, which knows whose state depends on it. */
   public static final FindingKind<Rewind> WILL_REPEAT =
       new FindingKind<>("GROUPS_WILL_REPEAT", Severity.NOTICE, Stage.NOTICES, Rewind::group);
-
-  /** The next steps of this family. */
-  public enum Step implements NextStep.Action {
-    REWIND(Mode.IN_ORDER),
-    STOP_AND_REWIND(Mode.IN_ORDER),
-    REWIND_OR_KEEP(Mode.IN_ORDER),
-    /** Once the operator has checked the groups by hand. */
-    ACCEPT(Mode.IN_ORDER),
-    /** To a follower that has the batch intact. */
-    MOVE_LEADERSHIP(Mode.IF_POSSIBLE),
-    SKIP_CORRUPT_BATCH(Mode.IF_POSSIBLE),
-    RESET_TO_LOG_START(Mode.IF_POSSIBLE),
-    RESET_TO_EPOCH_END(Mode.IF_POSSIBLE),
-    TELL_OWNERS(Mode.IN_ORDER);
-
-    private final Mode mode;
-
-    Step(Mode mode) {
-      this.mode = mode;
-    }
-
-    @Override
-    public Mode mode() {
-      return mode;
-    }
-  }
 
   /** A group whose positions cannot be compared with the logs. */
   public record UncheckedGroup(String name, String type) {}
@@ -165,11 +139,15 @@ public final class GroupCheck implements Check {
 
     List<Rewind> certain = audit.rewinds().stream().filter(Rewind::certain).toList();
     List<Rewind> uncertain = audit.rewinds().stream().filter(rewind -> !rewind.certain()).toList();
-    Step certainStep =
-        certain.stream().anyMatch(Rewind::active) ? Step.STOP_AND_REWIND : Step.REWIND;
+    FindingAction certainStep =
+        certain.stream().anyMatch(Rewind::active)
+            ? FindingAction.STOP_AND_REWIND
+            : FindingAction.REWIND;
     found.add(WILL_SKIP, certain, all -> rewind(certainStep, Uncertain.SKIP, all, health));
     found.add(
-        UNCERTAIN, uncertain, all -> rewind(Step.REWIND_OR_KEEP, Uncertain.REWIND, all, health));
+        UNCERTAIN,
+        uncertain,
+        all -> rewind(FindingAction.REWIND_OR_KEEP, Uncertain.REWIND, all, health));
     addUnchecked(evidence, search, found);
 
     CommitPositions.Unreadable unreadable = positions.check(health, groups, logs);
@@ -177,15 +155,17 @@ public final class GroupCheck implements Check {
     found.add(AT_CORRUPT_BATCH, unreadable.corrupt(), GroupCheck::passCorruptBatches);
     List<LostCommits> lost = search.lostCommits();
     found.journal(search.newReaders(lost));
-    found.add(ROLLED_BACK, lost, Step.TELL_OWNERS);
-    found.add(MOVED_ON, movedOn(evidence, audit), Step.TELL_OWNERS);
+    found.add(ROLLED_BACK, lost, FindingAction.TELL_OWNERS);
+    found.add(MOVED_ON, movedOn(evidence, audit), FindingAction.TELL_OWNERS);
     found.add(
-        BEFORE_LOG_START, unreadable.beforeLogStart(), all -> reset(Step.RESET_TO_LOG_START, all));
-    found.add(OLD_EPOCH, audit.oldEpochs(), all -> reset(Step.RESET_TO_EPOCH_END, all));
+        BEFORE_LOG_START,
+        unreadable.beforeLogStart(),
+        all -> reset(FindingAction.RESET_TO_LOG_START, all));
+    found.add(OLD_EPOCH, audit.oldEpochs(), all -> reset(FindingAction.RESET_TO_EPOCH_END, all));
   }
 
   private static NextStep rewind(
-      Step step, Uncertain choice, List<Rewind> rewinds, ClusterHealth health) {
+      FindingAction step, Uncertain choice, List<Rewind> rewinds, ClusterHealth health) {
     boolean commitsRefused =
         rewinds.stream().allMatch(rewind -> rewind.unwritable(health).isPresent());
     return NextStep.repair(step, new OffsetsRepair.RewindRequest(Set.of(), choice))
@@ -197,11 +177,11 @@ public final class GroupCheck implements Check {
     boolean anyIntact =
         commits.stream().anyMatch(commit -> !commit.batch().intactCopies().isEmpty());
     return anyIntact
-        ? NextStep.manual(Step.MOVE_LEADERSHIP)
-        : reset(Step.SKIP_CORRUPT_BATCH, skips(commits));
+        ? NextStep.manual(FindingAction.MOVE_LEADERSHIP)
+        : reset(FindingAction.SKIP_CORRUPT_BATCH, skips(commits));
   }
 
-  private static NextStep reset(Step step, List<Rewind> resets) {
+  private static NextStep reset(FindingAction step, List<Rewind> resets) {
     Set<String> groups = new TreeSet<>();
     resets.forEach(rewind -> groups.add(rewind.group()));
     return NextStep.repair(step, new OffsetsRepair.ResetRequest(resets.get(0).cause(), groups));
@@ -222,7 +202,7 @@ public final class GroupCheck implements Check {
       List<UncheckedGroup> groups = new ArrayList<>();
       types.forEach((name, type) -> groups.add(new UncheckedGroup(name, type)));
       RepairRequest accept = new OffsetsRepair.RewindRequest(types.keySet(), Uncertain.KEEP);
-      found.add(UNCHECKED, groups, all -> NextStep.repair(Step.ACCEPT, accept));
+      found.add(UNCHECKED, groups, all -> NextStep.repair(FindingAction.ACCEPT, accept));
     } else if (!types.isEmpty()) {
       found.limit(
           "Not checked: the positions of %d groups whose type or offsets cannot be read."

@@ -3,11 +3,11 @@ package dev.kafkarecovery.check.replicas;
 import dev.kafkarecovery.check.Check;
 import dev.kafkarecovery.check.CheckInput;
 import dev.kafkarecovery.check.FaultSearch;
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.NextStep;
-import dev.kafkarecovery.check.NextStep.Mode;
 import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
@@ -56,40 +56,6 @@ public final class ReplicaCheck implements Check {
   public static final FindingKind<StalledFollower> REASSIGNMENTS_STALLED =
       new FindingKind<>(
           "REASSIGNMENTS_STALLED", Severity.NOTICE, Stage.NOTICES, StalledFollower::id);
-
-  /** The next steps of this family. */
-  public enum Step implements NextStep.Action {
-    ELECT(Mode.IF_POSSIBLE),
-    /** If the brokers that are down will not come back. */
-    MOVE(Mode.IN_ORDER),
-    CONTINUE_MOVE(Mode.IN_ORDER),
-    LOWER_MIN_ISR(Mode.IN_ORDER),
-    ADVANCE(Mode.IN_ORDER),
-    SWAP_BACK(Mode.IN_ORDER),
-    RECREATE(Mode.IN_ORDER),
-    /** What keeps followers from copying has to be removed by hand. */
-    FIX_FOLLOWERS(Mode.IF_POSSIBLE),
-    /**
-     * Followers that delete too early must not lead, and a restart corrects their upload offsets.
-     */
-    PROTECT_UPLOADS(Mode.IF_POSSIBLE),
-    AWAIT_FOLLOWERS(Mode.WAIT),
-    AWAIT_REASSIGNMENT(Mode.WAIT),
-    AWAIT_WRITE(Mode.WAIT),
-    /** Their leaders have to answer first. */
-    AWAIT_LEADERS(Mode.WAIT);
-
-    private final Mode mode;
-
-    Step(Mode mode) {
-      this.mode = mode;
-    }
-
-    @Override
-    public Mode mode() {
-      return mode;
-    }
-  }
 
   /** A partition of a finding, with those of its replicas that copy nothing. */
   public record Affected(PartitionHealth partition, List<StalledFollower> stalled) {
@@ -144,7 +110,7 @@ public final class ReplicaCheck implements Check {
     }
     ReplicaSteps steps = new ReplicaSteps(health, history);
 
-    found.add(OFFLINE, where(all, PartitionHealth::offline), Step.ELECT);
+    found.add(OFFLINE, where(all, PartitionHealth::offline), FindingAction.ELECT);
     found.add(
         INTERNAL_BELOW_MIN_ISR,
         where(all, partition -> partition.belowMinIsr() && partition.id().internal()),
@@ -163,7 +129,7 @@ public final class ReplicaCheck implements Check {
     found.add(
         REPLICAS_SWAPPED,
         where(all, partition -> isSwapped(partition, history)),
-        any -> NextStep.repair(Step.SWAP_BACK, new MinIsrRepair.AdvanceRequest(Set.of())));
+        any -> NextStep.repair(FindingAction.SWAP_BACK, new MinIsrRepair.AdvanceRequest(Set.of())));
     found.add(
         REPLICAS_OFFLINE,
         where(all, partition -> !partition.offline() && !partition.down().isEmpty()),
@@ -176,13 +142,13 @@ public final class ReplicaCheck implements Check {
     found.add(
         REASSIGNMENTS_STALLED,
         stalled.stream().filter(StalledFollower::adding).toList(),
-        Step.FIX_FOLLOWERS);
+        FindingAction.FIX_FOLLOWERS);
   }
 
   private void addTiered(ClusterHealth health, FindingList found) throws InterruptedException {
     TieredReplicas tiered =
         context.cluster().repairs().tieredReplicas(health, context.settings().checkTimeout());
-    found.add(DELETES_BEFORE_UPLOAD, tiered.affected(), Step.PROTECT_UPLOADS);
+    found.add(DELETES_BEFORE_UPLOAD, tiered.affected(), FindingAction.PROTECT_UPLOADS);
     Set<Integer> undecided = new TreeSet<>();
     tiered.undecided().forEach(one -> undecided.add(one.broker()));
     found.limit(

@@ -1,10 +1,10 @@
 package dev.kafkarecovery.check.replicas;
 
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.replicas.ReplicaCheck.Affected;
-import dev.kafkarecovery.check.replicas.ReplicaCheck.Step;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.journal.repairs.RepairChange;
@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 /** Chooses the next step for partitions that lack replicas. */
 final class ReplicaSteps {
   private static final NextStep CONTINUE_MOVE =
-      NextStep.repair(Step.CONTINUE_MOVE, MoveRequest.CONTINUE);
+      NextStep.repair(FindingAction.CONTINUE_MOVE, MoveRequest.CONTINUE);
 
   private final ClusterHealth health;
   private final RepairHistory history;
@@ -50,7 +50,7 @@ final class ReplicaSteps {
     }
     // With every replica live, the minimum is above the replica count.
     return allLive(affected)
-        ? NextStep.repair(Step.LOWER_MIN_ISR, lower)
+        ? NextStep.repair(FindingAction.LOWER_MIN_ISR, lower)
         : move(affected, internalOnly);
   }
 
@@ -80,30 +80,30 @@ final class ReplicaSteps {
       }
     }
     if (!failed.isEmpty()) {
-      return NextStep.repair(Step.RECREATE, new RecreateRepair.Request(failed))
+      return NextStep.repair(FindingAction.RECREATE, new RecreateRepair.Request(failed))
           .after(Stage.OFFLINE_REPLICAS, !anyRecreatableNow);
     }
     if (anyStalled) {
-      return NextStep.manual(Step.FIX_FOLLOWERS);
+      return NextStep.manual(FindingAction.FIX_FOLLOWERS);
     }
     return NextStep.manual(
         all(affected, partition -> !partition.served())
-            ? Step.AWAIT_LEADERS
-            : Step.AWAIT_FOLLOWERS);
+            ? FindingAction.AWAIT_LEADERS
+            : FindingAction.AWAIT_FOLLOWERS);
   }
 
   NextStep highWatermarks(List<Affected> affected) {
     if (moving(affected)) {
-      return NextStep.manual(Step.AWAIT_WRITE);
+      return NextStep.manual(FindingAction.AWAIT_WRITE);
     }
     for (Affected partition : affected) {
       if (partition.partition().watermarkStuck()
           && !history.failed(new RepairChange.Advance(partition.id()))) {
-        return NextStep.repair(Step.ADVANCE, new MinIsrRepair.AdvanceRequest(Set.of()));
+        return NextStep.repair(FindingAction.ADVANCE, new MinIsrRepair.AdvanceRequest(Set.of()));
       }
     }
     return allLive(affected)
-        ? NextStep.manual(Step.AWAIT_WRITE)
+        ? NextStep.manual(FindingAction.AWAIT_WRITE)
         : move(affected, /* internalOnly= */ false);
   }
 
@@ -133,11 +133,12 @@ final class ReplicaSteps {
   private NextStep move(List<Affected> affected, boolean internalOnly) {
     if (all(affected, ReplicaSteps::leavesDownBrokers)) {
       boolean stalled = affected.stream().anyMatch(ReplicaSteps::moveIsStalled);
-      return NextStep.manual(stalled ? Step.FIX_FOLLOWERS : Step.AWAIT_REASSIGNMENT);
+      return NextStep.manual(
+          stalled ? FindingAction.FIX_FOLLOWERS : FindingAction.AWAIT_REASSIGNMENT);
     }
     boolean tooFewBrokers = !all(affected, this::hasEnoughBrokers);
     return NextStep.repair(
-        Step.MOVE,
+        FindingAction.MOVE,
         new MoveRequest(health.downBrokers(), internalOnly, tooFewBrokers, OptionalLong.empty()));
   }
 

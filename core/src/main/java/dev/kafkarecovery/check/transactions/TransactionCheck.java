@@ -2,10 +2,10 @@ package dev.kafkarecovery.check.transactions;
 
 import dev.kafkarecovery.check.Check;
 import dev.kafkarecovery.check.CheckInput;
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.check.NextStep;
-import dev.kafkarecovery.check.NextStep.Mode;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -42,30 +42,6 @@ public final class TransactionCheck implements Check {
       new FindingKind<>(
           "LONG_TRANSACTIONS", Severity.NOTICE, Stage.NOTICES, BlockingTransaction::name);
 
-  /** The next steps of this family. */
-  public enum Step implements NextStep.Action {
-    ABORT(Mode.IN_ORDER),
-    /** If the producers are gone. */
-    FENCE(Mode.IF_POSSIBLE),
-    AWAIT_TRANSACTIONS(Mode.WAIT),
-    RAISE_EPOCHS(Mode.IN_ORDER),
-    /** By a change of leadership, after which they send their markers again. */
-    RELOAD_COORDINATORS(Mode.IF_POSSIBLE),
-    /** Once the applications have new IDs. */
-    ABANDON(Mode.IF_POSSIBLE);
-
-    private final Mode mode;
-
-    Step(Mode mode) {
-      this.mode = mode;
-    }
-
-    @Override
-    public Mode mode() {
-      return mode;
-    }
-  }
-
   /**
    * A transactional ID whose coordinator is behind its partitions.
    *
@@ -94,9 +70,12 @@ public final class TransactionCheck implements Check {
         longRunning.add(transaction);
       }
     }
-    found.add(HANGING, hanging, all -> end(Step.ABORT, all, health));
+    found.add(HANGING, hanging, all -> end(FindingAction.ABORT, all, health));
     boolean canFence = open.stream().anyMatch(BlockingTransaction::mayBeLive);
-    found.add(OPEN, open, all -> end(canFence ? Step.FENCE : Step.AWAIT_TRANSACTIONS, all, health));
+    found.add(
+        OPEN,
+        open,
+        all -> end(canFence ? FindingAction.FENCE : FindingAction.AWAIT_TRANSACTIONS, all, health));
 
     List<RolledBackId> rolledBack = new ArrayList<>();
     Set<String> freedByRetry = new HashSet<>();
@@ -118,7 +97,7 @@ public final class TransactionCheck implements Check {
     found.add(
         LONG_RUNNING,
         longRunning,
-        all -> NextStep.repair(Step.FENCE, new TransactionsRepair.Request(names(all))));
+        all -> NextStep.repair(FindingAction.FENCE, new TransactionsRepair.Request(names(all))));
   }
 
   /** An unread partition is unknown only if it may have an open transaction. */
@@ -146,7 +125,8 @@ public final class TransactionCheck implements Check {
     return names;
   }
 
-  private static NextStep end(Step step, List<BlockingTransaction> open, ClusterHealth health) {
+  private static NextStep end(
+      FindingAction step, List<BlockingTransaction> open, ClusterHealth health) {
     Set<String> fence = names(open.stream().filter(BlockingTransaction::mayBeLive).toList());
     boolean markersRefused =
         open.stream().allMatch(transaction -> transaction.unwritable(health).isPresent());
@@ -156,7 +136,7 @@ public final class TransactionCheck implements Check {
 
   private static NextStep raiseEpochs(List<RolledBackId> ids, List<BlockingTransaction> hanging) {
     boolean blocked = ids.stream().allMatch(producer -> producer.blocker().isPresent());
-    return NextStep.repair(Step.RAISE_EPOCHS, new ProducerEpochRepair.Request())
+    return NextStep.repair(FindingAction.RAISE_EPOCHS, new ProducerEpochRepair.Request())
         .after(hanging.isEmpty() ? Stage.WRITES : Stage.TRANSACTIONS, blocked);
   }
 
@@ -183,7 +163,7 @@ public final class TransactionCheck implements Check {
     Set<String> lost = new TreeSet<>();
     stuck.stream().filter(one -> !one.freedByRetry()).forEach(one -> lost.add(one.name()));
     return lost.isEmpty()
-        ? NextStep.manual(Step.RELOAD_COORDINATORS)
-        : NextStep.repair(Step.ABANDON, new AbandonRepair.Request(lost));
+        ? NextStep.manual(FindingAction.RELOAD_COORDINATORS)
+        : NextStep.repair(FindingAction.ABANDON, new AbandonRepair.Request(lost));
   }
 }

@@ -2,11 +2,11 @@ package dev.kafkarecovery.check.unfinished;
 
 import dev.kafkarecovery.check.Check;
 import dev.kafkarecovery.check.CheckInput;
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.NextStep;
-import dev.kafkarecovery.check.NextStep.Mode;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.Unread;
@@ -47,31 +47,6 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
           Unrestored::directory,
           Optional.of(Unrestored::records));
 
-  /** The next steps of this family. */
-  public enum Step implements NextStep.Action {
-    /** Saves what stopped brokers would truncate. */
-    COLLECT(Mode.IF_POSSIBLE),
-    /** Their brokers have started, and so have truncated them. */
-    ACCEPT_LOSS(Mode.IF_POSSIBLE),
-    RESTORE_RECORDS(Mode.IN_ORDER),
-    RESTORE_SETTINGS(Mode.IN_ORDER),
-    /** Where the lowered minimum ISR is the only one that can be met. */
-    KEEP_SETTINGS(Mode.IN_ORDER),
-    /** What could not be read has to become readable. */
-    AWAIT_ANSWERS(Mode.WAIT);
-
-    private final Mode mode;
-
-    Step(Mode mode) {
-      this.mode = mode;
-    }
-
-    @Override
-    public Mode mode() {
-      return mode;
-    }
-  }
-
   /** What of a finding the operator can dismiss. */
   public static Optional<Unfinished> dismissible(FindingKind<?> kind, Findings findings) {
     if (kind.equals(NOT_RESTORED)) {
@@ -108,8 +83,9 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
     boolean allStarted =
         health.liveBrokers().containsAll(tails.stream().map(LogTail::broker).toList());
     return allStarted
-        ? NextStep.repair(Step.ACCEPT_LOSS, new DismissRepair.Request(Unfinished.UNSAVED, Set.of()))
-        : NextStep.manual(Step.COLLECT);
+        ? NextStep.repair(
+            FindingAction.ACCEPT_LOSS, new DismissRepair.Request(Unfinished.UNSAVED, Set.of()))
+        : NextStep.manual(FindingAction.COLLECT);
   }
 
   private static NextStep restoreRecords(
@@ -134,7 +110,7 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
         !GroupCheck.unreadCommits(
                 evidence.health(), found.evidence(BrokerCheck.COORDINATOR_UNAVAILABLE))
             .isEmpty();
-    return NextStep.manual(Step.RESTORE_RECORDS)
+    return NextStep.manual(FindingAction.RESTORE_RECORDS)
         .after(Stage.ELECTIONS, offline)
         .after(Stage.REWINDS, groupsWouldSkip)
         .after(Stage.WRITES, writesRefused)
@@ -149,10 +125,11 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
     boolean throttled = lowered.size() < settings.size();
     boolean replicasOffline = !found.evidence(ReplicaCheck.REPLICAS_OFFLINE).isEmpty();
     if (lowered.isEmpty() || (throttled && !replicasOffline)) {
-      return NextStep.repair(Step.RESTORE_SETTINGS, MoveRequest.CONTINUE)
+      return NextStep.repair(FindingAction.RESTORE_SETTINGS, MoveRequest.CONTINUE)
           .after(Stage.OFFLINE_REPLICAS, replicasOffline);
     }
-    NextStep restore = NextStep.repair(Step.RESTORE_SETTINGS, new SettingsRepair.Request(Set.of()));
+    NextStep restore =
+        NextStep.repair(FindingAction.RESTORE_SETTINGS, new SettingsRepair.Request(Set.of()));
     if (replicasOffline) {
       return restore.after(Stage.OFFLINE_REPLICAS, replicasOffline);
     }
@@ -160,7 +137,7 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
       Set<String> topics = new TreeSet<>();
       lowered.forEach(setting -> topics.add(setting.key().name()));
       return NextStep.repair(
-          Step.KEEP_SETTINGS, new DismissRepair.Request(Unfinished.SETTINGS, topics));
+          FindingAction.KEEP_SETTINGS, new DismissRepair.Request(Unfinished.SETTINGS, topics));
     }
     List<Affected> lagging = found.evidence(ReplicaCheck.REPLICAS_OUT_OF_SYNC);
     return restore.after(

@@ -6,6 +6,7 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.RepairRig;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -59,7 +60,7 @@ final class HighWatermarksTest {
     Findings found = rig.check();
     assertThat(found.applicationsWork()).isFalse();
     assertThat(RepairRig.step(found, ReplicaCheck.HIGH_WATERMARK_BEHIND).action())
-        .isEqualTo(ReplicaCheck.Step.MOVE);
+        .isEqualTo(FindingAction.MOVE);
   }
 
   @Test

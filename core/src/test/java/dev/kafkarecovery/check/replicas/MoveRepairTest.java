@@ -7,6 +7,7 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.MoveProgress;
 import dev.kafkarecovery.check.Repair;
@@ -684,7 +685,7 @@ final class MoveRepairTest {
     Findings found = rig.watched();
     assertThat(List.of(ReplicaCheck.REASSIGNMENTS_STALLED, ReplicaCheck.BELOW_MIN_ISR))
         .extracting(kind -> RepairRig.step(found, kind).action())
-        .containsOnly(ReplicaCheck.Step.FIX_FOLLOWERS);
+        .containsOnly(FindingAction.FIX_FOLLOWERS);
   }
 
   @Test
