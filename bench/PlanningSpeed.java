@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Times the planner. Arguments: the number of partitions, and a file for their snapshot. */
@@ -27,7 +28,16 @@ final class PlanningSpeed {
               .build());
     }
     ClusterSnapshot snapshot =
-        new ClusterSnapshot("made-up", Instant.EPOCH, List.of(), count, partitions, List.of());
+        new ClusterSnapshot(
+            "made-up",
+            Instant.EPOCH,
+            List.of(),
+            count,
+            partitions,
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty());
 
     long began = System.nanoTime();
     List<Decision> decisions = Advised.decide(Set.of(), snapshot);

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.file.JournalStore;
@@ -64,7 +65,8 @@ record Contexts(
         new IncidentLog(journals, clusterId),
         readOnly.apply(clusterId),
         salvage.apply(clusterId),
-        settings);
+        settings,
+        ElectionSources.NONE);
   }
 
   /** The same after a first snapshot, which also finds a broker whose metadata is current. */

@@ -191,7 +191,8 @@ final class DownBrokersTest {
             List.of(),
             /* diskChecked= */ true,
             /* pending= */ false,
-            Optional.of(new StartVerdict(List.of(), List.of(tail), Set.of())),
+            Optional.of(new StartVerdict(List.of(), List.of(tail), Set.of(), Set.of())),
+            Optional.empty(),
             Optional.empty());
     BrokerRecovery down =
         new BrokerRecovery(

@@ -120,7 +120,7 @@ final class IncidentReportTest {
         partition("u", 0).dead(4).alive(1, "0:150").alive(2, "0:100 2:120").isr(4));
     rig.cluster.commit(
         new AffectedClients(
-            Map.of(new TopicPartition("u", 0), Map.of("audit", 150L)), Map.of(), true));
+            Map.of(new TopicPartition("u", 0), Map.of("audit", 150L)), Map.of(), true, Map.of()));
 
     assertThat(rig.recover().out()).contains("up to 30 records");
     assertThat(rig.state(".md")).contains("up to 30", "audit").doesNotContain("at least");

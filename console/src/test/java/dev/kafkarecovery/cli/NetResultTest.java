@@ -13,11 +13,13 @@ import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.advice.OperatorChoices;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.operation.ExecutionSettings;
@@ -285,9 +287,9 @@ final class NetResultTest {
                 FakeCluster.ID),
             Optional.empty(),
             Optional.empty(),
-            ExecutionSettings.DEFAULT);
-    ClusterSnapshot now =
-        new ClusterSnapshot(FakeCluster.ID, rig.now, List.of(), 0, List.of(), List.of());
+            ExecutionSettings.DEFAULT,
+            ElectionSources.NONE);
+    ClusterSnapshot now = Snapshots.of(FakeCluster.ID, rig.now, List.of(), 0, List.of(), List.of());
 
     Collector collector = Advised.collector(context);
     LogTail saved =
@@ -300,7 +302,7 @@ final class NetResultTest {
                     Advised.node(
                         3,
                         BrokerRecovery.State.UNKNOWN,
-                        new StartVerdict(List.of(), List.of(saved), Set.of())))))
+                        new StartVerdict(List.of(), List.of(saved), Set.of(), Set.of())))))
         .isTrue();
     collector.readJournals(failure -> {});
     assertThat(

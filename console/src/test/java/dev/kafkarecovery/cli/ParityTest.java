@@ -53,7 +53,7 @@ final class ParityTest {
       rig.cluster.refuse(new TopicPartition("refused", 0), "INVALID_REQUEST");
       rig.cluster.commit(
           new AffectedClients(
-              Map.of(read, Map.of("billing", 1_304L)), Map.of(read, Map.of(2, 1)), true));
+              Map.of(read, Map.of("billing", 1_304L)), Map.of(read, Map.of(2, 1)), true, Map.of()));
     }
   }
 

@@ -16,6 +16,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.store.SnapshotFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -192,8 +193,7 @@ final class ReleasedIncident {
     List<PartitionState> states =
         led.entrySet().stream().map(one -> state(one.getKey(), one.getValue())).toList();
     fake.load(
-        new ClusterSnapshot(
-            clusterId, clock.instant(), List.of(), states.size(), states, List.of()));
+        Snapshots.of(clusterId, clock.instant(), List.of(), states.size(), states, List.of()));
   }
 
   /** The partitions that no journal has elected so far. */

@@ -156,7 +156,8 @@ final class ScenarioState {
     kafka.committed(group, id, offset, epoch < 0 ? OptionalInt.empty() : OptionalInt.of(epoch));
     if (options.containsKey("seen-before-election")) {
       commitsBeforeElection.computeIfAbsent(id, any -> new HashMap<>()).put(group, offset);
-      cluster.commit(new AffectedClients(commitsBeforeElection, Map.of(), /* complete= */ true));
+      cluster.commit(
+          new AffectedClients(commitsBeforeElection, Map.of(), /* complete= */ true, Map.of()));
     }
   }
 

@@ -14,6 +14,7 @@ import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.KeepDown;
 import dev.kafkarecovery.plan.PlannedElection;
@@ -88,8 +89,7 @@ final class AdviceTest {
 
     assertThat(
             everything(
-                new ClusterSnapshot(
-                    "c", seen.takenAt(), seen.brokers(), 2, seen.partitions(), gaps)))
+                Snapshots.of("c", seen.takenAt(), seen.brokers(), 2, seen.partitions(), gaps)))
         .contains("KEEP IT DOWN")
         .doesNotContain("start 3");
   }
@@ -147,10 +147,19 @@ final class AdviceTest {
         dirs ->
             WarningText.sentences(
                 elections(seen),
-                new ClusterSnapshot(
+                Snapshots.of(
                     "c",
                     seen.takenAt(),
-                    List.of(new Broker(1, "h", 1, "", Broker.State.LIVE, dirs)),
+                    List.of(
+                        new Broker(
+                            1,
+                            "h",
+                            1,
+                            "",
+                            Broker.State.LIVE,
+                            dirs,
+                            Optional.empty(),
+                            Optional.empty())),
                     1,
                     seen.partitions(),
                     List.of()),
@@ -170,7 +179,14 @@ final class AdviceTest {
   @Test
   void other_ways_in_which_a_start_would_truncate_the_survivors_are_caught() {
     Replica.Storage noId =
-        new Replica.Storage("/d", 1, Optional.of("partition.metadata is missing"));
+        new Replica.Storage(
+            "/d",
+            1,
+            Optional.of("partition.metadata is missing"),
+            Optional.empty(),
+            Optional.empty(),
+            OptionalLong.empty(),
+            Optional.empty());
     assertThat(
             everything(
                 snapshot(

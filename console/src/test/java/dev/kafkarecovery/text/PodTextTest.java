@@ -6,12 +6,12 @@ import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
-import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.fake.Advised;
+import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import java.time.Instant;
 import java.util.List;
@@ -120,7 +120,7 @@ final class PodTextTest {
 
   private static Advice advise(Map<Integer, BrokerRecovery> nodes, UnsavedRecords unsaved) {
     return Advised.advice(
-        new ClusterSnapshot("c", Instant.EPOCH, List.of(), 0, List.of(), List.of()),
+        Snapshots.of("c", Instant.EPOCH, List.of(), 0, List.of(), List.of()),
         nodes,
         unsaved,
         Set.of());

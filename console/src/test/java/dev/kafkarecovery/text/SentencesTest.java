@@ -60,7 +60,7 @@ class SentencesTest {
 
   /** Brokers 4 and 5 are down; 4 loads its logs, and 6 is declared lost. */
   static List<Decision> decisions() {
-    RecoveryPlanner planner = new RecoveryPlanner(Set.of(6), RECOVERY);
+    RecoveryPlanner planner = new RecoveryPlanner(Set.of(6), RECOVERY, Map.of());
     return Stream.of(
             one().alive(1, "1:10").dead(4).isr(1),
             one().alive(1, "1:10").alive(2, "1:10 2:20").highWatermark(2, 20).isr(1),

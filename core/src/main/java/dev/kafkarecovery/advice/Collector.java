@@ -222,7 +222,7 @@ public final class Collector {
     if (!clusterId.isEmpty() && context == null) {
       IncidentHistory history = log.history();
       UnsavedRecords unsaved =
-          new UnsavedCheck(log, /* journalled= */ false, Optional.empty())
+          new UnsavedCheck(log, /* journalled= */ false, Optional.empty(), Optional.empty())
               .run(history, nodes, failure -> {});
       journals =
           Observed.known(

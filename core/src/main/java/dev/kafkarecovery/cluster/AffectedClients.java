@@ -17,21 +17,14 @@ public record AffectedClients(
     boolean complete,
     Map<String, Integer> minIsr) {
   public static final AffectedClients NONE =
-      new AffectedClients(Map.of(), Map.of(), /* complete= */ true);
+      new AffectedClients(Map.of(), Map.of(), /* complete= */ true, Map.of());
 
   public static final AffectedClients UNKNOWN =
-      new AffectedClients(Map.of(), Map.of(), /* complete= */ false);
+      new AffectedClients(Map.of(), Map.of(), /* complete= */ false, Map.of());
 
   public AffectedClients {
     committed = Map.copyOf(committed);
     openTransactions = Map.copyOf(openTransactions);
-  }
-
-  public AffectedClients(
-      Map<TopicPartition, Map<String, Long>> committed,
-      Map<TopicPartition, Map<Integer, Integer>> openTransactions,
-      boolean complete) {
-    this(committed, openTransactions, complete, Map.of());
   }
 
   public AffectedClients withMinIsr(Map<String, Integer> byTopic) {

@@ -31,17 +31,6 @@ public record Broker(
    */
   public record Uptime(Instant since, int drops) {}
 
-  public Broker(
-      int id,
-      String host,
-      int port,
-      String rack,
-      State state,
-      Optional<List<LogDirectory>> logDirs,
-      Optional<Unreachable> unreachable) {
-    this(id, host, port, rack, state, logDirs, unreachable, Optional.empty());
-  }
-
   /**
    * No answer came from the advertised address.
    *
@@ -53,18 +42,8 @@ public record Broker(
     }
   }
 
-  public Broker(
-      int id,
-      String host,
-      int port,
-      String rack,
-      State state,
-      Optional<List<LogDirectory>> logDirs) {
-    this(id, host, port, rack, state, logDirs, Optional.empty());
-  }
-
   public Broker(int id, String host, int port, String rack, State state) {
-    this(id, host, port, rack, state, Optional.empty());
+    this(id, host, port, rack, state, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   /** What the controller says of a broker. */

@@ -25,28 +25,24 @@ public record BrokerStart(
     Optional<Remedy> remedy,
     Optional<NodePod> pod) {
   public static final BrokerStart NONE =
-      new BrokerStart(List.of(), Map.of(), List.of(), false, false);
+      withoutVerdict(List.of(), Map.of(), List.of(), false, false);
 
-  /** Without a pod. */
-  public BrokerStart(
-      List<StartFault> faults,
-      Map<TopicPartition, Long> loadedEnds,
-      List<String> notes,
-      boolean diskChecked,
-      boolean pending,
-      Optional<StartVerdict> verdict,
-      Optional<Remedy> remedy) {
-    this(faults, loadedEnds, notes, diskChecked, pending, verdict, remedy, Optional.empty());
-  }
-
-  /** Without a verdict. */
-  public BrokerStart(
+  /** What is known of a start before its disk is judged, and without its pod. */
+  public static BrokerStart withoutVerdict(
       List<StartFault> faults,
       Map<TopicPartition, Long> loadedEnds,
       List<String> notes,
       boolean diskChecked,
       boolean pending) {
-    this(faults, loadedEnds, notes, diskChecked, pending, Optional.empty(), Optional.empty());
+    return new BrokerStart(
+        faults,
+        loadedEnds,
+        notes,
+        diskChecked,
+        pending,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /**

@@ -36,16 +36,6 @@ public record ClusterHealth(
   public static final String TRANSACTIONS = "__transaction_state";
   public static final String SHARE_STATE = "__share_group_state";
 
-  /** Without tiered topics. */
-  public ClusterHealth(
-      ClusterSnapshot cluster,
-      Map<TopicPartition, PartitionHealth> partitions,
-      boolean reassignmentsKnown,
-      Set<Integer> silent,
-      List<String> unknown) {
-    this(cluster, partitions, reassignmentsKnown, silent, unknown, Set.of());
-  }
-
   public Optional<PartitionHealth> partition(TopicPartition id) {
     return Optional.ofNullable(partitions.get(id));
   }

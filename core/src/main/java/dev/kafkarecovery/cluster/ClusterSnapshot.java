@@ -56,27 +56,6 @@ public record ClusterSnapshot(
         Optional.empty());
   }
 
-  public ClusterSnapshot(
-      String clusterId,
-      Instant takenAt,
-      List<Broker> brokers,
-      int totalPartitions,
-      List<PartitionState> partitions,
-      List<MissingEvidence> gaps) {
-    this(clusterId, takenAt, brokers, totalPartitions, partitions, gaps, Optional.empty());
-  }
-
-  public ClusterSnapshot(
-      String clusterId,
-      Instant takenAt,
-      List<Broker> brokers,
-      int totalPartitions,
-      List<PartitionState> partitions,
-      List<MissingEvidence> gaps,
-      Optional<Quorum> quorum) {
-    this(clusterId, takenAt, brokers, totalPartitions, partitions, gaps, quorum, Optional.empty());
-  }
-
   /** True if a bootstrap address answered but no advertised one did, as behind a port-forward. */
   public boolean bootstrapOnly() {
     return brokers.stream().anyMatch(Broker::live) && brokers.stream().noneMatch(Broker::serving);

@@ -35,10 +35,6 @@ public record ConsumerGroups(
       boolean share,
       Map<TopicPartition, GroupCommit> commits,
       Set<TopicPartition> unset) {
-    public Group(
-        String name, boolean active, boolean share, Map<TopicPartition, GroupCommit> commits) {
-      this(name, active, share, commits, Set.of());
-    }
 
     /** Its commit in one of the partitions of {@link #commits}. */
     public GroupCommit commit(TopicPartition id) {

@@ -16,12 +16,6 @@ public record DiskUsage(
     Map<TopicPartition, Long> sizes,
     Map<TopicPartition, String> places,
     Map<TopicPartition, Replica.Storage> future) {
-  public DiskUsage(
-      List<LogDirectory> directories,
-      Map<TopicPartition, Long> sizes,
-      Map<TopicPartition, String> places) {
-    this(directories, sizes, places, Map.of());
-  }
 
   /** Directories on one volume report the same size, and about the same free space. */
   private static final long SAME_FREE_BYTES = 64L << 20;

@@ -22,12 +22,8 @@ public record ElectionTraces(
     Set<TopicPartition> outages,
     StorageTraces storage) {
 
-  public ElectionTraces(
-      List<Elected> elections, List<Truncated> truncations, List<Searched> searched) {
-    this(elections, truncations, searched, Set.of(), StorageTraces.NONE);
-  }
-
-  public static final ElectionTraces NONE = new ElectionTraces(List.of(), List.of(), List.of());
+  public static final ElectionTraces NONE =
+      new ElectionTraces(List.of(), List.of(), List.of(), Set.of(), StorageTraces.NONE);
 
   /** In place of a node: a folder that the operator named. */
   public static final int NO_NODE = -1;
@@ -110,7 +106,7 @@ public record ElectionTraces(
   }
 
   public static ElectionTraces of(Searched only) {
-    return new ElectionTraces(List.of(), List.of(), List.of(only));
+    return new ElectionTraces(List.of(), List.of(), List.of(only), Set.of(), StorageTraces.NONE);
   }
 
   public static ElectionTraces of(StorageTraces only) {

@@ -27,32 +27,6 @@ public record PartitionHealth(
     boolean capped,
     Service service,
     String error) {
-  public PartitionHealth(
-      TopicPartition id,
-      String topicId,
-      int leader,
-      int leaderEpoch,
-      List<Integer> replicas,
-      List<Integer> isr,
-      List<Integer> down,
-      Reassignment reassignment,
-      OptionalInt minIsr,
-      boolean capped,
-      Service service) {
-    this(
-        id,
-        topicId,
-        leader,
-        leaderEpoch,
-        replicas,
-        isr,
-        down,
-        reassignment,
-        minIsr,
-        capped,
-        service,
-        "");
-  }
 
   /** What the leader answered. */
   public enum Service {

@@ -23,17 +23,6 @@ public record Remedy(
     List<String> costs,
     StartVerdict after,
     Optional<NodePod> pod) {
-  /** For a host that is no pod. */
-  public Remedy(
-      String host,
-      User user,
-      List<Path> directories,
-      List<Precondition> preconditions,
-      List<FileOperation> operations,
-      List<String> costs,
-      StartVerdict after) {
-    this(host, user, directories, preconditions, operations, costs, after, Optional.empty());
-  }
 
   /**
    * A user of the host.

@@ -21,17 +21,9 @@ public record Replica(
     Optional<Storage> storage,
     Optional<Restriction> restriction,
     Optional<LastSeen> lastSeen) {
-  public Replica(
-      int broker,
-      State state,
-      Observed<ReplicaLog> log,
-      Optional<Storage> storage,
-      Optional<Restriction> restriction) {
-    this(broker, state, log, storage, restriction, Optional.empty());
-  }
 
   public Replica(int broker, State state, Observed<ReplicaLog> log) {
-    this(broker, state, log, Optional.empty(), Optional.empty());
+    this(broker, state, log, Optional.empty(), Optional.empty(), Optional.empty());
   }
 
   /**
@@ -52,16 +44,6 @@ public record Replica(
       Optional<Boolean> guessed,
       OptionalLong deletedTimestampMs,
       Optional<Boolean> closedCleanly) {
-    public Storage(String logDir, long sizeBytes, Optional<String> notLoadable) {
-      this(
-          logDir,
-          sizeBytes,
-          notLoadable,
-          Optional.empty(),
-          Optional.empty(),
-          OptionalLong.empty(),
-          Optional.empty());
-    }
 
     public Storage onDisk(OptionalLong deletedMs, boolean clean) {
       return new Storage(
@@ -75,7 +57,14 @@ public record Replica(
     }
 
     public Storage(String logDir, long sizeBytes) {
-      this(logDir, sizeBytes, Optional.empty());
+      this(
+          logDir,
+          sizeBytes,
+          Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
+          OptionalLong.empty(),
+          Optional.empty());
     }
   }
 

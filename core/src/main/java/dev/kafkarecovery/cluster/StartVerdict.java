@@ -36,12 +36,8 @@ public record StartVerdict(
     offline = Set.copyOf(offline);
   }
 
-  public StartVerdict(List<StartRisk> risks, List<LogTail> unsaved, Set<TopicPartition> offline) {
-    this(risks, unsaved, offline, Set.of());
-  }
-
   public static StartVerdict of(StartRisk.Kind kind, String detail) {
-    return new StartVerdict(List.of(StartRisk.of(kind, detail)), List.of(), Set.of());
+    return new StartVerdict(List.of(StartRisk.of(kind, detail)), List.of(), Set.of(), Set.of());
   }
 
   /** What {@link #offline} would be for a verdict on this node now. */
@@ -132,7 +128,10 @@ public record StartVerdict(
             StartRisk.Kind.DISK_NOT_READ,
             StartRisk.Kind.DIRECTORIES_UNCONFIRMED);
     return new StartVerdict(
-        risks.stream().filter(risk -> kept.contains(risk.kind())).toList(), List.of(), Set.of());
+        risks.stream().filter(risk -> kept.contains(risk.kind())).toList(),
+        List.of(),
+        Set.of(),
+        Set.of());
   }
 
   /** Whether a start would lose records or harm other nodes, apart from any fault of its disk. */

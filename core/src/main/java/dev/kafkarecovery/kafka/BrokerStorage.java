@@ -121,6 +121,8 @@ record BrokerStorage(
         broker.port(),
         broker.rack(),
         broker.state(),
-        Optional.of(List.copyOf(directories)));
+        Optional.of(List.copyOf(directories)),
+        Optional.empty(),
+        Optional.empty());
   }
 }

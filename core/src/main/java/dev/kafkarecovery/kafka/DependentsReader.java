@@ -90,7 +90,7 @@ final class DependentsReader {
                           open.computeIfAbsent(transaction.id(), any -> new TreeMap<>())
                               .merge(entry.getKey(), 1, Integer::sum)));
     }
-    return new AffectedClients(committed, open, complete);
+    return new AffectedClients(committed, open, complete, Map.of());
   }
 
   /** A coordinator shows only the commits below its high watermark. */

@@ -117,7 +117,9 @@ record GroupReader(Leaders leaders, Duration timeLimit) {
     if (commits instanceof Observed.Known<Map<TopicPartition, GroupCommit>> known) {
       found
           .groups()
-          .add(new ConsumerGroups.Group(name, active(group), /* share= */ false, known.value()));
+          .add(
+              new ConsumerGroups.Group(
+                  name, active(group), /* share= */ false, known.value(), Set.of()));
     } else {
       String why = commits.why().orElseThrow().detail();
       found.unknown().add("The offsets of group %s could not be read (%s).".formatted(name, why));

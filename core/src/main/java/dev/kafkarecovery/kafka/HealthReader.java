@@ -83,7 +83,8 @@ record HealthReader(
                 Reassignment.NONE,
                 OptionalInt.empty(),
                 /* capped= */ true,
-                offline ? Service.OFFLINE : Service.UNKNOWN));
+                offline ? Service.OFFLINE : Service.UNKNOWN,
+                ""));
       }
     }
     shared.keySet().stream()
@@ -122,21 +123,23 @@ record HealthReader(
     }
     return new ClusterHealth(
         new ClusterSnapshot(
-                seen.clusterId(),
-                seen.takenAt(),
-                List.copyOf(all.values()),
-                found.size(),
-                List.of(),
-                gaps,
-                seen.quorum())
-            .withControllers(seen.controllers()),
+            seen.clusterId(),
+            seen.takenAt(),
+            List.copyOf(all.values()),
+            found.size(),
+            List.of(),
+            gaps,
+            seen.quorum(),
+            Optional.empty(),
+            seen.controllers()),
         partitions,
         listed,
         seen.brokers().stream()
             .filter(broker -> broker.live() && !broker.serving())
             .map(Broker::id)
             .collect(Collectors.toSet()),
-        unknown);
+        unknown,
+        Set.of());
   }
 
   /** How a reassignment to a broker that is down can be replaced depends on the controller. */
@@ -213,14 +216,15 @@ record HealthReader(
         Stream.concat(seen.gaps().stream(), hiddenTopics.stream()).toList();
     return new ClusterHealth(
         new ClusterSnapshot(
-                seen.clusterId(),
-                seen.takenAt(),
-                seen.brokers(),
-                seen.totalPartitions(),
-                List.of(),
-                gaps,
-                seen.quorum())
-            .withControllers(seen.controllers()),
+            seen.clusterId(),
+            seen.takenAt(),
+            seen.brokers(),
+            seen.totalPartitions(),
+            List.of(),
+            gaps,
+            seen.quorum(),
+            Optional.empty(),
+            seen.controllers()),
         partitions,
         health.reassignmentsKnown(),
         silent,

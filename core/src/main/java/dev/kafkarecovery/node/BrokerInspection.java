@@ -306,7 +306,8 @@ final class BrokerInspection implements AutoCloseable {
             diskChecked,
             current.isEmpty(),
             known.verdict(),
-            known.remedy());
+            known.remedy(),
+            Optional.empty());
     if (faults.isEmpty() || byLog.comingBack() || byLog.silent()) {
       return (locked && byLog.timeLeft().isUnknown(Reason.NOT_REQUESTED) ? byLock() : byLog)
           .with(start);

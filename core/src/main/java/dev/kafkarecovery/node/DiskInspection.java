@@ -31,7 +31,8 @@ import java.util.stream.Collectors;
 
 /** Reads one node's disk again and again, and diagnoses it. Its methods block. */
 final class DiskInspection {
-  private static final StartVerdict NO_WARNINGS = new StartVerdict(List.of(), List.of(), Set.of());
+  private static final StartVerdict NO_WARNINGS =
+      new StartVerdict(List.of(), List.of(), Set.of(), Set.of());
 
   private final int node;
   private final BrokerDisks disks;
@@ -149,7 +150,7 @@ final class DiskInspection {
     if (offline.filter(Set::isEmpty).isEmpty()) {
       risks.add(StartRisk.of(StartRisk.Kind.CLAIMS_EMPTY, ""));
     }
-    StartVerdict verdict = new StartVerdict(risks, List.of(), offline.orElse(Set.of()));
+    StartVerdict verdict = new StartVerdict(risks, List.of(), offline.orElse(Set.of()), Set.of());
     warnings = verdict.warnings();
     return new Diagnosis(
         log.faults(), log.faults(), List.of(), Optional.of(verdict), Optional.empty());

@@ -51,7 +51,7 @@ final class DiskVerdict {
     verdict.checkTieredLogs();
     if (evidence.cluster().isEmpty()) {
       verdict.checkDiskAlone("no broker answers");
-      return new StartVerdict(verdict.risks, List.of(), Set.of());
+      return new StartVerdict(verdict.risks, List.of(), Set.of(), Set.of());
     }
     return verdict.compare(evidence.cluster().get()).with(verdict.risks);
   }

@@ -81,6 +81,7 @@ final class PodEvidence {
 
   private static BrokerStart start(
       List<StartFault> faults, Map<TopicPartition, Long> ends, List<String> notes) {
-    return new BrokerStart(faults, ends, notes, /* diskChecked= */ false, /* pending= */ false);
+    return BrokerStart.withoutVerdict(
+        faults, ends, notes, /* diskChecked= */ false, /* pending= */ false);
   }
 }

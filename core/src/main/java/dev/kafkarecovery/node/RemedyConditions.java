@@ -58,7 +58,8 @@ public final class RemedyConditions {
         List.copyOf(found.preconditions.values()),
         found.operations,
         costs,
-        after);
+        after,
+        Optional.empty());
   }
 
   private void take(FileOperation operation) throws IOException {

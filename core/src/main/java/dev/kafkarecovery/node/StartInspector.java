@@ -64,7 +64,7 @@ public final class StartInspector implements Inspector {
             .latest();
     if (known.isEmpty()) {
       return byGauges.with(
-          new BrokerStart(List.of(), Map.of(), List.of(), false, /* pending= */ true));
+          BrokerStart.withoutVerdict(List.of(), Map.of(), List.of(), false, /* pending= */ true));
     }
     BrokerRecovery byLog = known.get();
     if (byGauges.state() == BrokerRecovery.State.UNKNOWN) {
@@ -91,6 +91,7 @@ public final class StartInspector implements Inspector {
                 start.running()
                     ? start.verdict()
                     : Optional.of(StartVerdict.of(StartRisk.Kind.RUNNING, "")),
+                Optional.empty(),
                 Optional.empty()));
   }
 

@@ -54,18 +54,6 @@ public final class RecoveryContext {
   private int folder = 1;
   private int running;
 
-  /**
-   * @param readOnly why the cluster must not be changed; empty if it may be
-   */
-  public RecoveryContext(
-      Cluster cluster,
-      IncidentLog log,
-      Optional<String> readOnly,
-      Optional<SalvageTarget> salvage,
-      ExecutionSettings settings) {
-    this(cluster, log, readOnly, salvage, settings, ElectionSources.NONE);
-  }
-
   /** The same with files in which elections by others can be found. */
   public RecoveryContext(
       Cluster cluster,

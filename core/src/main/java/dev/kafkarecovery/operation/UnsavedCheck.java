@@ -58,11 +58,6 @@ public record UnsavedCheck(
         Optional.of(context.cluster()));
   }
 
-  /** Without a cluster. */
-  public UnsavedCheck(IncidentLog log, boolean journalled, Optional<Path> folder) {
-    this(log, journalled, folder, Optional.empty());
-  }
-
   /**
    * Compares what the disks show with the journals and the salvage directories.
    *

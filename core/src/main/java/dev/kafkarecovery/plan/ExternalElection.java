@@ -66,30 +66,6 @@ public record ExternalElection(
       boolean sparse,
       OptionalInt droppedBefore) {
 
-    /** One that no other replica is known to have dropped. */
-    public Tail(
-        int broker,
-        Source source,
-        int epoch,
-        long leaderEnd,
-        long from,
-        long to,
-        long committed,
-        boolean whole,
-        boolean sparse) {
-      this(
-          broker,
-          source,
-          epoch,
-          leaderEnd,
-          from,
-          to,
-          committed,
-          whole,
-          sparse,
-          OptionalInt.empty());
-    }
-
     public long offsets() {
       return to - from;
     }

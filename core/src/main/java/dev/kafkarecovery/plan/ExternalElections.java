@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -151,7 +152,8 @@ public final class ExternalElections {
               truncation.to(),
               truncation.committed(),
               /* whole= */ false,
-              /* sparse= */ false));
+              /* sparse= */ false,
+              OptionalInt.empty()));
     }
   }
 
@@ -179,7 +181,8 @@ public final class ExternalElections {
             to,
             from,
             /* whole= */ true,
-            /* sparse= */ true));
+            /* sparse= */ true,
+            OptionalInt.empty()));
   }
 
   private boolean isOfTopic(String topicId) {
@@ -373,7 +376,8 @@ public final class ExternalElections {
         disk.to(),
         disk.committed(),
         whole,
-        disk.sparse());
+        disk.sparse(),
+        OptionalInt.empty());
   }
 
   /**

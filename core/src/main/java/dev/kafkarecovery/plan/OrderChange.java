@@ -22,10 +22,6 @@ public record OrderChange(
     set = List.copyOf(set);
   }
 
-  public OrderChange(List<Integer> before, List<Integer> set) {
-    this(before, set, Optional.empty());
-  }
-
   /** Both changes as one. If somebody else set an order in between, that one is to be restored. */
   public OrderChange then(OrderChange next) {
     return shows(next.before, set) ? new OrderChange(before, next.set, reassignment) : next;

@@ -14,11 +14,7 @@ public interface RecordSaver {
    * @param differences by broker, an offset from which its log is saved whoever is elected
    */
   record Removal(
-      PartitionState partition, PlannedElection election, Map<Integer, Long> differences) {
-    public Removal(PartitionState partition, PlannedElection election) {
-      this(partition, election, Map.of());
-    }
-  }
+      PartitionState partition, PlannedElection election, Map<Integer, Long> differences) {}
 
   /**
    * What was saved.

@@ -26,7 +26,8 @@ public record RecoveryPlanner(
     Map<Integer, BrokerRecovery> recovery,
     Map<Integer, StartAdvice.Need> starts) {
   /** By the snapshot alone. */
-  public static final RecoveryPlanner SNAPSHOT_ONLY = new RecoveryPlanner(Set.of(), Map.of());
+  public static final RecoveryPlanner SNAPSHOT_ONLY =
+      new RecoveryPlanner(Set.of(), Map.of(), Map.of());
 
   private static final Observed<Duration> NOT_AWAITED = Observed.unknown(Reason.NOT_REQUESTED, "");
 
@@ -34,10 +35,6 @@ public record RecoveryPlanner(
     declaredLost = Set.copyOf(declaredLost);
     recovery = Map.copyOf(recovery);
     starts = Map.copyOf(starts);
-  }
-
-  public RecoveryPlanner(Set<Integer> declaredLost, Map<Integer, BrokerRecovery> recovery) {
-    this(declaredLost, recovery, Map.of());
   }
 
   public Decision decide(PartitionState partition) {

@@ -31,22 +31,14 @@ public record UnsavedRecords(
     Set<Integer> unread,
     Optional<String> cannotSave) {
   public static final UnsavedRecords NONE =
-      new UnsavedRecords(List.of(), Set.of(), Set.of(), Optional.empty(), Set.of());
+      new UnsavedRecords(
+          List.of(), Set.of(), Set.of(), Optional.empty(), Set.of(), Optional.empty());
 
   public UnsavedRecords {
     open = List.copyOf(open);
     settled = Set.copyOf(settled);
     dismissed = Set.copyOf(dismissed);
     unread = Set.copyOf(unread);
-  }
-
-  public UnsavedRecords(
-      List<LogTail> open,
-      Set<LogTail> settled,
-      Set<LogTail> dismissed,
-      Optional<Path> directory,
-      Set<Integer> unread) {
-    this(open, settled, dismissed, directory, unread, Optional.empty());
   }
 
   public UnsavedRecords withUnread(Set<Integer> brokers) {

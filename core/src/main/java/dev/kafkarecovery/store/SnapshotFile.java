@@ -89,7 +89,7 @@ public final class SnapshotFile {
       Optional<StartVerdict> verdict =
           risks.isEmpty()
               ? Optional.empty()
-              : Optional.of(new StartVerdict(risks, tails, Set.of()));
+              : Optional.of(new StartVerdict(risks, tails, Set.of(), Set.of()));
       return new BrokerRecovery(
           broker,
           state,
@@ -105,6 +105,7 @@ public final class SnapshotFile {
               /* diskChecked= */ false,
               /* pending= */ false,
               verdict,
+              Optional.empty(),
               Optional.empty()));
     }
   }
@@ -141,7 +142,7 @@ public final class SnapshotFile {
     return new Saved(
         document.cluster(),
         recovery,
-        new UnsavedRecords(open, Set.of(), Set.of(), Optional.empty(), Set.of()));
+        new UnsavedRecords(open, Set.of(), Set.of(), Optional.empty(), Set.of(), Optional.empty()));
   }
 
   /** The same for the cluster alone. */

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -111,7 +112,9 @@ final class AdvisorTest {
   void journalled_records_are_saved_first_and_their_broker_is_stopped_if_it_starts() {
     cluster.put(partition("idle", 0).alive(1, "0:10").dead(3).isr(3));
     LogTail tail = new LogTail(new TopicPartition("orders", 0), "id", 3, 100, 150);
-    unsaved = new UnsavedRecords(List.of(tail), Set.of(), Set.of(), Optional.empty(), Set.of());
+    unsaved =
+        new UnsavedRecords(
+            List.of(tail), Set.of(), Set.of(), Optional.empty(), Set.of(), Optional.empty());
     assertThat(named(advise(3).steps())).startsWith("SAVE [3]", "ELECT");
 
     put(3, BrokerRecovery.State.RECOVERING, StartVerdict.of(StartRisk.Kind.RUNNING, ""));
@@ -238,7 +241,9 @@ final class AdvisorTest {
   void records_that_the_disk_no_longer_shows_can_be_dismissed() {
     cluster.put(partition("idle", 0).onDisk(3, "0:10").isr(3));
     LogTail tail = new LogTail(new TopicPartition("orders", 0), "id", 3, 100, 150);
-    unsaved = new UnsavedRecords(List.of(tail), Set.of(), Set.of(), Optional.empty(), Set.of());
+    unsaved =
+        new UnsavedRecords(
+            List.of(tail), Set.of(), Set.of(), Optional.empty(), Set.of(), Optional.empty());
     assertThat(advise().onlyJournalled(advise().steps().get(0))).isFalse();
     readDisk(3);
     assertThat(advise().onlyJournalled(advise().steps().get(0))).isTrue();
@@ -247,7 +252,15 @@ final class AdvisorTest {
   @Test
   void a_log_that_cannot_be_fixed_leaves_the_election() {
     Optional<Replica.Storage> stray =
-        Optional.of(new Replica.Storage("/d", 1, Optional.of("a stray")));
+        Optional.of(
+            new Replica.Storage(
+                "/d",
+                1,
+                Optional.of("a stray"),
+                Optional.empty(),
+                Optional.empty(),
+                OptionalLong.empty(),
+                Optional.empty()));
     cluster.put(
         partition("a", 0)
             .alive(1, "0:10")

@@ -10,6 +10,7 @@ import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.check.replicas.SettingsRepair;
 import dev.kafkarecovery.check.transactions.TransactionsRepair;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.Advised;
@@ -62,7 +63,8 @@ public final class RepairRig {
             FakeCluster.ID),
         Optional.empty(),
         Optional.empty(),
-        new ExecutionSettings(0, Duration.ofSeconds(1), patience, 100));
+        new ExecutionSettings(0, Duration.ofSeconds(1), patience, 100),
+        ElectionSources.NONE);
   }
 
   public Findings check() throws InterruptedException {
@@ -100,7 +102,7 @@ public final class RepairRig {
     ClusterSnapshot snapshot = cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO);
     List<Decision> decisions =
         snapshot.partitions().stream()
-            .map(new RecoveryPlanner(Set.of(3, 4), Map.of())::decide)
+            .map(new RecoveryPlanner(Set.of(3, 4), Map.of(), Map.of())::decide)
             .toList();
     ElectionOperation.propose(
             context(),

@@ -4,6 +4,7 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Divergence;
@@ -41,7 +42,7 @@ final class LastSeenLogsTest {
             built.elr(),
             built.lastKnownElr(),
             built.reassignment());
-    ClusterSnapshot seen = new ClusterSnapshot("c", now, List.of(), 1, List.of(state), List.of());
+    ClusterSnapshot seen = Snapshots.of("c", now, List.of(), 1, List.of(state), List.of());
     now = now.plusSeconds(10);
     return memory.withLastSeen(seen, news -> {}).partitions().get(0);
   }
@@ -137,7 +138,7 @@ final class LastSeenLogsTest {
             Observed.known(Duration.ofMinutes(1)),
             /* restarts= */ 0,
             "");
-    RecoveryPlanner planner = new RecoveryPlanner(Set.of(), Map.of(2, starting));
+    RecoveryPlanner planner = new RecoveryPlanner(Set.of(), Map.of(2, starting), Map.of());
     assertThat(planner.decide(orders().alive(1, "0:420").dead(2).build()).better())
         .containsExactly(2);
     assertThat(planner.decide(orders().alive(1, "0:420").starting(2, "0:450").build()).better())

@@ -67,6 +67,7 @@ public final class Advised {
             /* diskChecked= */ true,
             /* pending= */ false,
             Optional.of(verdict),
+            Optional.empty(),
             Optional.empty());
     return new BrokerRecovery(
         node,

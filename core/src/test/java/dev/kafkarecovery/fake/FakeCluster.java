@@ -246,8 +246,7 @@ public final class FakeCluster implements Cluster {
       if (lostVoter >= 0) {
         gaps.add(NO_QUORUM);
       }
-      return new ClusterSnapshot(
-              clusterId, clock.instant(), brokers(), partitions.size(), seen, gaps)
+      return Snapshots.of(clusterId, clock.instant(), brokers(), partitions.size(), seen, gaps)
           .withControllers(lostVoter >= 0 ? Optional.empty() : Optional.of(controllers));
     }
   }
@@ -307,7 +306,9 @@ public final class FakeCluster implements Cluster {
                 9092,
                 "",
                 of,
-                Optional.of(List.of(Partitions.LOG_DIR)).filter(any -> one.online())));
+                Optional.of(List.of(Partitions.LOG_DIR)).filter(any -> one.online()),
+                Optional.empty(),
+                Optional.empty()));
       }
     }
     for (int silent : List.of(lostVoter, silentBroker)) {
@@ -624,7 +625,7 @@ public final class FakeCluster implements Cluster {
 
   /** All partitions, without counting as a call. */
   synchronized ClusterSnapshot whole() {
-    return new ClusterSnapshot(
+    return Snapshots.of(
             clusterId,
             clock.instant(),
             brokers(),

@@ -54,7 +54,7 @@ public final class FakeQuorum {
     private boolean starting;
     private boolean roleRemoved;
     private boolean read = true;
-    private StartVerdict verdict = new StartVerdict(List.of(), List.of(), Set.of());
+    private StartVerdict verdict = new StartVerdict(List.of(), List.of(), Set.of(), Set.of());
     private long snapshotOffset;
     private int metadataVersion = 30;
 
@@ -254,14 +254,16 @@ public final class FakeQuorum {
                 9092,
                 "",
                 serves ? Broker.State.LIVE : Broker.State.FENCED,
-                Optional.of(List.of(Partitions.LOG_DIR)).filter(any -> serves)));
+                Optional.of(List.of(Partitions.LOG_DIR)).filter(any -> serves),
+                Optional.empty(),
+                Optional.empty()));
       }
     }
     List<Controllers.Member> members = new ArrayList<>();
     new TreeSet<>(VOTERS.keySet())
         .forEach(id -> members.add(new Controllers.Member(id, "", "", 0, running.contains(id))));
     ClusterSnapshot cluster =
-        new ClusterSnapshot(FakeCluster.ID, Instant.EPOCH, brokers, 0, List.of(), List.of())
+        Snapshots.of(FakeCluster.ID, Instant.EPOCH, brokers, 0, List.of(), List.of())
             .withControllers(
                 leader < 0
                     ? Optional.empty()

@@ -219,10 +219,11 @@ public final class FakeRepairs implements ClusterRepairs {
                         racks.getOrDefault(one.id(), ""),
                         one.state(),
                         Optional.empty(),
-                        one.unreachable()))
+                        one.unreachable(),
+                        Optional.empty()))
             .toList();
     return new ClusterHealth(
-        new ClusterSnapshot(
+        Snapshots.of(
                 all.clusterId(),
                 all.takenAt(),
                 brokers,
@@ -233,7 +234,8 @@ public final class FakeRepairs implements ClusterRepairs {
         partitions,
         /* reassignmentsKnown= */ true,
         Set.copyOf(silent),
-        List.of());
+        List.of(),
+        Set.of());
   }
 
   void assigned(PartitionState state) {
@@ -409,7 +411,8 @@ public final class FakeRepairs implements ClusterRepairs {
                   .filter(
                       id -> dirs.size() == 1 && cluster.state(id).replica(broker.id()).isPresent())
                   .forEach(id -> places.put(id, "/logs"));
-              disks.put(broker.id(), new DiskUsage(List.copyOf(dirs.keySet()), sizes, places));
+              disks.put(
+                  broker.id(), new DiskUsage(List.copyOf(dirs.keySet()), sizes, places, Map.of()));
             });
     return disks;
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.Advised;
@@ -55,7 +56,8 @@ final class IncidentLogTest {
         new IncidentLog(store(), FakeCluster.ID),
         readOnly,
         Optional.empty(),
-        ExecutionSettings.DEFAULT);
+        ExecutionSettings.DEFAULT,
+        ElectionSources.NONE);
   }
 
   private IncidentReport report() {

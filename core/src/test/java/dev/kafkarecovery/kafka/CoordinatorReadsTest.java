@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
-import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.fake.Snapshots;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -57,7 +57,7 @@ final class CoordinatorReadsTest {
     TopicPartition id = new TopicPartition(topic, 0);
     Broker leader = new Broker(1, "127.0.0.1", port.number(), "", Broker.State.LIVE);
     return new ClusterHealth(
-        new ClusterSnapshot("c", NOW, List.of(leader), 1, List.of(), List.of()),
+        Snapshots.of("c", NOW, List.of(leader), 1, List.of(), List.of()),
         Map.of(
             id,
             new PartitionHealth(
@@ -71,10 +71,12 @@ final class CoordinatorReadsTest {
                 Reassignment.NONE,
                 OptionalInt.of(1),
                 /* capped= */ true,
-                PartitionHealth.Service.READABLE)),
+                PartitionHealth.Service.READABLE,
+                "")),
         /* reassignmentsKnown= */ true,
         Set.of(),
-        List.of());
+        List.of(),
+        Set.of());
   }
 
   @AfterEach
@@ -160,7 +162,8 @@ final class CoordinatorReadsTest {
                 "g0",
                 /* active= */ false,
                 /* share= */ false,
-                Map.of(new TopicPartition("orders", 0), commit)));
+                Map.of(new TopicPartition("orders", 0), commit),
+                Set.of()));
   }
 
   private static OffsetFetchResponseGroup commitAt42(String group) {

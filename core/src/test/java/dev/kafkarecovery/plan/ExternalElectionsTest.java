@@ -38,7 +38,8 @@ final class ExternalElectionsTest {
           Reassignment.NONE,
           OptionalInt.of(1),
           true,
-          PartitionHealth.Service.READABLE);
+          PartitionHealth.Service.READABLE,
+          "");
 
   /** The leader has epoch 0 up to offset 100, and later ones only after epoch 5. */
   private static final Optional<LeaderLog> LEADER =
@@ -60,7 +61,8 @@ final class ExternalElectionsTest {
   }
 
   private static Tail disk(int epoch, long from, long to, long committed) {
-    return new Tail(3, Source.DISK, epoch, 100, from, to, committed, true, false);
+    return new Tail(
+        3, Source.DISK, epoch, 100, from, to, committed, true, false, OptionalInt.empty());
   }
 
   private static List<ExternalElection> find(
@@ -197,7 +199,18 @@ final class ExternalElectionsTest {
                     List.of(),
                     found ->
                         found.add(
-                            new Tail(3, Source.DISK, 0, 60, 60, 90, 90, true, false), STOPPED))))
+                            new Tail(
+                                3,
+                                Source.DISK,
+                                0,
+                                60,
+                                60,
+                                90,
+                                90,
+                                true,
+                                false,
+                                OptionalInt.empty()),
+                            STOPPED))))
         .containsExactly("epoch 0, proven, 30 lost from 60, unread []");
   }
 
@@ -259,7 +272,8 @@ final class ExternalElectionsTest {
   void a_divergence_that_retention_has_deleted_leaves_the_loss_unknown() {
     ExternalElections elections = new ExternalElections(PARTITION, List.of(), List.of());
     elections.add(elected(Source.METADATA_LOG, List.of()));
-    elections.add(new Tail(3, Source.DISK, 0, 150, 150, 150, 150, true, false), STOPPED);
+    elections.add(
+        new Tail(3, Source.DISK, 0, 150, 150, 150, 150, true, false, OptionalInt.empty()), STOPPED);
 
     ExternalElection found =
         elections
@@ -322,7 +336,9 @@ final class ExternalElectionsTest {
               all.add(
                   new Tail(3, Source.DISK, 0, 50, 100, 150, 150, true, false, OptionalInt.of(2)),
                   STOPPED);
-              all.add(new Tail(4, Source.DISK, 2, 50, 50, 120, 120, true, false), STOPPED);
+              all.add(
+                  new Tail(4, Source.DISK, 2, 50, 50, 120, 120, true, false, OptionalInt.empty()),
+                  STOPPED);
             });
 
     assertThat(found).map(ExternalElection::lostAtLeast).containsExactly(50L, 70L);
@@ -369,7 +385,8 @@ final class ExternalElectionsTest {
             Reassignment.NONE,
             OptionalInt.of(1),
             true,
-            PartitionHealth.Service.READABLE);
+            PartitionHealth.Service.READABLE,
+            "");
     ExternalElections elections = new ExternalElections(shrunk, List.of(), List.of());
     elections.add(
         new Elected(

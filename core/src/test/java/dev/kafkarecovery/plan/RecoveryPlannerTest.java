@@ -68,7 +68,7 @@ final class RecoveryPlannerTest {
     Partitions more = foo().onDisk(1, "4:120").alive(2, "4:100").alive(3, "4:90").isr(1);
     assertElects(decide(more), Kind.ELECT_NEWEST, 2);
     assertThat(decide(more).loss()).isEqualTo(lost(20));
-    assertThat(new RecoveryPlanner(Set.of(1), Map.of()).decide(more.build()).loss())
+    assertThat(new RecoveryPlanner(Set.of(1), Map.of(), Map.of()).decide(more.build()).loss())
         .as("declared lost, and known all the same")
         .isEqualTo(lost(20));
     Partitions same = foo().onDisk(1, "4:100").alive(2, "4:100").isr(1);
@@ -244,7 +244,7 @@ final class RecoveryPlannerTest {
     for (int broker : starting) {
       recovery.put(broker, starting(broker));
     }
-    return new RecoveryPlanner(Set.of(), recovery).decide(partition.build());
+    return new RecoveryPlanner(Set.of(), recovery, Map.of()).decide(partition.build());
   }
 
   @Test
@@ -357,7 +357,8 @@ final class RecoveryPlannerTest {
   @Test
   void what_only_a_lost_broker_had_is_lost_and_it_is_not_awaited() {
     PartitionState partition = foo().alive(1, "1:50").alive(2, "1:40").dead(3).isr(3).build();
-    Decision decision = new RecoveryPlanner(Set.of(3), Map.of(3, starting(3))).decide(partition);
+    Decision decision =
+        new RecoveryPlanner(Set.of(3), Map.of(3, starting(3)), Map.of()).decide(partition);
     assertElects(decision, Kind.ELECT_NEWEST, 1);
     assertThat(decision.brokers()).isEmpty();
     assertThat(decision.loss())
@@ -386,9 +387,9 @@ final class RecoveryPlannerTest {
     List<RecoveryPlanner> planners =
         List.of(
             RecoveryPlanner.SNAPSHOT_ONLY,
-            new RecoveryPlanner(Set.of(1), Map.of()),
-            new RecoveryPlanner(Set.of(), Map.of(1, starting(20))),
-            new RecoveryPlanner(Set.of(), Map.of(1, starting(10))));
+            new RecoveryPlanner(Set.of(1), Map.of(), Map.of()),
+            new RecoveryPlanner(Set.of(), Map.of(1, starting(20)), Map.of()),
+            new RecoveryPlanner(Set.of(), Map.of(1, starting(10)), Map.of()));
     for (PartitionState before : partitions) {
       for (RecoveryPlanner by : planners) {
         Decision last = by.decide(before);

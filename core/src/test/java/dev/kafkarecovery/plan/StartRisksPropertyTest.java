@@ -2,7 +2,6 @@ package dev.kafkarecovery.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
@@ -11,6 +10,7 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.fake.Replication;
 import dev.kafkarecovery.fake.Replication.Entry;
+import dev.kafkarecovery.fake.Snapshots;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
@@ -71,9 +71,7 @@ final class StartRisksPropertyTest {
 
   private static StartVerdict verdict(PartitionState partition) {
     return StartRisks.of(
-        0,
-        new ClusterSnapshot("c", Instant.EPOCH, List.of(), 1, List.of(partition), List.of()),
-        Map.of());
+        0, Snapshots.of("c", Instant.EPOCH, List.of(), 1, List.of(partition), List.of()), Map.of());
   }
 
   private static PartitionState stopped(Replication history, List<Integer> brokers) {

@@ -69,7 +69,9 @@ public final class FakeLogs implements LogSource {
   /** An election of broker 1 that accepts no unknown loss. */
   static Removal removal(PartitionState partition) {
     return new Removal(
-        partition, new PlannedElection(partition.id(), 1, Optional.empty(), /* note= */ ""));
+        partition,
+        new PlannedElection(partition.id(), 1, Optional.empty(), /* note= */ ""),
+        Map.of());
   }
 
   static ReplicaLog replicaLog(long start, long end) {

@@ -22,6 +22,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Properties;
@@ -119,7 +120,7 @@ final class SalvageSpeed {
     try (Salvager salvager = Salvager.open(to, "cluster", source)) {
       Saved saved =
           salvager.save(
-              List.of(new Removal(offline, PlannedElection.of(offline, 2, Set.of(), ""))),
+              List.of(new Removal(offline, PlannedElection.of(offline, 2, Set.of(), ""), Map.of())),
               () -> false);
       if (!saved.failed().isEmpty() || salvager.bytesWritten() == 0) {
         throw new IllegalStateException("not saved: " + saved);

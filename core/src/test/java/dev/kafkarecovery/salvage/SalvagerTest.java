@@ -175,7 +175,8 @@ final class SalvagerTest {
             "broker 2: no answer; broker 4: its log ends at 200, and ended at 260 when the election"
                 + " was decided");
     Removal accepted =
-        new Removal(other.partition(), PlannedElection.of(other.partition(), 1, Set.of(), ""));
+        new Removal(
+            other.partition(), PlannedElection.of(other.partition(), 1, Set.of(), ""), Map.of());
     Saved saved = salvager.save(List.of(accepted), stop::get);
     assertThat(saved.failed().get(P)).startsWith("broker 4: ");
     assertThat(saved.notes())

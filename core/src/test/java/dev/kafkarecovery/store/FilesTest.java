@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.journal.file.FileJournal;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.PlannedElection;
@@ -165,7 +166,7 @@ final class FilesTest {
   @Test
   void snapshot_comes_back_as_it_was_written() {
     ClusterSnapshot snapshot =
-        new ClusterSnapshot(
+        Snapshots.of(
             "cluster",
             Instant.parse("2026-11-29T12:00:00Z"),
             List.of(new Broker(1, "b1", 9092, "", Broker.State.FENCED)),

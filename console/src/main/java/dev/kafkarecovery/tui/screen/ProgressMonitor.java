@@ -91,7 +91,17 @@ final class ProgressMonitor {
     return incident
         .snapshot()
         .orElseGet(
-            () -> new ClusterSnapshot("", app.clock().instant(), absent, 0, List.of(), List.of()));
+            () ->
+                new ClusterSnapshot(
+                    "",
+                    app.clock().instant(),
+                    absent,
+                    0,
+                    List.of(),
+                    List.of(),
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty()));
   }
 
   void see(ClusterSnapshot snapshot) {

@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerRecovery.State;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
@@ -16,6 +17,7 @@ import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.common.Backoff;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.node.StoppedCluster;
@@ -155,7 +157,8 @@ class ConsoleRig implements Display {
                         directory ->
                             new SalvageTarget(
                                 directory, /* folderPerRun= */ true, /* bestEffort= */ false)),
-                    ExecutionSettings.DEFAULT),
+                    ExecutionSettings.DEFAULT,
+                    ElectionSources.NONE),
             new ProgressSources() {
               @Override
               public Optional<RecoveryWatch> apply(
@@ -328,7 +331,7 @@ class ConsoleRig implements Display {
   private ClusterSnapshot large(ClusterSnapshot seen) {
     List<MissingEvidence> missing = new ArrayList<>(seen.gaps());
     missing.addAll(gaps);
-    return new ClusterSnapshot(
+    return Snapshots.of(
         seen.clusterId(),
         seen.takenAt(),
         seen.brokers().stream()

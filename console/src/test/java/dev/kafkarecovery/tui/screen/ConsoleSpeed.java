@@ -6,6 +6,7 @@ import com.sun.management.OperatingSystemMXBean;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Depth;
 import dev.kafkarecovery.tui.terminal.Display;
@@ -150,7 +151,7 @@ final class ConsoleSpeed extends ConsoleRig {
       Broker.State state = id % 3 == 1 ? Broker.State.FENCED : Broker.State.LIVE;
       brokers.add(new Broker(id, "host", 9092, "", state));
     }
-    ClusterSnapshot seen = new ClusterSnapshot("bench", now, brokers, count, partitions, List.of());
+    ClusterSnapshot seen = Snapshots.of("bench", now, brokers, count, partitions, List.of());
     return () -> session.see(new Watcher.Refresh(seen, Map.of()));
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
+import dev.kafkarecovery.fake.Snapshots;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -46,8 +47,7 @@ final class DiagnosisPaneTest {
 
   @Test
   void the_controllers_are_shown_only_while_one_is_in_trouble() {
-    ClusterSnapshot snapshot =
-        new ClusterSnapshot("c", Instant.EPOCH, List.of(), 0, List.of(), List.of());
+    ClusterSnapshot snapshot = Snapshots.of("c", Instant.EPOCH, List.of(), 0, List.of(), List.of());
     for (boolean thirdFollows : List.of(true, false)) {
       List<Controllers.Member> voters =
           Stream.of(1, 2, 3)

@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Quorum;
 import dev.kafkarecovery.cluster.Quorum.Contact;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.fake.Snapshots;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +51,9 @@ public final class DiagnosisScenes {
         6,
         List.of(),
         List.of(new MissingEvidence(MissingEvidence.Kind.CONTROLLER, "", "")),
-        Optional.of(new Quorum(Observed.known(voters), false, logs)));
+        Optional.of(new Quorum(Observed.known(voters), false, logs)),
+        Optional.empty(),
+        Optional.empty());
   }
 
   public static ClusterSnapshot lostQuorum() {
@@ -58,7 +61,7 @@ public final class DiagnosisScenes {
   }
 
   public static ClusterSnapshot portForward() {
-    return new ClusterSnapshot(
+    return Snapshots.of(
         "c",
         Instant.EPOCH,
         List.of(unreachable(1)),

@@ -12,6 +12,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.StartAdvice;
@@ -112,7 +113,7 @@ final class MainScreenTest {
     ConsoleRig console = show(Scene.ALL_LED);
     console.cluster.put(partition("pay", 0).alive(1, "0:100").dead(3).isr(3));
     BrokerStart pending =
-        new BrokerStart(
+        BrokerStart.withoutVerdict(
             List.of(), Map.of(), List.of(), /* diskChecked= */ false, /* pending= */ true);
     console.recovery.put(3, broker(BrokerRecovery.State.UNKNOWN).with(pending));
     console.look();
@@ -173,7 +174,7 @@ final class MainScreenTest {
     MissingEvidence guessed =
         new MissingEvidence(MissingEvidence.Kind.GUESSED_LOG_DIRS, "4", "/old/logs");
     ClusterSnapshot seen =
-        new ClusterSnapshot(
+        Snapshots.of(
             "id", console.now, List.of(Broker.unknown(4)), 1, List.of(partition), List.of(guessed));
     console.session.see(new Watcher.Refresh(seen, Map.of()));
     assertThat(console.step()).contains("Check whether broker 4");

@@ -4,10 +4,10 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.advice.Collector;
-import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
@@ -43,8 +43,7 @@ final class PartitionTableTest {
                 .build());
       }
     }
-    incident.see(
-        new ClusterSnapshot("c", Instant.EPOCH, List.of(), 100, partitions, List.of()), Map.of());
+    incident.see(Snapshots.of("c", Instant.EPOCH, List.of(), 100, partitions, List.of()), Map.of());
     table.update();
   }
 
@@ -118,7 +117,7 @@ final class PartitionTableTest {
   @Test
   void loss_and_size_sort_the_largest_first() {
     incident.see(
-        new ClusterSnapshot(
+        Snapshots.of(
             "c",
             Instant.EPOCH,
             List.of(),

@@ -62,7 +62,8 @@ enum Scene {
                 Map.of(
                     new TopicPartition("payments.ledger", 3), Map.of("ledger-audit", 8_790_377L)),
                 Map.of(),
-                /* complete= */ true));
+                /* complete= */ true,
+                Map.of()));
         console.atNight().press(" ", "@102 was last", " ", "c");
       }),
   ELECTING(

@@ -76,6 +76,7 @@ final class TotalOutageTest {
                 /* diskChecked= */ true,
                 /* pending= */ false,
                 Optional.of(verdict),
+                Optional.empty(),
                 Optional.empty())));
   }
 

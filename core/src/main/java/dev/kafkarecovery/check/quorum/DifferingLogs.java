@@ -40,7 +40,8 @@ public record DifferingLogs(Function<String, IncidentLog> logs) {
         all.tails().stream().filter(tail -> !saved.hold(tail)).toList(),
         all.unread(),
         Optional.of(
-            new UnsavedCheck(log, /* journalled= */ false, Optional.empty()).inStateFolder()));
+            new UnsavedCheck(log, /* journalled= */ false, Optional.empty(), Optional.empty())
+                .inStateFolder()));
   }
 
   /**

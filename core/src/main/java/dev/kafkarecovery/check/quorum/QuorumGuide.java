@@ -366,7 +366,7 @@ public record QuorumGuide(
     Map<Integer, List<LogTail>> removed = new TreeMap<>();
     verdicts.forEach((node, verdict) -> removed.put(node, verdict.unsaved()));
     IncidentLog log = logs.apply(clusterId);
-    return new UnsavedCheck(log, journalled.test(clusterId), Optional.empty())
+    return new UnsavedCheck(log, journalled.test(clusterId), Optional.empty(), Optional.empty())
         .compare(log.history(), removed, notJournalled);
   }
 

@@ -99,7 +99,8 @@ final class QuorumRemedies {
                 remedy.preconditions(),
                 remedy.operations(),
                 remedy.costs(),
-                remedy.after())
+                remedy.after(),
+                Optional.empty())
             : remedy);
   }
 

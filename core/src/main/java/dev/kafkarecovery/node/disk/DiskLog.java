@@ -207,7 +207,11 @@ final class DiskLog {
     return new Replica.Storage(
         String.valueOf(folder.path().getParent()),
         sizeBytes,
-        role == Role.STRAY ? Optional.of(folder + " is a stray directory") : notLoadable);
+        role == Role.STRAY ? Optional.of(folder + " is a stray directory") : notLoadable,
+        Optional.empty(),
+        Optional.empty(),
+        OptionalLong.empty(),
+        Optional.empty());
   }
 
   /** The signs so far that it held more than can be read. Each names a file. */

@@ -270,7 +270,13 @@ public final class ElectionTraceReader implements ElectionSources {
               .asOptional()
               .ifPresent(
                   traces ->
-                      parts.add(new ElectionTraces(traces.elections(), List.of(), List.of())));
+                      parts.add(
+                          new ElectionTraces(
+                              traces.elections(),
+                              List.of(),
+                              List.of(),
+                              Set.of(),
+                              StorageTraces.NONE)));
         }
       }
     } catch (IOException e) {

@@ -303,7 +303,7 @@ public final class LogVerdict {
         left,
         interrupted().size(),
         left.why().map(Observed.Unknown::detail).orElse(""),
-        new BrokerStart(List.of(), Map.copyOf(run.ends()), notes, false, false));
+        BrokerStart.withoutVerdict(List.of(), Map.copyOf(run.ends()), notes, false, false));
   }
 
   private BrokerRecovery down(String detail, List<StartFault> faults) {
@@ -329,7 +329,7 @@ public final class LogVerdict {
         Observed.unknown(reason, detail),
         interrupted().size(),
         detail,
-        new BrokerStart(faults, Map.of(), notes, false, false));
+        BrokerStart.withoutVerdict(faults, Map.of(), notes, false, false));
   }
 
   /** The starts right before the last one that were cut short while they loaded logs. */

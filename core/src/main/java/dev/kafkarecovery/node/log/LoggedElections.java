@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.ElectionTraces.Source;
 import dev.kafkarecovery.cluster.ElectionTraces.Time;
 import dev.kafkarecovery.cluster.ElectionTraces.Truncated;
 import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.StorageTraces;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -242,7 +244,9 @@ final class LoggedElections {
     return new ElectionTraces(
         List.copyOf(elections),
         removed,
-        List.of(new Searched(Source.LOG, node, since, Optional.empty(), problem)));
+        List.of(new Searched(Source.LOG, node, since, Optional.empty(), problem)),
+        Set.of(),
+        StorageTraces.NONE);
   }
 
   private static Optional<Time> time(LogLine line) {

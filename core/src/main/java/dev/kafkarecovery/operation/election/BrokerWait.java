@@ -88,7 +88,8 @@ public record BrokerWait(
     while (!deadline.passed() && !waiting.isEmpty() && !stop.getAsBoolean()) {
       context.ticker().sleep(PAUSE);
       Map<Integer, BrokerRecovery> known = recovery.get();
-      RecoveryPlanner planner = new RecoveryPlanner(proposal.plan().declaredLost(), known);
+      RecoveryPlanner planner =
+          new RecoveryPlanner(proposal.plan().declaredLost(), known, Map.of());
       Set<TopicPartition> released = new TreeSet<>();
       for (PartitionState state : poll(context, waiting)) {
         if (!state.offline()) {

@@ -12,6 +12,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -79,7 +80,9 @@ final class ControllerRequests {
   Map<TopicPartition, Answer> restoreOrders(Map<TopicPartition, OrderChange> changes)
       throws InterruptedException {
     Map<TopicPartition, OrderChange> back = new HashMap<>();
-    changes.forEach((id, change) -> back.put(id, new OrderChange(change.set(), change.restored())));
+    changes.forEach(
+        (id, change) ->
+            back.put(id, new OrderChange(change.set(), change.restored(), Optional.empty())));
     return send("restore-order", back, part -> cluster.assign(orders(part)));
   }
 

@@ -69,7 +69,7 @@ public final class EmptyReplicasOperation extends LeaderOperation {
     Map<TopicPartition, List<Integer>> replicas =
         ReplicaPlacement.choose(snapshot, lost.stream().map(Decision::partition).toList());
     replicas.values().removeIf(List::isEmpty);
-    RecoveryPlanner planner = new RecoveryPlanner(declaredLost, Map.of());
+    RecoveryPlanner planner = new RecoveryPlanner(declaredLost, Map.of(), Map.of());
     Map<TopicPartition, Decision> byId = new HashMap<>();
     List<PlannedElection> elections = new ArrayList<>();
     List<ElectionResult> unsent = new ArrayList<>();

@@ -301,7 +301,9 @@ public final class PlanExecutor {
               .get()
               .save(
                   open.stream()
-                      .map(election -> new Removal(election.partition(), election.election()))
+                      .map(
+                          election ->
+                              new Removal(election.partition(), election.election(), Map.of()))
                       .toList(),
                   stop);
       saved.notes().forEach(note -> notes.add(new Note(Note.Kind.SALVAGE, note)));

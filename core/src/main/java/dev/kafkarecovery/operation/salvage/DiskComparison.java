@@ -149,7 +149,8 @@ public final class DiskComparison {
         removals.add(
             new Removal(
                 partition.withReplicas(compared),
-                new PlannedElection(id, leader, Optional.empty(), "")));
+                new PlannedElection(id, leader, Optional.empty(), ""),
+                Map.of()));
         for (int broker : partition.brokers(Replica::onDisk)) {
           Optional<Tail> tail = truncated(partition, leader, broker);
           if (tail.isPresent()) {

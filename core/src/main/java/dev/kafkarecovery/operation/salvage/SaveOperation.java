@@ -157,7 +157,10 @@ public final class SaveOperation
                 now.brokers(),
                 before.totalPartitions(),
                 before.partitions(),
-                Stream.concat(before.gaps().stream(), now.gaps().stream()).distinct().toList()),
+                Stream.concat(before.gaps().stream(), now.gaps().stream()).distinct().toList(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()),
             proposal.brokers(),
             proposal.removals(),
             proposal.unsaved().stream()

@@ -39,7 +39,8 @@ final class OffsetsRepairTest {
   private void committedBefore(long offset, OptionalInt epoch) {
     rig.kafka.committed("g", ORDERS, offset, epoch);
     rig.cluster.commit(
-        new AffectedClients(Map.of(ORDERS, Map.of("g", offset)), Map.of(), /* complete= */ true));
+        new AffectedClients(
+            Map.of(ORDERS, Map.of("g", offset)), Map.of(), /* complete= */ true, Map.of()));
   }
 
   private void timePasses() {

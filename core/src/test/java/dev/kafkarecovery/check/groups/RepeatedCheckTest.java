@@ -75,7 +75,8 @@ final class RepeatedCheckTest {
         rig.kafka.shares.add(group);
       }
     }
-    rig.cluster.commit(new AffectedClients(Map.of(ORDERS, known), Map.of(), /* complete= */ true));
+    rig.cluster.commit(
+        new AffectedClients(Map.of(ORDERS, known), Map.of(), /* complete= */ true, Map.of()));
     if (random.nextInt(4) == 0) {
       rig.cluster.lead(ORDERS, OptionalInt.of(1));
     } else {

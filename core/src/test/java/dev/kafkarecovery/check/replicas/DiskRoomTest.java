@@ -20,7 +20,7 @@ final class DiskRoomTest {
         List.of(directory("/a", 200, 110), directory("/b", 4_000, 3_000));
     Map<TopicPartition, Long> sizes = Map.of(MOVING, 2_500L);
     Map<TopicPartition, String> places = Map.of(MOVING, "/a");
-    assertThat(new DiskRoom(new DiskUsage(directories, sizes, places)).fits(500))
+    assertThat(new DiskRoom(new DiskUsage(directories, sizes, places, Map.of())).fits(500))
         .as("it goes to /b")
         .isTrue();
 

@@ -467,7 +467,7 @@ final class MoveRepairTest {
     assertThat(gauge.measure(health, moves, 0).timeBlocked()).isEmpty();
     // 20 of the first replica's 100 KiB in 20 s.
     gauge.sizes(
-        Map.of(5, new DiskUsage(List.of(), Map.of(ORDERS, 20 * 1024L), Map.of())),
+        Map.of(5, new DiskUsage(List.of(), Map.of(ORDERS, 20 * 1024L), Map.of(), Map.of())),
         Duration.ofSeconds(20).toNanos());
     MoveProgress progress = gauge.measure(health, moves, 0);
     assertThat(progress.timeBlocked()).contains(Duration.ofSeconds(80));

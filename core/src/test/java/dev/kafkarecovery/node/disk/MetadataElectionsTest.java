@@ -42,7 +42,8 @@ final class MetadataElectionsTest {
             Reassignment.NONE,
             OptionalInt.of(1),
             true,
-            PartitionHealth.Service.READABLE);
+            PartitionHealth.Service.READABLE,
+            "");
     return MetadataElections.read(Host.local(), folder, 1, List.of(now));
   }
 

@@ -1,7 +1,6 @@
 package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.Broker;
-import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -10,6 +9,7 @@ import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.host.PerBroker;
 import dev.kafkarecovery.host.ShellCommand;
@@ -142,8 +142,7 @@ final class ShellSpeed {
       reading[round] = (System.nanoTime() - began) / 1e9;
       ClusterView cluster =
           new ClusterView(
-              new ClusterSnapshot(
-                  "c", Instant.EPOCH, List.of(BROKER), read.size(), read, List.of()),
+              Snapshots.of("c", Instant.EPOCH, List.of(BROKER), read.size(), read, List.of()),
               Map.of(),
               Optional.of(
                   new Controllers(
@@ -206,7 +205,9 @@ final class ShellSpeed {
                               new ReplicaLog(0, 0, List.of(), 0, OptionalLong.empty())))));
           try (Salvager salvager = Salvager.open(to, "c", disks::readLog)) {
             salvager.save(
-                List.of(new Removal(both, new PlannedElection(both.id(), 2, Optional.empty(), ""))),
+                List.of(
+                    new Removal(
+                        both, new PlannedElection(both.id(), 2, Optional.empty(), ""), Map.of())),
                 () -> false);
             require(salvager.bytesWritten() == Files.size(segment));
           }

@@ -11,6 +11,7 @@ import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeCluster.Call;
+import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.operation.ExecutionSettings;
 import dev.kafkarecovery.plan.ReplicaPlacement;
 import dev.kafkarecovery.plan.ResultCode;
@@ -104,7 +105,7 @@ final class EmptyReplicasTest {
 
     assertThat(
             ReplicaPlacement.choose(
-                new ClusterSnapshot("c", Instant.EPOCH, brokers, 1, List.of(), List.of()),
+                Snapshots.of("c", Instant.EPOCH, brokers, 1, List.of(), List.of()),
                 List.of(partition("a", 0).dead(7).dead(8).build())))
         .isEqualTo(Map.of(FIRST, List.of(1, 3)));
   }

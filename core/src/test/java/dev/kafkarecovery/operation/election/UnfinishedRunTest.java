@@ -128,7 +128,7 @@ final class UnfinishedRunTest {
   void run_that_ends_does_not_hide_another_one_in_the_same_journal() {
     Path file = folder.resolve("shared.jsonl");
     Map<String, ?> started = Map.of("clusterId", FakeCluster.ID);
-    OrderChange change = new OrderChange(List.of(1, 2), List.of(2, 1));
+    OrderChange change = new OrderChange(List.of(1, 2), List.of(2, 1), Optional.empty());
     try (FileJournal ended = FileJournal.open(file, Clock.systemUTC());
         FileJournal killed = FileJournal.open(file, Clock.systemUTC())) {
       ended.write("run-started", started);
@@ -143,7 +143,7 @@ final class UnfinishedRunTest {
 
   @Test
   void order_is_put_back_only_where_that_is_safe() throws Exception {
-    OrderChange change = new OrderChange(List.of(1, 2), List.of(2, 1));
+    OrderChange change = new OrderChange(List.of(1, 2), List.of(2, 1), Optional.empty());
     Map<TopicPartition, OrderChange> changes = new TreeMap<>();
     for (String topic :
         List.of("changed", "deleted", "fine", "leaderless", "moving", "refused", "unchanged")) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -61,7 +62,7 @@ final class TopicSignsTest {
             new GroupCommit(1, OptionalInt.empty(), ""));
     ConsumerGroups groups =
         new ConsumerGroups(
-            List.of(new ConsumerGroups.Group("audit", false, false, commits)),
+            List.of(new ConsumerGroups.Group("audit", false, false, commits, Set.of())),
             Map.of(),
             Map.of(),
             List.of());
