@@ -2,6 +2,7 @@ package dev.kafkarecovery.journal;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.annotation.JsonProperty;
+import com.fasterxml.jackson.annotation.JsonPropertyOrder;
 import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
@@ -23,9 +24,10 @@ import java.util.OptionalLong;
  * @param untracked set if a release that did not journal it may have saved and restored records
  * @param onStoppedDisks unsaved offsets that were seen on brokers which have not served since
  */
+@JsonPropertyOrder({"partition", "fates"})
 public record SalvageBalance(
     int partition,
-    @JsonProperty("fates") List<StatusRange> statuses,
+    @JsonIgnore List<StatusRange> statuses,
     List<Gone> gone,
     boolean interrupted,
     Optional<String> stoppedBy,
