@@ -8,7 +8,6 @@ import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.node.causes.Causes;
-import dev.kafkarecovery.node.causes.PodCauses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +43,7 @@ final class PodEvidence {
       // It was just released, so its log is of the time before the repair.
       faults.clear();
     } else if (!history.blocker().isEmpty()) {
-      faults.add(0, PodCauses.POD_WAITING.fault("").withFinding(history.blocker()));
+      faults.add(0, Causes.POD_WAITING.fault("").withFinding(history.blocker()));
     } else if (lastEnd.isPresent()) {
       faults.removeIf(fault -> List.of(Causes.KILLED, Causes.UNKNOWN).contains(Causes.of(fault)));
       faults.add(0, lastEnd.get());
@@ -72,11 +71,11 @@ final class PodEvidence {
 
   private static Optional<StartFault> lastEnd(NodePod.History history) {
     if (history.lastReason().equals("OOMKilled")) {
-      return Optional.of(PodCauses.OOM_KILLED.fault(""));
+      return Optional.of(Causes.OOM_KILLED.fault(""));
     }
     return history.probe().isEmpty()
         ? Optional.empty()
-        : Optional.of(PodCauses.PROBE.fault("").withFinding(history.probe()));
+        : Optional.of(Causes.PROBE.fault("").withFinding(history.probe()));
   }
 
   private static BrokerStart start(

@@ -56,6 +56,9 @@ public final class Cause {
    */
   private record Sign(String keyword, Pattern pattern, String suffix, Weight weight) {}
 
+  /** Matches any line, with an empty path. */
+  static final Pattern NO_PATH = Pattern.compile("()");
+
   private final String code;
   private final String clause;
   private final List<Sign> signs = new ArrayList<>();
@@ -82,7 +85,7 @@ public final class Cause {
   }
 
   Cause sign(String keyword) {
-    return sign(keyword, "()");
+    return sign(keyword, NO_PATH, Weight.LASTING);
   }
 
   Cause sign(String keyword, String pattern) {
@@ -94,31 +97,8 @@ public final class Cause {
     return this;
   }
 
-  Cause signs(String... keywords) {
-    for (String keyword : keywords) {
-      var unused = sign(keyword);
-    }
-    return this;
-  }
-
-  Cause retriedSign(String keyword) {
-    return retriedSign(keyword, "()");
-  }
-
-  Cause retriedSign(String keyword, String pattern) {
-    signs.add(new Sign(keyword, Pattern.compile(pattern), "", Weight.RETRIED));
-    return this;
-  }
-
-  Cause incidentalSigns(String... keywords) {
-    for (String keyword : keywords) {
-      var unused = incidentalSign(keyword, "()");
-    }
-    return this;
-  }
-
-  Cause incidentalSign(String keyword, String pattern) {
-    signs.add(new Sign(keyword, Pattern.compile(pattern), "", Weight.INCIDENTAL));
+  Cause sign(String keyword, Pattern pattern, Weight weight) {
+    signs.add(new Sign(keyword, pattern, "", weight));
     return this;
   }
 

@@ -23,4 +23,15 @@ final class Warnings {
       "Do not delete the znodes or ZooKeeper's data: they hold all topics.";
 
   private Warnings() {}
+
+  /** The text of a {@code shared warning} in {@code causes.txt}. */
+  static String named(String name) {
+    return switch (name) {
+      case "KEEP_META" -> KEEP_META;
+      case "KEEP_LOGS" -> KEEP_LOGS;
+      case "NO_RESTART" -> NO_RESTART;
+      case "KEEP_ZNODES" -> KEEP_ZNODES;
+      default -> throw new IllegalArgumentException("no warning is called " + name);
+    };
+  }
 }

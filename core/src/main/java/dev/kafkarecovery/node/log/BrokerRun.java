@@ -6,7 +6,6 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.node.causes.Cause;
 import dev.kafkarecovery.node.causes.Cause.Trait;
 import dev.kafkarecovery.node.causes.Causes;
-import dev.kafkarecovery.node.causes.HostCauses;
 import dev.kafkarecovery.node.causes.LoggedFault;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -411,6 +410,6 @@ public final class BrokerRun {
 
   /** It began to load its logs, and neither finished nor gave a reason. */
   boolean interrupted() {
-    return stage == Stage.LOADING && (!dead || failedOn(HostCauses.SIGKILL));
+    return stage == Stage.LOADING && (!dead || failedOn(Causes.SIGKILL));
   }
 }
