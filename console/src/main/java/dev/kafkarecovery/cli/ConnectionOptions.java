@@ -398,7 +398,8 @@ final class ConnectionOptions {
       boolean discover = shell && brokers.isEmpty();
       BrokerDisks disks =
           shell && !discover && !hosts.any()
-              ? new BrokerDisks(List.of(), BrokerDisks.Running.ACCEPTED, shells, List.of())
+              ? new BrokerDisks(
+                  List.of(), BrokerDisks.Running.ACCEPTED, shells, List.of(), Optional.empty())
               : disks(environment, BrokerDisks.Running.ACCEPTED, trial);
       StoppedCluster found = discover ? stopped(disks) : StoppedCluster.NONE;
       SourceTrial read =
@@ -512,7 +513,7 @@ final class ConnectionOptions {
 
   /** On a connection of its own, since it is asked in the middle of a snapshot. */
   private Set<String> topicIds(Environment environment, Set<TopicPartition> partitions) {
-    try (Cluster cluster = open(environment, new BrokerDisks(List.of()))) {
+    try (Cluster cluster = open(environment, BrokerDisks.none())) {
       return cluster
           .snapshot(Targets.of(partitions), DiskComparison.READ_TIMEOUT)
           .partitions()

@@ -157,7 +157,7 @@ final class QuorumCommand extends VerbCommand {
   }
 
   private void selectSavedShell() throws InterruptedException {
-    try (Cluster cluster = connection.open(environment, new BrokerDisks(List.of()))) {
+    try (Cluster cluster = connection.open(environment, BrokerDisks.none())) {
       var unused = connection.hosts().select(config(), cluster.clusterId(Collector.READ_LIMIT));
     } catch (ClusterException e) {
       // Without a broker the options alone lead to the nodes, and the advice says what is missing.

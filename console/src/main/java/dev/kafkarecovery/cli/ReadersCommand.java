@@ -10,7 +10,6 @@ import dev.kafkarecovery.operation.ReaderOperation;
 import dev.kafkarecovery.text.ReaderText;
 import dev.kafkarecovery.text.Review;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -93,7 +92,7 @@ final class ReadersCommand extends VerbCommand {
     if (ConfigFile.withoutCluster(environment.variables()).byCluster("read-only").isEmpty()) {
       return "";
     }
-    try (Cluster cluster = connection.open(environment, new BrokerDisks(List.of()))) {
+    try (Cluster cluster = connection.open(environment, BrokerDisks.none())) {
       return cluster.clusterId(Collector.READ_LIMIT);
     } catch (ClusterException e) {
       DebugLog.failure("asking for the cluster ID", e);

@@ -100,7 +100,7 @@ final class RecoveryRun {
             .only(
                 partition ->
                     targets.listed().map(ids -> ids.contains(partition.id())).orElse(true));
-    CommandAdvice sources = sources(new BrokerDisks(List.of()));
+    CommandAdvice sources = sources(BrokerDisks.none());
     sources.collector().take(opened);
     Advice advice = sources.advice();
     report(sources, saved, decide(saved, advice), advice).ifPresent(this::writePlan);

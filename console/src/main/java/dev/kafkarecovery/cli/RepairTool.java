@@ -150,7 +150,8 @@ final class RepairTool {
       Repair repair =
           sources
               .collector()
-              .propose(found, request, salvage.isPresent() ? disks.partitions() : Set.of());
+              .propose(
+                  found, request, salvage.isPresent() ? disks.listing().partitions() : Set.of());
       inspection.of(repair, found, output);
       changes = repair.changes();
       RepairReview review = RepairReview.of(repair);

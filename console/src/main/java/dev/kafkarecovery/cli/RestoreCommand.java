@@ -161,7 +161,7 @@ final class RestoreCommand extends VerbCommand {
     connection.properties();
     RestoreOptions options =
         options(choice.broker(), legacy.resumeAfter(salvage), choices(salvage, choice.topics()));
-    try (Cluster cluster = connection.open(environment, new BrokerDisks(List.of()))) {
+    try (Cluster cluster = connection.open(environment, BrokerDisks.none())) {
       OperationRunner runner = change.runner(environment, output);
       Contexts contexts = change.contexts(environment, journal);
       RecoveryContext context = runner.admit(contexts.connect(cluster), connection);

@@ -172,7 +172,7 @@ final class SaveCommand extends VerbCommand {
       // Without copies this still joins a disk's records with segments that were saved earlier.
       RemoteSurvey survey =
           new RemoteComparison(context, Optional.of(directory))
-              .compare(disks.partitions(), /* all= */ segments != null, copies);
+              .compare(disks.listing().partitions(), /* all= */ segments != null, copies);
       OperationRunner runner = new OperationRunner(environment, output, yes, dryRun);
       SegmentOperation operation = new SegmentOperation(context, survey, directory);
       if (segments != null) {
@@ -212,6 +212,7 @@ final class SaveCommand extends VerbCommand {
     }
     if (collected.complete()) {
       disks
+          .listing()
           .contents()
           .forEach((broker, disk) -> output.line(SaveText.verdict(after, broker, disk)));
       output.line(SaveText.complete(after.brokers(), after.offloaded()));

@@ -59,7 +59,7 @@ final class SegmentsCommand extends VerbCommand {
       Journals.notices(context.log()).forEach(output::error);
       RemoteSurvey survey =
           new RemoteComparison(context, Optional.empty())
-              .compare(disks.partitions(), /* all= */ true, CopiedSegments.NONE);
+              .compare(disks.listing().partitions(), /* all= */ true, CopiedSegments.NONE);
       output.verbatim(SegmentText.listing(survey));
       survey.record(context.log(), dismiss);
       if (dismiss && !survey.open().isEmpty()) {

@@ -52,7 +52,7 @@ final class StepCommandsTest {
 
   private static List<String> firstCommandsInOutage(
       Map<Integer, BrokerRecovery> nodes, Set<Integer> lost) {
-    Collector collector = new Collector(new BrokerDisks(List.of()));
+    Collector collector = new Collector(BrokerDisks.none());
     collector.takeNodes(nodes);
     Advice advice = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(lost));
     return new StepCommands(advice, advice.steps().get(0), "").lines();

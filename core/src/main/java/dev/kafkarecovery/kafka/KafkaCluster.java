@@ -109,7 +109,7 @@ public final class KafkaCluster implements Cluster {
 
   /** The same without disks. */
   public static KafkaCluster open(Properties properties, Optional<AddOns> addOns, Clock clock) {
-    return open(properties, addOns, new BrokerDisks(List.of()), clock);
+    return open(properties, addOns, BrokerDisks.none(), clock);
   }
 
   @Override

@@ -226,7 +226,7 @@ final class SnapshotReader implements AutoCloseable {
   private List<Broker> withSupplied(List<Broker> known) {
     Map<Integer, Broker> all = new TreeMap<>();
     known.forEach(broker -> all.put(broker.id(), broker));
-    for (int node : disks.withLogs()) {
+    for (int node : disks.listing().withLogs()) {
       all.putIfAbsent(node, Broker.unknown(node));
     }
     return List.copyOf(all.values());

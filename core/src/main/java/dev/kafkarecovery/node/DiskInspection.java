@@ -121,7 +121,7 @@ final class DiskInspection {
     if (log.faults().stream().noneMatch(Causes::needsController)) {
       return found;
     }
-    Optional<Cluster> cluster = open(() -> new BrokerDisks(List.of()));
+    Optional<Cluster> cluster = open(() -> BrokerDisks.none());
     try {
       boolean active = cluster.isPresent() && ClusterLookup.hasController(cluster.get());
       return active ? found.withActiveController() : found;
@@ -133,7 +133,7 @@ final class DiskInspection {
   /** For a pod whose claims were searched, and have no log directory of its node. */
   Diagnosis diagnoseEmptyClaims(FromLog log) throws InterruptedException {
     Optional<Set<TopicPartition>> offline = Optional.empty();
-    Optional<Cluster> cluster = open(() -> new BrokerDisks(List.of()));
+    Optional<Cluster> cluster = open(() -> BrokerDisks.none());
     try {
       if (cluster.isPresent()) {
         offline = ClusterLookup.offlineOn(cluster.get(), node);

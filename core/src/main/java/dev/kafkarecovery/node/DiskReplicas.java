@@ -51,6 +51,7 @@ public final class DiskReplicas {
     this.clusterIds = clusterIds;
     List<PartitionState> held = new ArrayList<>();
     disks
+        .listing()
         .holders()
         .forEach(
             (id, brokers) -> {
@@ -60,7 +61,7 @@ public final class DiskReplicas {
               }
             });
     Map<String, Boolean> tiered = new HashMap<>();
-    if (!disks.usesTieredStorage()) {
+    if (!disks.listing().usesTieredStorage()) {
       held.forEach(partition -> tiered.put(partition.id().topic(), false));
     }
     for (PartitionState read :
@@ -74,7 +75,8 @@ public final class DiskReplicas {
 
   /** Of the stopped brokers that the options lead to. Blocks. */
   static DiskReplicas of(BrokerDisks disks, Duration timeLimit) throws InterruptedException {
-    return new DiskReplicas(disks, disks.writtenClusterIds(), any -> true, Map.of(), timeLimit);
+    return new DiskReplicas(
+        disks, disks.listing().writtenClusterIds(), any -> true, Map.of(), timeLimit);
   }
 
   /** Of whole nodes, which may run. Blocks. */
@@ -125,14 +127,14 @@ public final class DiskReplicas {
   /** Only a controller knows which topic of a name is the present one, so each counts. */
   private void addByTopicId(TopicPartition id, List<Replica> replicas) {
     Set<String> topicIds = new TreeSet<>();
-    replicas.forEach(replica -> topicIds.add(disks.topicId(replica.broker(), id)));
+    replicas.forEach(replica -> topicIds.add(disks.listing().topicId(replica.broker(), id)));
     if (topicIds.size() > 1) {
       topicIds.remove(ANY_TOPIC_ID);
     }
     for (String topicId : topicIds) {
       List<Replica> ofTopic = new ArrayList<>();
       for (Replica replica : replicas) {
-        String own = disks.topicId(replica.broker(), id);
+        String own = disks.listing().topicId(replica.broker(), id);
         boolean matches = own.equals(topicId) || own.equals(ANY_TOPIC_ID);
         ofTopic.add(matches ? replica : withoutLog(replica.broker(), Observed.Reason.NO_REPLICA));
       }

@@ -37,7 +37,7 @@ final class AdvisorTest {
   private static final OperatorChoices NO_CHOICES = OperatorChoices.ofLost(Set.of());
 
   private final FakeCluster cluster = new FakeCluster(Clock.systemUTC());
-  private final Collector collector = new Collector(new BrokerDisks(List.of()));
+  private final Collector collector = new Collector(BrokerDisks.none());
   private final Map<Integer, BrokerRecovery> nodes = new TreeMap<>();
   private UnsavedRecords unsaved = UnsavedRecords.NONE;
 

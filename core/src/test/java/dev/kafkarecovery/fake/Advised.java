@@ -37,7 +37,7 @@ public final class Advised {
       Map<Integer, BrokerRecovery> nodes,
       UnsavedRecords unsaved,
       Set<Integer> lost) {
-    Collector collector = new Collector(new BrokerDisks(List.of()));
+    Collector collector = new Collector(BrokerDisks.none());
     collector.take(new SnapshotFile.Saved(snapshot, nodes, unsaved));
     return Advisor.advise(collector.evidence(), OperatorChoices.ofLost(lost));
   }
@@ -51,7 +51,7 @@ public final class Advised {
 
   /** For a cluster without other sources. */
   public static Collector collector(RecoveryContext context) {
-    Collector collector = new Collector(new BrokerDisks(List.of()));
+    Collector collector = new Collector(BrokerDisks.none());
     collector.connect(context, ErrorLog.NONE);
     return collector;
   }

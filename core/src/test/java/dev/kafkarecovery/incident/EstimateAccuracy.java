@@ -66,7 +66,8 @@ final class EstimateAccuracy {
             directories.stream().map(Path::toString).toList(),
             BrokerDisks.Running.ACCEPTED,
             new BrokerShells(),
-            List.of());
+            List.of(),
+            Optional.empty());
     LogSources logs =
         new LogSources(
             PerBroker.parse(List.of(broker + "=" + lab.serverLog(broker))), PerBroker.NONE);

@@ -12,6 +12,7 @@ import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LogBatch;
 import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.LocalDisks;
 import dev.kafkarecovery.node.log.ElectionTraceReader;
 import dev.kafkarecovery.node.log.LogSources;
 import dev.kafkarecovery.operation.ElectionSearch;
@@ -56,7 +57,7 @@ final class RandomForeignElections {
 
   /** The disks of the brokers that do not run. */
   BrokerDisks disks() {
-    return new BrokerDisks(
+    return LocalDisks.open(
         RandomHistory.BROKERS.stream()
             .filter(id -> !lab.isRunning(id))
             .flatMap(id -> lab.logDirs(id).stream())
@@ -141,8 +142,7 @@ final class RandomForeignElections {
   }
 
   private List<ExternalElection> search(Evidence evidence) throws Exception {
-    BrokerDisks disks =
-        evidence == Evidence.BROKER_LOGS_AND_DISKS ? disks() : new BrokerDisks(List.of());
+    BrokerDisks disks = evidence == Evidence.BROKER_LOGS_AND_DISKS ? disks() : BrokerDisks.none();
     Path none = Files.createTempDirectory(lab.dir(), "no-journals");
     try (KafkaCluster cluster = open(disks)) {
       Duration limit = Duration.ofSeconds(30);

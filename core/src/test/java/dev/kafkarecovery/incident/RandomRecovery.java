@@ -23,6 +23,7 @@ import dev.kafkarecovery.journal.file.UnfinishedRun;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.LocalDisks;
 import dev.kafkarecovery.operation.ExecutionSettings;
 import dev.kafkarecovery.operation.election.AssignmentOrder;
 import dev.kafkarecovery.operation.election.ExecutionListener;
@@ -160,7 +161,7 @@ final class RandomRecovery implements AutoCloseable {
     String found = foreign.judge(wrong);
     // Its own draw, like the repair's.
     boolean byOthers = new SplittableRandom(seed * 31 + 7).nextBoolean();
-    BrokerDisks disks = byOthers ? foreign.disks() : new BrokerDisks(List.of());
+    BrokerDisks disks = byOthers ? foreign.disks() : BrokerDisks.none();
     String repaired;
     try (KafkaCluster withDisks = foreign.open(disks)) {
       Optional<ElectionSources> sources =
@@ -213,7 +214,7 @@ final class RandomRecovery implements AutoCloseable {
     Set<Integer> dead = new TreeSet<>(RandomHistory.BROKERS);
     dead.removeIf(lab::isRunning);
     BrokerDisks disks =
-        new BrokerDisks(
+        LocalDisks.open(
             dead.stream().flatMap(id -> lab.logDirs(id).stream()).map(Path::toString).toList());
     Properties client = new Properties();
     client.put("bootstrap.servers", lab.bootstrapServers());

@@ -11,7 +11,7 @@ import dev.kafkarecovery.cluster.Quorum;
 import dev.kafkarecovery.cluster.Quorum.Contact;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.LocalDisks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -118,7 +118,7 @@ final class DiagnosisTest {
     Properties properties = new Properties();
     properties.setProperty("bootstrap.servers", "127.0.0.1:" + port);
     return KafkaCluster.open(
-        properties, Optional.empty(), new BrokerDisks(List.of(disks)), Clock.systemUTC());
+        properties, Optional.empty(), LocalDisks.open(List.of(disks)), Clock.systemUTC());
   }
 
   private static ClusterSnapshot snapshot(int port) throws InterruptedException {

@@ -494,8 +494,7 @@ final class KafkaClusterTest {
     for (boolean known : List.of(true, false)) {
       resolves.set(known);
       try (KafkaCluster cluster =
-          new KafkaCluster(
-              settings, Optional.empty(), new BrokerDisks(List.of()), Clock.systemUTC())) {
+          new KafkaCluster(settings, Optional.empty(), BrokerDisks.none(), Clock.systemUTC())) {
         assertThat(cluster.leaders(Set.of(FOO), LIMIT.multipliedBy(4))).containsKey(FOO);
       }
     }

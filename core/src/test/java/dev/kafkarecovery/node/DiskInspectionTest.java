@@ -32,7 +32,7 @@ final class DiskInspectionTest {
                     .dead(4)
                     .leader(2)
                     .isr(2));
-    BrokerDisks disks = new BrokerDisks(List.of());
+    BrokerDisks disks = BrokerDisks.none();
     disks.check(FakeCluster.ID);
     DiskInspection inspection = new DiskInspection(3, disks, supplied -> Optional.of(cluster));
     NodeDisk disk =

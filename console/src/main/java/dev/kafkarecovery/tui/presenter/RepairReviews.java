@@ -119,7 +119,7 @@ record RepairReviews(
       throws InterruptedException {
     Collector collector = console.incident().collector();
     Findings found = request.narrowed(collector.check(Collector.Scope.of(request)), kind, only);
-    return collector.propose(found, request, disks.partitions());
+    return collector.propose(found, request, disks.listing().partitions());
   }
 
   /**

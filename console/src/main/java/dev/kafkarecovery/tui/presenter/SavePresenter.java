@@ -82,7 +82,7 @@ public final class SavePresenter {
 
   /** Compares the disks again if something has changed. */
   public void see(ClusterSnapshot snapshot) {
-    Map<Integer, DiskContents> stopped = new TreeMap<>(disks.contents());
+    Map<Integer, DiskContents> stopped = new TreeMap<>(disks.listing().contents());
     stopped.keySet().removeIf(id -> snapshot.broker(id).filter(Broker::live).isPresent());
     // Elections come first, and save what they truncate.
     boolean early =

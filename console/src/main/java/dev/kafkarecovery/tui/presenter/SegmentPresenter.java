@@ -155,7 +155,7 @@ final class SegmentPresenter {
   private RemoteSurvey survey(RecoveryContext context, Basis wanted, CopiedSegments copies)
       throws InterruptedException {
     Set<TopicPartition> suspects = new HashSet<>(wanted.offline());
-    suspects.addAll(disks.partitions());
+    suspects.addAll(disks.listing().partitions());
     return new RemoteComparison(context, Optional.empty())
         .compare(suspects, /* all= */ false, copies);
   }

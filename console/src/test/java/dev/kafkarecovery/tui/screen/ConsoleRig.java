@@ -143,7 +143,7 @@ class ConsoleRig implements Display {
             "prod-eu-1",
             Optional.of(readOnly).filter(why -> !why.isEmpty()),
             Set.of(),
-            new BrokerDisks(List.of()),
+            BrokerDisks.none(),
             ErrorLog.NONE,
             (opened, id) ->
                 new RecoveryContext(

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The table's rows and totals must agree with a plain search through all partitions. */
 final class PartitionTableTest {
-  private final ConsoleState incident = new ConsoleState(new Collector(new BrokerDisks(List.of())));
+  private final ConsoleState incident = new ConsoleState(new Collector(BrokerDisks.none()));
   private final PartitionTable table = new PartitionTable(incident);
 
   @BeforeEach

@@ -151,8 +151,7 @@ final class NodeReader {
             named + (site.host().remote() ? " on its host" : " on this machine"));
       }
       NodeDisk disk =
-          NodeDisk.read(
-              site.host(), node.id(), layout.get(), Optional.empty(), new BrokerDisks(List.of()));
+          NodeDisk.read(site.host(), node.id(), layout.get(), Optional.empty(), BrokerDisks.none());
       // A directory that cannot be read must not pass for an empty one.
       boolean hasWhatCounts = disk.unreadable().isEmpty() || disk.metadata().isPresent();
       boolean whole = disk.running() ? hasWhatCounts : disk.unread().isEmpty();

@@ -196,7 +196,7 @@ public record QuorumGuide(
   /** The cluster with these disks in place of their brokers; none if no broker answers. */
   private Map<Integer, ClusterView> views(String clusterId, List<NodeDisk> stopped)
       throws InterruptedException {
-    BrokerDisks supplied = new BrokerDisks(List.of());
+    BrokerDisks supplied = BrokerDisks.none();
     supplied.check(clusterId);
     for (NodeDisk disk : stopped) {
       supplied = supplied.with(disk);
@@ -294,7 +294,7 @@ public record QuorumGuide(
   }
 
   private Optional<ClusterHealth> health() throws InterruptedException {
-    Optional<Cluster> opened = clusters.open(new BrokerDisks(List.of()));
+    Optional<Cluster> opened = clusters.open(BrokerDisks.none());
     if (opened.isEmpty()) {
       return Optional.empty();
     }

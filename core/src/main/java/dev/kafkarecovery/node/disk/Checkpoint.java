@@ -64,7 +64,7 @@ record Checkpoint(Map<String, Long> offsets, Optional<Instant> written, Optional
     } catch (NoSuchFileException e) {
       return ABSENT;
     } catch (IOException e) {
-      return unusable("%s is unreadable: %s".formatted(file, BrokerDisk.reason(e)));
+      return unusable("%s is unreadable: %s".formatted(file, DiskFile.reason(e)));
     }
   }
 

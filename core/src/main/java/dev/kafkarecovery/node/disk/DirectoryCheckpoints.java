@@ -1,6 +1,7 @@
 package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The checkpoints that Kafka keeps for a whole log directory. Each can be stale after a crash. */
@@ -9,16 +10,14 @@ record DirectoryCheckpoints(
     Checkpoint highWatermarks,
     Checkpoint recoveryPoints,
     Checkpoint cleaned) {
-  static final DirectoryCheckpoints NONE =
-      new DirectoryCheckpoints(
-          Checkpoint.ABSENT, Checkpoint.ABSENT, Checkpoint.ABSENT, Checkpoint.ABSENT);
+  static final DirectoryCheckpoints NONE = of(name -> Checkpoint.ABSENT);
 
-  static DirectoryCheckpoints read(DiskFile directory) {
+  static DirectoryCheckpoints of(Function<String, Checkpoint> byFileName) {
     return new DirectoryCheckpoints(
-        Checkpoint.ofPartitions(directory.resolve("log-start-offset-checkpoint")),
-        Checkpoint.ofPartitions(directory.resolve("replication-offset-checkpoint")),
-        Checkpoint.ofPartitions(directory.resolve("recovery-point-offset-checkpoint")),
-        Checkpoint.ofPartitions(directory.resolve("cleaner-offset-checkpoint")));
+        byFileName.apply(KafkaFiles.LOG_STARTS),
+        byFileName.apply(KafkaFiles.HIGH_WATERMARKS),
+        byFileName.apply(KafkaFiles.RECOVERY_POINTS),
+        byFileName.apply(KafkaFiles.CLEANER_OFFSETS));
   }
 
   /** Whether the directory held this partition when a checkpoint was last written. */

@@ -20,7 +20,7 @@ public record DiskCheck(
   public static boolean running(Host host, List<Path> directories) {
     try {
       for (Path directory : directories) {
-        if (BrokerDisk.locked(new DiskFile(host, directory))) {
+        if (new DiskFile(host, directory).locked()) {
           return true;
         }
       }

@@ -1,8 +1,10 @@
 package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.host.Host;
+import dev.kafkarecovery.host.HostException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,6 +52,27 @@ record DiskFile(Host host, Path path) {
   /** Its start, with one character for each byte. */
   String text(int most) throws IOException {
     return new String(host.head(path, most), StandardCharsets.ISO_8859_1);
+  }
+
+  /** Whether a broker holds Kafka's lock on this directory. */
+  boolean locked() throws IOException {
+    return host.locked(path.resolve(".lock"));
+  }
+
+  /** The same directory, read through {@link Host#tree}. */
+  DiskFile tree() throws IOException {
+    return new DiskFile(host.tree(path), path);
+  }
+
+  /** Why a file could not be read. */
+  static String reason(Exception failure) {
+    // The message of many of these is the path alone.
+    if (failure instanceof HostException) {
+      return String.valueOf(failure.getMessage());
+    }
+    return failure instanceof AccessDeniedException denied
+        ? "no permission to read %s".formatted(denied.getFile())
+        : "%s (%s)".formatted(failure.getMessage(), failure.getClass().getSimpleName());
   }
 
   @Override

@@ -11,63 +11,30 @@ import dev.kafkarecovery.host.ShellCommand;
 import dev.kafkarecovery.host.ShellHost;
 import dev.kafkarecovery.host.kubernetes.Pods;
 import java.io.IOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /** Finds brokers' log directories behind their shells. Each search has a thread of its own. */
 final class DiskFinder {
-  /** Of Kafka's defaults, its images, Strimzi, Bitnami and Confluent. */
-  private static final List<String> USUAL =
-      List.of(
-          "/var/lib/kafka/data*",
-          "/var/lib/kafka/data*/kafka-log*",
-          "/var/lib/kafka",
-          "/bitnami/kafka/data",
-          "/mnt/data/data*/logs",
-          "/kafka/kafka-logs*",
-          "/data*/kafka*",
-          "/tmp/kafka-logs",
-          "/tmp/kraft-*-logs");
-
-  /**
-   * Their {@code log.dirs} are looked at too. The last is where a pod's reader has single files.
-   */
-  private static final List<String> CONFIGURATIONS =
-      List.of(
-          "/etc/kafka/server.properties",
-          "/etc/kafka/kraft/*.properties",
-          "/opt/kafka*/config/server.properties",
-          "/opt/kafka*/config/kraft/*.properties",
-          "/usr/local/kafka*/config/server.properties",
-          "/opt/bitnami/kafka/config/server.properties",
-          "/opt/kafka/custom-config/server.config",
-          "/opt/confluentinc/etc/kafka/kafka.properties",
-          "/recovery/*/server.properties");
-
   private static final Duration RETRY = Duration.ofSeconds(5);
 
-  /** Takes a directory that was found; false if it has to be offered again. */
-  interface Taker {
-    boolean take(DiskFile directory, int broker, boolean named);
+  /** Opens a directory that was found; false if it has to be offered again. */
+  interface Opener {
+    boolean open(DiskFile directory, int broker, boolean named);
   }
 
   /**
@@ -85,10 +52,11 @@ final class DiskFinder {
   private static final Duration OTHER_HOSTS = Duration.ofSeconds(5);
 
   private final KnownPaths known = new KnownPaths();
+  private final HostSearch hostSearch = new HostSearch(known);
   private final BrokerShells shells;
   private final Optional<Pods> pods;
   private final List<String> bootstrapHosts;
-  private final Taker taker;
+  private final Opener opener;
   private final Map<Integer, List<String>> named = new HashMap<>();
   private final List<String> unnamed = new ArrayList<>();
   private final Map<Integer, Search> searches = new ConcurrentHashMap<>();
@@ -96,11 +64,11 @@ final class DiskFinder {
   private volatile Map<Integer, List<String>> liveDirectories = Map.of();
   private PerBroker commands = PerBroker.NONE;
 
-  DiskFinder(BrokerShells shells, Optional<Pods> pods, List<String> bootstrapHosts, Taker taker) {
+  DiskFinder(BrokerShells shells, Optional<Pods> pods, List<String> bootstrapHosts, Opener opener) {
     this.shells = shells;
     this.pods = pods;
     this.bootstrapHosts = List.copyOf(bootstrapHosts);
-    this.taker = taker;
+    this.opener = opener;
   }
 
   boolean hasShell(int broker) {
@@ -195,7 +163,7 @@ final class DiskFinder {
     known.expect(List.of(broker.port()));
     ShellHost host = host(broker, typed);
     List<String> patterns = patterns(id, typed);
-    boolean exact = named.containsKey(id) && typed.stream().noneMatch(one -> one.contains("*"));
+    boolean exact = named.containsKey(id) && typed.stream().noneMatch(path -> path.contains("*"));
     ClusterPaths.Node process = running(host).get(id);
     Map<Path, Integer> all = Map.of();
     List<Path> found;
@@ -204,7 +172,7 @@ final class DiskFinder {
     } else if (process != null && typed.isEmpty()) {
       found = process.directories().stream().map(Path::of).toList();
     } else {
-      all = survey(host, patterns);
+      all = hostSearch.nodeIds(host, patterns);
       found =
           all.entrySet().stream()
               .filter(entry -> entry.getValue() == id)
@@ -213,37 +181,33 @@ final class DiskFinder {
     }
     boolean spelledOut = spelledOut(typed);
     BrokerSite.Hints hints;
-    if (!typed.isEmpty() && ofAnotherCluster(host, found)) {
-      hints = withConfigFiles(BrokerSite.Hints.NONE, host, patterns);
+    if (!typed.isEmpty() && hostSearch.ofAnotherCluster(host, found)) {
+      hints = HostSearch.withConfigFiles(BrokerSite.Hints.NONE, host, patterns);
     } else if (process != null) {
       hints = BrokerSite.Hints.ofRunning(process);
     } else {
       // Known paths count only on a host where meta.properties shows the node.
       boolean confirmed = all.containsValue(id);
       hints =
-          withConfigFiles(
+          HostSearch.withConfigFiles(
               confirmed ? known.hints(id, all.values()) : BrokerSite.Hints.NONE, host, patterns);
     }
     List<Path> directories = used(new BrokerSite(host, found, "", spelledOut, hints), id);
     String problem = "";
     if (directories.isEmpty()) {
+      String other =
+          all.entrySet().stream()
+              .findFirst()
+              .map(entry -> " (%s belongs to node %d)".formatted(entry.getKey(), entry.getValue()))
+              .orElse("");
       problem =
           "no log directory of broker %d was found on its host%s: name it with --log-dirs %d=DIR, or log in as a user who may read it"
-              .formatted(
-                  id,
-                  all.entrySet().stream()
-                      .findFirst()
-                      .map(
-                          entry ->
-                              " (%s belongs to node %d)"
-                                  .formatted(entry.getKey(), entry.getValue()))
-                      .orElse(""),
-                  id);
+              .formatted(id, other, id);
     }
     boolean complete = !directories.isEmpty();
     for (Path directory : directories) {
       try {
-        complete &= taker.take(new DiskFile(host, directory), id, spelledOut);
+        complete &= opener.open(new DiskFile(host, directory), id, spelledOut);
       } catch (ClusterException e) {
         problem = String.valueOf(e.getMessage());
         complete = false;
@@ -264,28 +228,9 @@ final class DiskFinder {
         : shells.host(command.get().of(id, broker.host()));
   }
 
-  /** Whether the paths that processes have shown are not those of these directories' cluster. */
-  private boolean ofAnotherCluster(ShellHost host, List<Path> directories) {
-    String shown = known.paths().clusterId();
-    if (shown.isEmpty()) {
-      return false;
-    }
-    Set<String> clusters = new HashSet<>();
-    try {
-      for (Path directory : directories) {
-        clusters.add(MetaProperties.of(BrokerDisk.meta(new DiskFile(host, directory))).clusterId());
-      }
-    } catch (IOException e) {
-      // Reading the directory reports it.
-      return false;
-    }
-    clusters.remove("");
-    return !clusters.isEmpty() && !clusters.contains(shown);
-  }
-
   /** A pattern can match a copy, so only a directory that is spelt out counts as named. */
   private static boolean spelledOut(List<String> typed) {
-    return !typed.isEmpty() && typed.stream().noneMatch(one -> one.contains("*"));
+    return !typed.isEmpty() && typed.stream().noneMatch(path -> path.contains("*"));
   }
 
   /** The directories to read: each once, and no copy that the configuration does not name. */
@@ -304,75 +249,15 @@ final class DiskFinder {
     }
   }
 
-  /** Adds the configuration files in the usual places, and beside the directories to look for. */
-  private static BrokerSite.Hints withConfigFiles(
-      BrokerSite.Hints hints, ShellHost host, List<String> patterns) {
-    Set<String> places = new LinkedHashSet<>(CONFIGURATIONS);
-    hints.configFiles().forEach(file -> places.add(file.toString()));
-    for (String pattern : patterns) {
-      if (!USUAL.contains(pattern)) {
-        places.add(Path.of(pattern).resolveSibling("server.properties").toString());
-      }
-    }
-    try {
-      return new BrokerSite.Hints(
-          host.existing(places), hints.overridden(), hints.logFiles(), /* running= */ false);
-    } catch (IOException e) {
-      return hints;
-    }
-  }
-
   private List<String> patterns(int broker, List<String> typed) {
     if (!typed.isEmpty()) {
-      return typed.stream().map(one -> one.replace("{id}", Integer.toString(broker))).toList();
+      return typed.stream().map(path -> path.replace("{id}", Integer.toString(broker))).toList();
     }
-    Set<String> patterns = new LinkedHashSet<>(USUAL);
+    Set<String> patterns = new LinkedHashSet<>(HostSearch.USUAL);
     liveDirectories.forEach(
         (live, paths) ->
             paths.forEach(path -> patterns.add(KnownPaths.replaceId(path, live, "*"))));
     return List.copyOf(patterns);
-  }
-
-  /** The log directories that these configuration files name, as far as they can be read. */
-  static List<String> configured(ShellHost host, List<String> files) throws IOException {
-    List<String> directories = new ArrayList<>();
-    for (Path file : host.existing(files)) {
-      NodeConfig.read(host, file)
-          .ifPresent(
-              config -> config.directories().forEach(path -> directories.add(path.toString())));
-    }
-    return directories;
-  }
-
-  /**
-   * The node ID in each of these directories that has one; unless they were named, in the known
-   * ones too.
-   */
-  private Map<Path, Integer> survey(ShellHost host, List<String> patterns) {
-    Map<Path, Integer> found = new TreeMap<>();
-    try {
-      Stream<String> configured = Stream.empty();
-      if (patterns.containsAll(USUAL)) {
-        configured = configured(host, CONFIGURATIONS).stream();
-        found.putAll(known.directories(host));
-      }
-      for (Path meta :
-          host.existing(
-              Stream.concat(patterns.stream(), configured)
-                  .map(one -> one + "/" + BrokerDisk.META)
-                  .toList())) {
-        Path directory = Objects.requireNonNullElse(meta.getParent(), Path.of("."));
-        BrokerDisk.nodeId(BrokerDisk.meta(new DiskFile(host, directory)))
-            .ifPresent(id -> found.put(directory, id));
-      }
-      return found;
-    } catch (IOException e) {
-      throw new HostException(
-          BrokerDisk.reason(e)
-              + (e instanceof AccessDeniedException
-                  ? ": log in as the broker's user, or add sudo -n -u kafka"
-                  : ""));
-    }
   }
 
   /**
@@ -420,14 +305,14 @@ final class DiskFinder {
       unseen.countDown();
     }
     ClusterPaths before = known.paths();
-    Map<Path, Integer> found = survey(host, patterns);
+    Map<Path, Integer> found = hostSearch.nodeIds(host, patterns);
     if (found.isEmpty()) {
       try {
         var unused = unseen.await(OTHER_HOSTS.toMillis(), TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
-      found = known.paths().equals(before) ? found : survey(host, patterns);
+      found = known.paths().equals(before) ? found : hostSearch.nodeIds(host, patterns);
     }
     return Set.copyOf(found.values());
   }
@@ -447,7 +332,9 @@ final class DiskFinder {
   /** Asks each bootstrap host which nodes have disks there. */
   synchronized Map<String, CompletableFuture<Set<Integer>>> discover() {
     List<String> patterns =
-        unnamed.isEmpty() ? USUAL : unnamed.stream().map(one -> one.replace("{id}", "*")).toList();
+        unnamed.isEmpty()
+            ? HostSearch.USUAL
+            : unnamed.stream().map(path -> path.replace("{id}", "*")).toList();
     return shells
         .commands()
         .others()

@@ -27,7 +27,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One partition's folder in a log directory of a stopped broker. It is scanned once. */
 final class DiskLog {
-  static final String EPOCH_FILE = "leader-epoch-checkpoint";
 
   private static final Pattern TOPIC_ID = Pattern.compile("topic_id: *([\\w-]{22})\\s*$");
   static final String NO_TOPIC_ID = Uuid.ZERO_UUID.toString();
@@ -65,7 +64,7 @@ final class DiskLog {
 
   /** The log in this folder, by its name; empty if Kafka does not take it for a partition's. */
   static Optional<DiskLog> in(DiskFile folder, DirectoryCheckpoints checkpoints) {
-    Matcher name = BrokerDisk.PARTITION.matcher(folder.name());
+    Matcher name = KafkaFiles.PARTITION_FOLDER.matcher(folder.name());
     if (!name.matches() || name.group(1).equals("__cluster_metadata")) {
       return Optional.empty();
     }
@@ -145,7 +144,7 @@ final class DiskLog {
       }
       sizeBytes = bytes;
       readTopicId(wantedTopicId);
-      Checkpoint epochs = Checkpoint.ofEpochs(folder.resolve(EPOCH_FILE));
+      Checkpoint epochs = Checkpoint.ofEpochs(folder.resolve(LogFolder.EPOCH_FILE));
       epochs.fault().ifPresent(ignored::add);
       recordedEpoch = epochs.epochStarts().keySet().stream().max(Integer::compare);
       Observed<ReplicaLog> found =
@@ -156,13 +155,13 @@ final class DiskLog {
       found.why().ifPresent(why -> damage.add(why.detail()));
       log = found;
     } catch (IOException | UncheckedIOException | KafkaException e) {
-      damage.add(BrokerDisk.reason(e));
-      log = Observed.unknown(Reason.FAILED, BrokerDisk.reason(e));
+      damage.add(DiskFile.reason(e));
+      log = Observed.unknown(Reason.FAILED, DiskFile.reason(e));
     }
   }
 
   private void readTopicId(String wanted) {
-    DiskFile file = folder.resolve("partition.metadata");
+    DiskFile file = folder.resolve(LogFolder.TOPIC_FILE);
     String fault;
     try {
       Matcher found = TOPIC_ID.matcher(file.text(256));

@@ -7,12 +7,18 @@ import java.util.regex.Pattern;
 
 /** Whether Kafka can load a name or a file. It accepts some that are not whole. */
 final class KafkaFiles {
+  static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
+  static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
+  static final String LOG_STARTS = "log-start-offset-checkpoint";
+  static final String CLEANER_OFFSETS = "cleaner-offset-checkpoint";
   static final List<String> CHECKPOINTS =
-      List.of(
-          "recovery-point-offset-checkpoint",
-          "replication-offset-checkpoint",
-          "log-start-offset-checkpoint",
-          "cleaner-offset-checkpoint");
+      List.of(RECOVERY_POINTS, HIGH_WATERMARKS, LOG_STARTS, CLEANER_OFFSETS);
+  static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
+  static final String REMOTE_INDEX_CACHE = "remote-log-index-cache";
+
+  /** Folders that end in {@code -delete} are not read. */
+  static final Pattern PARTITION_FOLDER =
+      Pattern.compile("([\\w.-]+)-(\\d{1,9})(?:\\.[0-9a-f]{32}-(stray|future))?");
 
   private static final Pattern FOLDER =
       Pattern.compile(".+-\\d{1,9}|\\S+-\\d{1,9}\\.\\S+-(delete|future|stray)");
@@ -70,7 +76,7 @@ final class KafkaFiles {
   /** The files at the top of a log directory. */
   static boolean file(String name) {
     return CHECKPOINTS.contains(name)
-        || List.of(BrokerDisk.META, ".lock", ".kafka_cleanshutdown", "bootstrap.checkpoint")
+        || List.of(MetaProperties.FILE, ".lock", CLEAN_SHUTDOWN, "bootstrap.checkpoint")
             .contains(name);
   }
 

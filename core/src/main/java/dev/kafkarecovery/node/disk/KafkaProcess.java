@@ -15,7 +15,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 
 /**
@@ -75,13 +74,13 @@ record KafkaProcess(String clusterId, ClusterPaths.Node paths) {
       return Optional.empty();
     }
     for (Path directory : config.get().directories()) {
-      Properties meta = BrokerDisk.meta(new DiskFile(host, directory));
-      Optional<Integer> id = BrokerDisk.nodeId(meta);
+      MetaProperties meta = MetaProperties.read(new DiskFile(host, directory));
+      Optional<Integer> id = meta.nodeId();
       // With ZooKeeper the ID may be generated, and is then in no configuration.
       if (id.isPresent() && config.get().nodeId().orElse(id.get()).equals(id.get())) {
         return Optional.of(
             new KafkaProcess(
-                meta.getProperty("cluster.id", "").strip(),
+                meta.clusterId(),
                 new ClusterPaths.Node(
                     id.get(),
                     config.get().directories().stream().map(Path::toString).toList(),

@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -126,15 +125,15 @@ public final class KnownPaths {
     Set<String> patterns = new LinkedHashSet<>();
     for (ClusterPaths.Node node : known.nodes()) {
       for (String directory : node.directories()) {
-        patterns.add(replaceId(directory, node.id(), "*") + "/" + BrokerDisk.META);
+        patterns.add(replaceId(directory, node.id(), "*") + "/" + MetaProperties.FILE);
       }
     }
     Map<Path, Integer> found = new TreeMap<>();
     for (Path file : patterns.isEmpty() ? List.<Path>of() : host.existing(patterns)) {
       Path directory = Objects.requireNonNullElse(file.getParent(), Path.of("."));
-      Properties meta = BrokerDisk.meta(new DiskFile(host, directory));
-      if (meta.getProperty("cluster.id", "").strip().equals(known.clusterId())) {
-        BrokerDisk.nodeId(meta).ifPresent(id -> found.put(directory, id));
+      MetaProperties meta = MetaProperties.read(new DiskFile(host, directory));
+      if (meta.clusterId().equals(known.clusterId())) {
+        meta.nodeId().ifPresent(id -> found.put(directory, id));
       }
     }
     return found;

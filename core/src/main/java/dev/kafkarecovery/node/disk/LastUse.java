@@ -18,7 +18,7 @@ enum LastUse {
   UNKNOWN;
 
   /** By the logs that were scanned. Never blocks. */
-  static LastUse of(BrokerDisk disk, List<PartitionState> partitions) {
+  static LastUse of(DirectoryLogs disk, List<PartitionState> partitions) {
     boolean ledLater = false;
     for (PartitionState partition : partitions) {
       if (!partition.ledLastBy(disk.broker())) {
@@ -40,7 +40,7 @@ enum LastUse {
   }
 
   /** Why an {@link #OUTDATED} directory does not count. */
-  static String uncertainty(BrokerDisk disk) {
+  static String uncertainty(DirectoryLogs disk) {
     return "%s was guessed or remembered, and may be an old copy: it lacks the broker's last leader epoch"
         .formatted(disk.directory().path());
   }

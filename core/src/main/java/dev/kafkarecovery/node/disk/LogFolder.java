@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record LogFolder(Path path, Host.Stat stat, Map<String, Host.Stat> files, Content content) {
   public static final String TOPIC_FILE = "partition.metadata";
-  public static final String EPOCH_FILE = DiskLog.EPOCH_FILE;
+  public static final String EPOCH_FILE = "leader-epoch-checkpoint";
   private static final int MAX_TEXT = 32 << 20;
 
   /** What stays the same as long as the files do, so that it is read once. */
@@ -71,7 +71,7 @@ public record LogFolder(Path path, Host.Stat stat, Map<String, Host.Stat> files,
           }
         }
       } catch (IOException e) {
-        unread = BrokerDisk.reason(e);
+        unread = DiskFile.reason(e);
       } catch (NumberFormatException e) {
         corruptEpochs = true;
       }

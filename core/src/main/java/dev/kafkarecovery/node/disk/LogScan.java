@@ -75,7 +75,7 @@ final class LogScan {
         && directory.logStarts().offset(id).orElse(0L) < localStart) {
       String why =
           "the offsets before %d are in tiered storage, and cannot be compared without %s"
-              .formatted(localStart, folder.resolve(DiskLog.EPOCH_FILE));
+              .formatted(localStart, folder.resolve(LogFolder.EPOCH_FILE));
       if (last == null) {
         return Observed.unknown(Reason.FAILED, why);
       }
@@ -133,8 +133,8 @@ final class LogScan {
       return search(segments.present(), Segment::first);
     } catch (IOException e) {
       // An unreadable old segment must not hide the newer ones.
-      damage.add(BrokerDisk.reason(e));
-      plain.damage(segments.present().firstKey(), BrokerDisk.reason(e));
+      damage.add(DiskFile.reason(e));
+      plain.damage(segments.present().firstKey(), DiskFile.reason(e));
       return null;
     }
   }

@@ -1,5 +1,8 @@
 package dev.kafkarecovery.node.disk;
 
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,14 +16,34 @@ import java.util.Properties;
  */
 public record MetaProperties(
     boolean kraft, Optional<Integer> nodeId, String clusterId, String directoryId) {
-  public static final String FILE = BrokerDisk.META;
+  public static final String FILE = "meta.properties";
 
-  static MetaProperties of(Properties meta) {
+  static MetaProperties read(DiskFile directory) throws IOException {
+    Properties meta = load(directory);
     return new MetaProperties(
         meta.getProperty("version", "").strip().equals("1"),
-        BrokerDisk.nodeId(meta),
+        nodeIdIn(meta),
         meta.getProperty("cluster.id", "").strip(),
         meta.getProperty("directory.id", "").strip());
+  }
+
+  /** Empty if the file is missing or corrupt. */
+  static Properties load(DiskFile directory) throws IOException {
+    Properties meta = new Properties();
+    try {
+      meta.load(new StringReader(directory.resolve(FILE).text(64 * 1024)));
+      return meta;
+    } catch (NoSuchFileException | IllegalArgumentException e) {
+      return new Properties();
+    }
+  }
+
+  /** With ZooKeeper it is broker.id. */
+  static Optional<Integer> nodeIdIn(Properties meta) {
+    return Optional.ofNullable(meta.getProperty("node.id", meta.getProperty("broker.id")))
+        .map(String::strip)
+        .filter(id -> id.matches("\\d{1,9}"))
+        .map(Integer::valueOf);
   }
 
   /** The lines of such a file. */

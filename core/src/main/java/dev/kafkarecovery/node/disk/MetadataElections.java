@@ -68,12 +68,12 @@ public final class MetadataElections {
   /** The metadata log that is this directory, or is in it. Blocks while the disk hangs. */
   public static Optional<Path> folder(Host host, Path directory) {
     DiskFile given = new DiskFile(host, directory);
-    DiskFile inside = given.resolve(MetadataLogScan.FOLDER);
+    DiskFile inside = given.resolve(MetadataFolder.NAME);
     if (inside.exists()) {
       return Optional.of(inside.path());
     }
     boolean isLog =
-        given.name().equals(MetadataLogScan.FOLDER)
+        given.name().equals(MetadataFolder.NAME)
             ? given.exists()
             : given.resolve(MetadataFolder.QUORUM_STATE).exists();
     return isLog ? Optional.of(directory) : Optional.empty();

@@ -31,7 +31,7 @@ public record MetadataFolder(
   private static final Pattern EPOCH = Pattern.compile("\"leaderEpoch\" *: *(\\d{1,9})");
   private static final Pattern LEADER = Pattern.compile("\"leaderId\" *: *\\d");
 
-  public static final String NAME = MetadataLogScan.FOLDER;
+  public static final String NAME = "__cluster_metadata-0";
   public static final String QUORUM_STATE = "quorum-state";
   private static final Pattern VOTER = Pattern.compile("\"voterId\" *: *(\\d{1,9})");
 

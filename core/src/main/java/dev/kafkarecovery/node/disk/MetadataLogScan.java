@@ -27,7 +27,6 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /** Reads a KRaft metadata log as a starting node would: the latest snapshot, then the segments. */
 final class MetadataLogScan {
-  static final String FOLDER = "__cluster_metadata-0";
 
   private static final int CHUNK = 1 << 20;
   private static final Pattern SNAPSHOT = Pattern.compile("(00\\d{18})-(0\\d{9})\\.checkpoint");
@@ -114,7 +113,7 @@ final class MetadataLogScan {
         | BufferUnderflowException
         | IllegalArgumentException e) {
       return new Result(
-          Observed.unknown(Reason.FAILED, BrokerDisk.reason(e)), fatal, addresses, start);
+          Observed.unknown(Reason.FAILED, DiskFile.reason(e)), fatal, addresses, start);
     }
   }
 

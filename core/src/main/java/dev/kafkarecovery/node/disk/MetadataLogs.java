@@ -26,13 +26,11 @@ final class MetadataLogs {
   private final Map<DiskFile, CompletableFuture<Scan>> scans = new HashMap<>();
 
   /** Newest first. A disk that hangs delays no other. */
-  synchronized List<MetadataLog> rank(List<BrokerDisk> disks, Duration timeLimit)
+  synchronized List<MetadataLog> rank(List<DirectoryLogs> disks, Duration timeLimit)
       throws InterruptedException {
     Deadline end = Deadline.after(timeLimit);
     List<CompletableFuture<Scan>> started =
-        disks.stream()
-            .map(disk -> start(disk.directory().resolve(MetadataLogScan.FOLDER)))
-            .toList();
+        disks.stream().map(disk -> start(disk.directory().resolve(MetadataFolder.NAME))).toList();
     List<MetadataLog> logs = new ArrayList<>();
     for (int i = 0; i < disks.size(); i++) {
       logs.add(
@@ -71,7 +69,7 @@ final class MetadataLogs {
           .filter(scan -> scan.files().equals(files))
           .orElseGet(() -> new Scan(files, MetadataLogScan.read(folder)));
     } catch (IOException | HostException e) {
-      return new Scan(List.of(), Observed.unknown(Reason.FAILED, BrokerDisk.reason(e)));
+      return new Scan(List.of(), Observed.unknown(Reason.FAILED, DiskFile.reason(e)));
     }
   }
 

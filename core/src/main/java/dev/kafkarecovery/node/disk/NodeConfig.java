@@ -78,7 +78,7 @@ public record NodeConfig(
     return Optional.of(
         new NodeConfig(
             file,
-            BrokerDisk.nodeId(settings),
+            MetaProperties.nodeIdIn(settings),
             settings.containsKey("node.id") ? "node.id" : "broker.id",
             roles,
             List.copyOf(directories),

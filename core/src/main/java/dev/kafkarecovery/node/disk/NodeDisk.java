@@ -64,12 +64,12 @@ public record NodeDisk(
       try {
         directories.add(
             new StorageDirectory(
-                new DiskFile(host.tree(path), path),
+                new DiskFile(host, path).tree(),
                 node,
                 previous.flatMap(before -> before.directoryOf(path)),
                 scanned));
       } catch (IOException | UncheckedIOException e) {
-        unreadable.add(BrokerDisk.reason(e));
+        unreadable.add(DiskFile.reason(e));
       }
     }
     return new NodeDisk(node, host, layout, directories, running, unreadable);
@@ -220,7 +220,7 @@ public record NodeDisk(
     return new StoppedBroker(
         directories.stream()
             .filter(directory -> !directory.onlyMetadata())
-            .map(StorageDirectory::asDisk)
+            .map(StorageDirectory::directoryLogs)
             .toList());
   }
 
@@ -263,9 +263,7 @@ public record NodeDisk(
 
   private PartitionState describe(
       StoppedBroker stopped, PartitionState partition, DiskHints hints) {
-    Replica unread =
-        new Replica(node, Replica.State.NOT_LIVE, Observed.unknown(Reason.NOT_LIVE, ""));
-    Replica own = stopped.describe(unread, partition, hints);
+    Replica own = stopped.describe(node, partition, hints);
     if (own.log().isUnknown(Reason.NOT_SUPPLIED) && layout.complete()) {
       own =
           own.withLog(Observed.unknown(Reason.NO_REPLICA, "none of its directories has this log"));
@@ -364,7 +362,7 @@ public record NodeDisk(
 
   /** Of a name such as {@code orders-0} or {@code orders-0.bak}. */
   private static Optional<TopicPartition> partitionIn(String name) {
-    Matcher parts = BrokerDisk.PARTITION.matcher(name);
+    Matcher parts = KafkaFiles.PARTITION_FOLDER.matcher(name);
     if (!parts.matches()) {
       parts = COPY.matcher(name);
     }

@@ -99,9 +99,7 @@ public record NodeLayout(
       List<Path> named = Located.of(site.host(), site.directories()).paths();
       for (Path directory : layout.directories()) {
         if (!named.contains(directory)
-            && site.host()
-                .stat(directory.resolve("recovery-point-offset-checkpoint"))
-                .isPresent()) {
+            && site.host().stat(directory.resolve(KafkaFiles.RECOVERY_POINTS)).isPresent()) {
           unnamed.add(directory);
         }
       }

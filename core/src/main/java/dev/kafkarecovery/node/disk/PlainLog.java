@@ -210,7 +210,7 @@ final class PlainLog {
         checkTimeIndex(base, next, last.batch().maxTimestamp());
       }
     } catch (IOException | UncheckedIOException | KafkaException e) {
-      damage(base, BrokerDisk.reason(e));
+      damage(base, DiskFile.reason(e));
     }
     unchecked.remove(base);
   }
@@ -220,7 +220,7 @@ final class PlainLog {
     boolean unindexed = !SegmentFiles.file(folder, segments.present().firstKey(), "index").exists();
     boolean activeHasAll = log.epochs().size() == 1 || segments.present().size() == 1;
     if (!unindexed && (closedCleanly() || !activeHasAll)) {
-      damage(log.startOffset(), folder.resolve(DiskLog.EPOCH_FILE) + " has no epochs");
+      damage(log.startOffset(), folder.resolve(LogFolder.EPOCH_FILE) + " has no epochs");
     }
   }
 
@@ -257,7 +257,7 @@ final class PlainLog {
   }
 
   private boolean closedCleanly() {
-    return folder.sibling(StorageDirectory.CLEAN_SHUTDOWN).exists();
+    return folder.sibling(KafkaFiles.CLEAN_SHUTDOWN).exists();
   }
 
   private String lacks(long from, long to) {

@@ -18,22 +18,21 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** The supplied log directories of one broker, and what they hold together. */
-record StoppedBroker(List<BrokerDisk> disks) {
+record StoppedBroker(List<DirectoryLogs> disks) {
   StoppedBroker {
     disks = List.copyOf(disks);
   }
 
   /** With one more directory; one that is given twice counts once. */
-  StoppedBroker with(BrokerDisk disk) {
-    return new StoppedBroker(
-        Stream.concat(
-                disks.stream().filter(brokerDisk -> !brokerDisk.key().equals(disk.key())),
-                Stream.of(disk))
-            .toList());
+  StoppedBroker with(DirectoryLogs disk) {
+    List<DirectoryLogs> all = new ArrayList<>(disks);
+    all.removeIf(known -> known.key().equals(disk.key()));
+    all.add(disk);
+    return new StoppedBroker(all);
   }
 
   StoppedBroker reopened() {
-    return new StoppedBroker(disks.stream().map(BrokerDisk::reopened).toList());
+    return new StoppedBroker(disks.stream().map(DirectoryLogs::reopened).toList());
   }
 
   /** Scans a partition's folders. Blocks while a disk hangs. */
@@ -45,7 +44,7 @@ record StoppedBroker(List<BrokerDisk> disks) {
   /** The current folders first. */
   private List<DiskLog> folders(TopicPartition id) {
     List<DiskLog> all = new ArrayList<>(1);
-    for (BrokerDisk disk : disks) {
+    for (DirectoryLogs disk : disks) {
       all.addAll(disk.logs().getOrDefault(id, List.of()));
     }
     all.sort(Comparator.comparing(DiskLog::role));
@@ -54,13 +53,18 @@ record StoppedBroker(List<BrokerDisk> disks) {
 
   /** The newest log: a directory that failed can have more than the one that took its place. */
   Optional<DiskLog> newest(TopicPartition id, String topicId) {
+    Comparator<Optional<ReplicaLog>> byEpoch =
+        Comparator.comparingInt(log -> log.map(ReplicaLog::lastEpoch).orElse(-2));
+    Comparator<Optional<ReplicaLog>> byEpochAndEnd =
+        byEpoch.thenComparingLong(log -> log.map(ReplicaLog::endOffset).orElse(0L));
     return folders(id).stream()
-        .max(
-            Comparator.comparing(
-                (DiskLog log) -> log.log(topicId).asOptional(),
-                Comparator.comparingInt(
-                        (Optional<ReplicaLog> log) -> log.map(ReplicaLog::lastEpoch).orElse(-2))
-                    .thenComparingLong(log -> log.map(ReplicaLog::endOffset).orElse(0L))));
+        .max(Comparator.comparing(folder -> folder.log(topicId).asOptional(), byEpochAndEnd));
+  }
+
+  /** A broker's replica by the disks alone, whether or not it is assigned. */
+  Replica describe(int broker, PartitionState partition, DiskHints hints) {
+    Observed<ReplicaLog> unread = Observed.unknown(Reason.NOT_LIVE, "");
+    return describe(new Replica(broker, Replica.State.NOT_LIVE, unread), partition, hints);
   }
 
   /** The replica with what the disks hold of it; unchanged while a folder is not scanned. */
@@ -129,7 +133,7 @@ record StoppedBroker(List<BrokerDisk> disks) {
 
   /** A log without a folder is gone, or it is in a directory that was not supplied. */
   private Observed<ReplicaLog> absent(TopicPartition id, DiskHints hints) {
-    for (BrokerDisk disk : disks) {
+    for (DirectoryLogs disk : disks) {
       // Kafka stops rewriting the high watermarks of a directory that was drained.
       if (disk.logs().isEmpty()
           ? disk.checkpoints().recoveryPoints().offset(id).isPresent()

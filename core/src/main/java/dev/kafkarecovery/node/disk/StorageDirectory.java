@@ -22,9 +22,8 @@ import java.util.TreeSet;
  * changed since an earlier reading is taken from that.
  */
 public final class StorageDirectory {
-  static final String REMOTE_INDEX_CACHE = "remote-log-index-cache";
+
   private static final int MAX_TEXT = 32 << 20;
-  static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
 
   /**
    * @param loadable Kafka accepts the file
@@ -61,14 +60,9 @@ public final class StorageDirectory {
     meta =
         unchanged(previous, MetaProperties.FILE)
             ? previous.orElseThrow().meta
-            : MetaProperties.of(BrokerDisk.meta(directory));
+            : MetaProperties.read(directory);
     KafkaFiles.CHECKPOINTS.forEach(name -> readCheckpoint(name, previous));
-    checkpoints =
-        new DirectoryCheckpoints(
-            checkpoint("log-start-offset-checkpoint"),
-            checkpoint("replication-offset-checkpoint"),
-            checkpoint("recovery-point-offset-checkpoint"),
-            checkpoint("cleaner-offset-checkpoint"));
+    checkpoints = DirectoryCheckpoints.of(this::checkpoint);
     readFolders(previous, scanned);
     metadata = readMetadata(previous);
   }
@@ -94,7 +88,7 @@ public final class StorageDirectory {
       }
       checkpointFiles.put(name, known);
     } catch (IOException e) {
-      unread.add(BrokerDisk.reason(e));
+      unread.add(DiskFile.reason(e));
     }
   }
 
@@ -112,7 +106,7 @@ public final class StorageDirectory {
     List<LogFolder> fresh = new ArrayList<>();
     for (Map.Entry<String, Host.Stat> entry : entries.entrySet()) {
       String name = entry.getKey();
-      if (!entry.getValue().directory() || name.equals(REMOTE_INDEX_CACHE)) {
+      if (!entry.getValue().directory() || name.equals(KafkaFiles.REMOTE_INDEX_CACHE)) {
         continue;
       }
       LogFolder before = known.get(name);
@@ -139,7 +133,7 @@ public final class StorageDirectory {
         folders.put(name, now);
         now.partition().ifPresent(id -> logs.put(id, now));
       } catch (IOException e) {
-        unread.add(BrokerDisk.reason(e));
+        unread.add(DiskFile.reason(e));
       }
     }
     Host host = directory.host();
@@ -179,7 +173,7 @@ public final class StorageDirectory {
     try {
       return Optional.of(MetadataFolder.read(directory.resolve(MetadataFolder.NAME), node));
     } catch (IOException e) {
-      unread.add(BrokerDisk.reason(e));
+      unread.add(DiskFile.reason(e));
       return Optional.empty();
     }
   }
@@ -202,23 +196,23 @@ public final class StorageDirectory {
         : this;
   }
 
-  /** The same for comparisons with the cluster, whatever cluster and node it says it belongs to. */
-  BrokerDisk asDisk() {
+  /** Its logs for comparisons with the cluster, whatever cluster and node it says it belongs to. */
+  DirectoryLogs directoryLogs() {
     Map<TopicPartition, List<DiskLog>> all = new HashMap<>();
     for (LogFolder folder : folders.values()) {
       folder
           .diskLog()
           .ifPresent(log -> all.computeIfAbsent(log.id(), any -> new ArrayList<>()).add(log));
     }
-    return new BrokerDisk(
+    return new DirectoryLogs(
         directory,
         node,
         "",
         all,
         checkpoints,
         List.of(),
-        BrokerDisk.Contents.PARTITIONS,
-        entries().containsKey(CLEAN_SHUTDOWN),
+        DirectoryLogs.Contents.PARTITIONS,
+        entries().containsKey(KafkaFiles.CLEAN_SHUTDOWN),
         usesTieredStorage(),
         /* running= */ false);
   }
@@ -291,7 +285,7 @@ public final class StorageDirectory {
   boolean onlyMetadata() {
     return folders.size() == 1
         && folders.containsKey(MetadataFolder.NAME)
-        && !entries.containsKey("recovery-point-offset-checkpoint");
+        && !entries.containsKey(KafkaFiles.RECOVERY_POINTS);
   }
 
   /** Why files could not be read. */
@@ -306,7 +300,7 @@ public final class StorageDirectory {
 
   /** Whether the broker has run with tiered storage. It marks only its first directory. */
   public boolean usesTieredStorage() {
-    return entries.containsKey(REMOTE_INDEX_CACHE);
+    return entries.containsKey(KafkaFiles.REMOTE_INDEX_CACHE);
   }
 
   /** Whether a log may begin in tiered storage, by its log start checkpoint. */
@@ -342,7 +336,7 @@ public final class StorageDirectory {
     if (!folder.indexed() || folder.damaged()) {
       return folder.segments();
     }
-    return entries.containsKey(CLEAN_SHUTDOWN) ? new TreeMap<>() : unflushed(id, folder);
+    return entries.containsKey(KafkaFiles.CLEAN_SHUTDOWN) ? new TreeMap<>() : unflushed(id, folder);
   }
 
   DiskFile file() {

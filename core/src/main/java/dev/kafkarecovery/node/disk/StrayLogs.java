@@ -52,7 +52,7 @@ public final class StrayLogs {
     if (names.isEmpty()) {
       return List.of();
     }
-    DiskFile tree = new DiskFile(directory.host().tree(directory.path()), directory.path());
+    DiskFile tree = directory.tree();
     Map<String, Stray> strays = new ConcurrentSkipListMap<>();
     tree.host()
         .batch(
@@ -65,7 +65,7 @@ public final class StrayLogs {
 
   private static Optional<Stray> withRecords(DiskFile folder, int broker) {
     try {
-      Matcher name = BrokerDisk.PARTITION.matcher(folder.name());
+      Matcher name = KafkaFiles.PARTITION_FOLDER.matcher(folder.name());
       Map<String, Host.Stat> files = folder.list();
       boolean hasRecords =
           files.entrySet().stream()

@@ -96,18 +96,21 @@ public final class ElectionTraceReader implements ElectionSources {
   @Override
   public Map<Integer, Set<TopicPartition>> onDisks() {
     Map<Integer, Set<TopicPartition>> partitions = new TreeMap<>();
-    disks.contents().forEach((broker, disk) -> partitions.put(broker, disk.folders().keySet()));
+    disks
+        .listing()
+        .contents()
+        .forEach((broker, disk) -> partitions.put(broker, disk.folders().keySet()));
     return partitions;
   }
 
   @Override
   public OptionalLong checkpointedHighWatermark(int broker, TopicPartition id) {
-    return disks.checkpointedHighWatermark(broker, id);
+    return disks.listing().checkpointedHighWatermark(broker, id);
   }
 
   @Override
   public Optional<Instant> lastUsed(int broker) {
-    return disks.lastCheckpoint(broker);
+    return disks.listing().lastCheckpoint(broker);
   }
 
   /** Searches again only when a leader, an ISR or the sources have changed. */

@@ -75,6 +75,7 @@ public final class DiskComparison {
     Map<Integer, String> unlisted = addConfiguredDirectories(disks, brokers);
     Set<TopicPartition> partitions = new HashSet<>();
     disks
+        .listing()
         .contents()
         .forEach(
             (broker, disk) -> {

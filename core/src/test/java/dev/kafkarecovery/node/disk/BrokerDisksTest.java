@@ -49,7 +49,7 @@ final class BrokerDisksTest {
   }
 
   private BrokerDisks open() {
-    return new BrokerDisks(List.of(disk.directory.toString()));
+    return LocalDisks.open(List.of(disk.directory.toString()));
   }
 
   private static PartitionState partition(String topicId, int... replicas) {
@@ -276,7 +276,7 @@ final class BrokerDisksTest {
 
     mislabelled.check("cluster-2");
 
-    assertThat(mislabelled.partitions()).containsExactly(P);
+    assertThat(mislabelled.listing().partitions()).containsExactly(P);
     assertThatThrownBy(() -> foreign.check("cluster-2")).isInstanceOf(ClusterException.class);
   }
 
@@ -286,9 +286,9 @@ final class BrokerDisksTest {
     assertThatThrownBy(() -> disks.check("cluster-2"))
         .isInstanceOf(ClusterException.class)
         .hasMessageContaining("belongs to cluster cluster-1, but this is cluster cluster-2");
-    assertThatThrownBy(() -> new BrokerDisks(List.of("4=" + disk.directory)))
+    assertThatThrownBy(() -> LocalDisks.open(List.of("4=" + disk.directory)))
         .hasMessageContaining("it belongs to broker 3");
-    assertThatThrownBy(() -> new BrokerDisks(List.of(folder.toString())))
+    assertThatThrownBy(() -> LocalDisks.open(List.of(folder.toString())))
         .hasMessageContaining("no meta.properties");
     try (RandomAccessFile file =
             new RandomAccessFile(disk.directory.resolve(".lock").toFile(), "rw");
@@ -306,7 +306,7 @@ final class BrokerDisksTest {
     DiskFolder other = new DiskFolder(folder.resolve("more-logs"), 3, "cluster-1");
     other.log(P);
     List<String> both = List.of(other.directory.toString(), disk.directory.toString());
-    assertThat(replica(new BrokerDisks(both), Set.of()).log().map(ReplicaLog::endOffset))
+    assertThat(replica(LocalDisks.open(both), Set.of()).log().map(ReplicaLog::endOffset))
         .isEqualTo(Observed.known(90L));
   }
 
@@ -324,7 +324,7 @@ final class BrokerDisksTest {
     DiskFolder second = new DiskFolder(folder.resolve("second"), 4, "cluster-1");
     second.log(P).fill(2, 50);
     BrokerDisks disks =
-        new BrokerDisks(
+        LocalDisks.open(
             Stream.of(hanging, second, disk).map(one -> one.directory.toString()).toList());
     List<PartitionState> wanted =
         List.of(partition(DiskFolder.TOPIC_ID, 3, 4), partition(other, DiskFolder.TOPIC_ID, 3, 4));

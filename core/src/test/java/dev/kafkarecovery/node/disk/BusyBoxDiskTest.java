@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +31,8 @@ final class BusyBoxDiskTest extends CrashedDiskTest {
   @Override
   BrokerDisks open(String directory) throws InterruptedException {
     BrokerDisks disks =
-        new BrokerDisks(List.of(directory), BrokerDisks.Running.REFUSED, shells, List.of());
+        new BrokerDisks(
+            List.of(directory), BrokerDisks.Running.REFUSED, shells, List.of(), Optional.empty());
     disks.locate(
         List.of(new Broker(3, "b3", 9092, "", Broker.State.FENCED)), Duration.ofSeconds(30));
     return disks;

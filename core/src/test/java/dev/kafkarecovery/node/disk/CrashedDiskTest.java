@@ -64,7 +64,7 @@ class CrashedDiskTest {
   }
 
   BrokerDisks open(String directory) throws InterruptedException {
-    return new BrokerDisks(List.of(directory));
+    return LocalDisks.open(List.of(directory));
   }
 
   int mutations() {

@@ -89,7 +89,9 @@ final class KafkaProcessTest {
 
   /** The disks of a new run, which knows what the earlier ones remembered. */
   private BrokerDisks run() {
-    BrokerDisks disks = new BrokerDisks(List.of(), BrokerDisks.Running.ACCEPTED, shells, List.of());
+    BrokerDisks disks =
+        new BrokerDisks(
+            List.of(), BrokerDisks.Running.ACCEPTED, shells, List.of(), Optional.empty());
     disks.knownPaths().expect(List.of(PORT));
     disks.knownPaths().resume(remembered);
     disks.knownPaths().onChange(paths -> remembered = paths);
@@ -106,7 +108,12 @@ final class KafkaProcessTest {
     start("/dev/null", "kafka.Kafka", config("other/k.properties", 903, PORT, other));
     Path own = directory("data", 903, CLUSTER);
     BrokerDisks disks =
-        new BrokerDisks(List.of("903=" + own), BrokerDisks.Running.ACCEPTED, shells, List.of());
+        new BrokerDisks(
+            List.of("903=" + own),
+            BrokerDisks.Running.ACCEPTED,
+            shells,
+            List.of(),
+            Optional.empty());
     disks.knownPaths().expect(List.of(PORT));
 
     assertThat(NodeLayout.of(site(disks, 903), 903, List.of()).directories()).containsExactly(own);

@@ -55,7 +55,8 @@ final class LastUseTest {
       Files.createFile(disk.directory.resolve(".kafka_cleanshutdown"));
     }
     BrokerDisks disks =
-        new BrokerDisks(List.of(named), BrokerDisks.Running.ACCEPTED, shells, List.of());
+        new BrokerDisks(
+            List.of(named), BrokerDisks.Running.ACCEPTED, shells, List.of(), Optional.empty());
     disks.hint(Map.of(902, List.of(folder.resolve("d902").toString())));
     disks.locate(List.of(DOWN), LIMIT);
     return disks;

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.host.Host;
 import dev.kafkarecovery.node.Diagnosis;
 import dev.kafkarecovery.node.causes.ProbeInput;
@@ -15,9 +16,14 @@ import java.util.Set;
 public final class LocalDisks {
   private LocalDisks() {}
 
+  public static BrokerDisks open(List<String> directories) {
+    return new BrokerDisks(
+        directories, BrokerDisks.Running.REFUSED, new BrokerShells(), List.of(), Optional.empty());
+  }
+
   public static NodeDisk read(int node, List<Path> directories) throws IOException {
     NodeLayout layout = NodeLayout.of(BrokerSite.named(Host.local(), directories), node, List.of());
-    return NodeDisk.read(Host.local(), node, layout, Optional.empty(), new BrokerDisks(List.of()));
+    return NodeDisk.read(Host.local(), node, layout, Optional.empty(), BrokerDisks.none());
   }
 
   public static List<StartFault> faults(NodeDisk disk) throws IOException {

@@ -32,7 +32,7 @@ public final class MetadataLogWriter implements AutoCloseable {
   private long offset;
 
   public MetadataLogWriter(Path directory) throws IOException {
-    folder = Files.createDirectories(directory.resolve(MetadataLogScan.FOLDER));
+    folder = Files.createDirectories(directory.resolve(MetadataFolder.NAME));
     out = open();
   }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.host.BrokerShells;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -13,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.SnapshotFooterRecord;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -51,7 +53,7 @@ final class MetadataLogsTest {
     log(2).fill(3, 20).roll().fill(4, 30);
     log(3).fill(9, 90).damage(100);
     log(4).fill(3, 70).damage(-1);
-    assertThat(rank(new BrokerDisks(directories)))
+    assertThat(rank(LocalDisks.open(directories)))
         .containsExactly(
             "2 4/30/0", "4 3/60/0", "1 3/50/0", "3 offsets 0 to 9 are damaged or missing");
   }
@@ -66,7 +68,7 @@ final class MetadataLogsTest {
             MemoryRecords.withRecords(
                     Compression.NONE, topic, topic, new SimpleRecord(new byte[] {1, 9, 0}))
                 .buffer()));
-    BrokerDisks disks = new BrokerDisks(directories);
+    BrokerDisks disks = LocalDisks.open(directories);
     assertThat(rank(disks).get(0)).endsWith("is damaged");
     Files.write(
         snapshot,
@@ -81,7 +83,7 @@ final class MetadataLogsTest {
   @Test
   void metadata_directory_is_no_evidence_that_partition_logs_are_gone() throws Exception {
     log(1).fill(1, 10);
-    assertThat(new BrokerDisks(directories).brokers()).isEmpty();
+    assertThat(LocalDisks.open(directories).brokers()).isEmpty();
   }
 
   @Test
@@ -93,8 +95,14 @@ final class MetadataLogsTest {
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE)) {
       assertThat(lock.lock().isValid()).isTrue();
-      assertThatThrownBy(() -> new BrokerDisks(directories)).hasMessageContaining("is running");
-      BrokerDisks disks = BrokerDisks.includingRunning(directories);
+      assertThatThrownBy(() -> LocalDisks.open(directories)).hasMessageContaining("is running");
+      BrokerDisks disks =
+          new BrokerDisks(
+              directories,
+              BrokerDisks.Running.DEFERRED,
+              new BrokerShells(),
+              List.of(),
+              Optional.empty());
       assertThat(rank(disks)).containsExactly("1 1/10/0");
       log.fill(1, 20);
       assertThat(rank(disks)).containsExactly("1 1/20/0");
@@ -106,7 +114,7 @@ final class MetadataLogsTest {
     log(1);
     new DiskFolder(folder.resolve("other"), 2, "x").log(METADATA);
     directories.add(folder.resolve("other").toString());
-    assertThatThrownBy(() -> rank(new BrokerDisks(directories)))
+    assertThatThrownBy(() -> rank(LocalDisks.open(directories)))
         .hasMessageContaining("belongs to cluster x");
   }
 }

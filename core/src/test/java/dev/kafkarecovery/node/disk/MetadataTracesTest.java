@@ -65,7 +65,12 @@ final class MetadataTracesTest {
 
     try (BrokerShells shells = Shells.of(Shells.busyBox(links))) {
       BrokerDisks disks =
-          new BrokerDisks(List.of("3=" + disk), BrokerDisks.Running.REFUSED, shells, List.of());
+          new BrokerDisks(
+              List.of("3=" + disk),
+              BrokerDisks.Running.REFUSED,
+              shells,
+              List.of(),
+              Optional.empty());
       BrokerSite site = disks.site(new Broker(3, "b3", 9092, "", Broker.State.FENCED)).get();
       NodeDisk remote =
           NodeDisk.read(site.host(), 3, NodeLayout.of(site, 3, List.of()), Optional.empty(), disks);

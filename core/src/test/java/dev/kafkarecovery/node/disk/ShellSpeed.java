@@ -110,7 +110,11 @@ final class ShellSpeed {
       throws InterruptedException {
     BrokerDisks disks =
         new BrokerDisks(
-            List.of("3=" + disk.directory), BrokerDisks.Running.REFUSED, shells, List.of());
+            List.of("3=" + disk.directory),
+            BrokerDisks.Running.REFUSED,
+            shells,
+            List.of(),
+            Optional.empty());
     disks.locate(List.of(BROKER), LIMIT);
     return disks;
   }
@@ -244,8 +248,7 @@ final class ShellSpeed {
             () ->
                 SourceTrial.inspect(
                     new SourceAddresses(SourceAddresses.Kind.LOG, ""),
-                    new StartInspector(
-                        logs, new BrokerDisks(List.of()), StartInspector.Clusters.NONE),
+                    new StartInspector(logs, BrokerDisks.none(), StartInspector.Clusters.NONE),
                     List.of(BROKER))));
     Files.delete(file);
   }

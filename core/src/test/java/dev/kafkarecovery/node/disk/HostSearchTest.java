@@ -12,7 +12,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-final class DiskFinderTest {
+final class HostSearchTest {
   @Test
   void configuration_files_name_directories(@TempDir Path folder) throws IOException {
     Files.writeString(
@@ -20,7 +20,7 @@ final class DiskFinderTest {
     Files.writeString(folder.resolve("b.properties"), "log.dir=/d/3\n");
     Files.writeString(folder.resolve("c.properties"), "broken=\\u12\n");
     try (ShellHost host = new ShellHost(ShellCommand.parse(Shells.PLAIN))) {
-      assertThat(DiskFinder.configured(host, List.of(folder + "/*.properties", folder + "/none")))
+      assertThat(HostSearch.configured(host, List.of(folder + "/*.properties", folder + "/none")))
           .containsExactlyInAnyOrder("/d/1", "/d/2", "/d/3");
     }
   }

@@ -2,12 +2,12 @@ package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.host.HostException;
+import dev.kafkarecovery.host.Host;
 import java.io.IOException;
-import java.io.StringReader;
 import java.io.UncheckedIOException;
-import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,10 +15,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
-import java.util.regex.Pattern;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 
 /**
- * A log directory of a stopped broker.
+ * The logs in a log directory of a stopped broker. Opening it reads no partition's folder, so that
+ * an election waits only for the logs that it needs. A {@link StorageDirectory} checks every file
+ * that a start depends on, and gives its logs in this form too.
  *
  * @param directory as it is now; the logs are read as they were when it was opened
  * @param clusterId empty if it is not recorded
@@ -26,7 +30,7 @@ import java.util.regex.Pattern;
  * @param ignored bad files of the directory itself
  * @param running a process on its host holds its lock
  */
-record BrokerDisk(
+record DirectoryLogs(
     DiskFile directory,
     int broker,
     String clusterId,
@@ -44,13 +48,9 @@ record BrokerDisk(
     BOTH
   }
 
-  static final String META = "meta.properties";
+  private static final Duration OPENING = Duration.ofSeconds(30);
 
-  /** Folders that end in {@code -delete} are not read. */
-  static final Pattern PARTITION =
-      Pattern.compile("([\\w.-]+)-(\\d{1,9})(?:\\.[0-9a-f]{32}-(stray|future))?");
-
-  BrokerDisk {
+  DirectoryLogs {
     logs = Map.copyOf(logs);
   }
 
@@ -60,28 +60,26 @@ record BrokerDisk(
    * @param named the broker that the user says it belongs to
    * @throws ClusterException if it is none or cannot be read
    */
-  static BrokerDisk open(DiskFile directory, Optional<Integer> named) {
+  static DirectoryLogs open(DiskFile directory, Optional<Integer> named) {
     try {
-      boolean running = locked(directory);
-      DiskFile listed = new DiskFile(directory.host().tree(directory.path()), directory.path());
-      Properties meta = meta(listed);
-      Optional<Integer> written = nodeId(meta);
-      DirectoryCheckpoints checkpoints = DirectoryCheckpoints.read(listed);
+      boolean running = directory.locked();
+      DiskFile listed = directory.tree();
+      Properties meta = MetaProperties.load(listed);
+      Optional<Integer> written = MetaProperties.nodeIdIn(meta);
+      DirectoryCheckpoints checkpoints =
+          DirectoryCheckpoints.of(name -> Checkpoint.ofPartitions(listed.resolve(name)));
       Map<TopicPartition, List<DiskLog>> logs = logs(listed, checkpoints);
       Contents contents = contents(listed, !logs.isEmpty());
       if (written.isEmpty() && logs.isEmpty() && contents == Contents.PARTITIONS) {
-        throw new NoSuchFileException(META);
+        throw new NoSuchFileException(MetaProperties.FILE);
       }
-      int broker =
-          written
-              .or(() -> named)
-              .orElseThrow(
-                  () ->
-                      refused(
-                          directory,
-                          "its meta.properties is missing or corrupt: specify the"
-                              + " broker ID, as in 3="
-                              + directory));
+      if (written.isEmpty() && named.isEmpty()) {
+        throw refused(
+            directory,
+            "its meta.properties is missing or corrupt: specify the broker ID, as in 3="
+                + directory);
+      }
+      int broker = written.orElseGet(named::orElseThrow);
       if (named.orElse(broker) != broker) {
         throw refused(
             directory,
@@ -93,9 +91,9 @@ record BrokerDisk(
       if (written.isEmpty()) {
         ignored.add(
             "%s is missing or corrupt, so the broker ID is not verified"
-                .formatted(directory.resolve(META)));
+                .formatted(directory.resolve(MetaProperties.FILE)));
       }
-      return new BrokerDisk(
+      return new DirectoryLogs(
           directory,
           broker,
           meta.getProperty("cluster.id", ""),
@@ -103,8 +101,8 @@ record BrokerDisk(
           checkpoints,
           ignored,
           contents,
-          listed.resolve(StorageDirectory.CLEAN_SHUTDOWN).exists(),
-          listed.resolve(StorageDirectory.REMOTE_INDEX_CACHE).exists(),
+          listed.resolve(KafkaFiles.CLEAN_SHUTDOWN).exists(),
+          listed.resolve(KafkaFiles.REMOTE_INDEX_CACHE).exists(),
           running);
     } catch (NoSuchFileException e) {
       throw refused(
@@ -113,12 +111,28 @@ record BrokerDisk(
               ? "it has no meta.properties: specify one of the broker's log.dirs"
               : "it does not exist: write DIR or ID=DIR, with one of the broker's log.dirs");
     } catch (IOException | UncheckedIOException e) {
-      throw refused(directory, reason(e));
+      throw refused(directory, DiskFile.reason(e));
+    }
+  }
+
+  /** Opens a directory of this machine, and refuses one that hangs. */
+  static DirectoryLogs openLocal(Path path, Optional<Integer> broker) {
+    DiskFile directory = new DiskFile(Host.local(), path);
+    try {
+      return CompletableFuture.supplyAsync(
+              () -> open(directory, broker), BrokerDisks::startInBackground)
+          .orTimeout(OPENING.toMillis(), TimeUnit.MILLISECONDS)
+          .join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof RuntimeException failure) {
+        throw failure;
+      }
+      throw refused(directory, "it did not respond within " + OPENING.toSeconds() + " s");
     }
   }
 
   /** Returns this disk, or throws a {@link ClusterException} if its broker is running. */
-  BrokerDisk requireStopped() {
+  DirectoryLogs requireStopped() {
     if (running) {
       throw refused(
           directory,
@@ -129,31 +143,12 @@ record BrokerDisk(
   }
 
   private static Contents contents(DiskFile directory, boolean hasLogs) {
-    if (!directory.resolve(MetadataLogScan.FOLDER).exists()) {
+    if (!directory.resolve(MetadataFolder.NAME).exists()) {
       return Contents.PARTITIONS;
     }
-    return hasLogs || directory.resolve("recovery-point-offset-checkpoint").exists()
+    return hasLogs || directory.resolve(KafkaFiles.RECOVERY_POINTS).exists()
         ? Contents.BOTH
         : Contents.METADATA;
-  }
-
-  /** Empty if the file is missing or corrupt. */
-  static Properties meta(DiskFile directory) throws IOException {
-    Properties meta = new Properties();
-    try {
-      meta.load(new StringReader(directory.resolve(META).text(64 * 1024)));
-      return meta;
-    } catch (NoSuchFileException | IllegalArgumentException e) {
-      return new Properties();
-    }
-  }
-
-  /** With ZooKeeper it is broker.id. */
-  static Optional<Integer> nodeId(Properties meta) {
-    return Optional.ofNullable(meta.getProperty("node.id", meta.getProperty("broker.id")))
-        .map(String::strip)
-        .filter(id -> id.matches("\\d{1,9}"))
-        .map(Integer::valueOf);
   }
 
   private static Map<TopicPartition, List<DiskLog>> logs(
@@ -161,11 +156,11 @@ record BrokerDisk(
     Map<TopicPartition, List<DiskLog>> logs = new HashMap<>();
     for (String entry : directory.names()) {
       Optional<DiskLog> log =
-          PARTITION.matcher(entry).matches()
+          KafkaFiles.PARTITION_FOLDER.matcher(entry).matches()
               ? DiskLog.in(directory.resolve(entry), checkpoints)
               : Optional.empty();
       // The parent of log directories can hold names such as logs-1 too.
-      if (log.isPresent() && !directory.resolve(entry).resolve(META).exists()) {
+      if (log.isPresent() && !directory.resolve(entry).resolve(MetaProperties.FILE).exists()) {
         logs.computeIfAbsent(log.get().id(), any -> new ArrayList<>()).add(log.get());
       }
     }
@@ -178,9 +173,13 @@ record BrokerDisk(
         "%s cannot be read as a stopped broker's log directory: %s".formatted(directory, why));
   }
 
-  /** Whether a broker holds Kafka's lock. */
-  static boolean locked(DiskFile directory) throws IOException {
-    return directory.host().locked(directory.path().resolve(".lock"));
+  /** Whether a broker runs on a directory. Refuses one of which that cannot be found out. */
+  static boolean locked(DiskFile directory) {
+    try {
+      return directory.locked();
+    } catch (IOException e) {
+      throw refused(directory, DiskFile.reason(e));
+    }
   }
 
   /** Tells directories apart, also on different hosts. */
@@ -190,25 +189,11 @@ record BrokerDisk(
   }
 
   /** Opens it again, unless its broker runs. */
-  BrokerDisk reopened() {
-    try {
-      if (locked(directory)) {
-        throw refused(directory, "broker %d is starting on it".formatted(broker));
-      }
-    } catch (IOException e) {
-      throw refused(directory, reason(e));
+  DirectoryLogs reopened() {
+    if (locked(directory)) {
+      throw refused(directory, "broker %d is starting on it".formatted(broker));
     }
     return open(directory, Optional.of(broker)).requireStopped();
-  }
-
-  static String reason(Exception failure) {
-    // The message of many of these is the path alone.
-    if (failure instanceof HostException) {
-      return String.valueOf(failure.getMessage());
-    }
-    return failure instanceof AccessDeniedException denied
-        ? "no permission to read %s".formatted(denied.getFile())
-        : "%s (%s)".formatted(failure.getMessage(), failure.getClass().getSimpleName());
   }
 
   private static boolean exists(DiskFile directory) {
