@@ -4,7 +4,6 @@ import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.LastSeenLogs;
-import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -34,7 +33,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -322,17 +320,15 @@ public final class IncidentHistory {
       if (dismissed.work() == Unfinished.JOURNALS) {
         dismissedFaults.add(dismissed.subject());
       }
-      notes.add(
-          new Note(
-              Note.Kind.DISMISSED,
-              (switch (dismissed.work()) {
-                    case RECORDS -> "%s decided not to restore the remaining records in %s";
-                    case UNSAVED -> "%s decided not to save the records of %s";
-                    case SETTINGS -> "%s decided to keep the temporary %s";
-                    case JOURNALS -> "%s decided to go on without %s";
-                    case APPLICATIONS -> "%s marked the steps for %s as done";
-                  })
-                  .formatted(by, dismissed.subject())));
+      String wording =
+          switch (dismissed.work()) {
+            case RECORDS -> "%s decided not to restore the remaining records in %s";
+            case UNSAVED -> "%s decided not to save the records of %s";
+            case SETTINGS -> "%s decided to keep the temporary %s";
+            case JOURNALS -> "%s decided to go on without %s";
+            case APPLICATIONS -> "%s marked the steps for %s as done";
+          };
+      notes.add(new Note(Note.Kind.DISMISSED, wording.formatted(by, dismissed.subject())));
     }
   }
 
@@ -396,7 +392,7 @@ public final class IncidentHistory {
   }
 
   /** Oldest first, with those that others ended. */
-  private List<Outage> outages(TopicPartition id) {
+  List<Outage> outages(TopicPartition id) {
     List<Outage> seen = new ArrayList<>(1);
     for (OutageTracker tracker : outages.getOrDefault(id, List.of())) {
       seen.add(tracker.outage());
@@ -459,16 +455,14 @@ public final class IncidentHistory {
 
   /** When the incident was first seen, if this snapshot is still about it. */
   public Optional<Instant> continuedBy(ClusterSnapshot now) {
-    return Optional.of(first)
-        .filter(
-            begun ->
-                !begun.equals(Instant.MAX)
-                    && (now.takenAt().isBefore(last.plus(QUIET))
-                        || now.partitions().stream()
-                            .anyMatch(
-                                partition ->
-                                    partition.offline()
-                                        && knows(partition.id(), partition.leaderEpoch()))));
+    if (first.equals(Instant.MAX)) {
+      return Optional.empty();
+    }
+    boolean continues =
+        now.takenAt().isBefore(last.plus(QUIET))
+            || now.partitions().stream()
+                .anyMatch(state -> state.offline() && knows(state.id(), state.leaderEpoch()));
+    return continues ? Optional.of(first) : Optional.empty();
   }
 
   /** The declarations as of this snapshot. Those of an incident that is over have ended. */
@@ -500,48 +494,7 @@ public final class IncidentHistory {
 
   /** Empty if no outage, unsaved record, salvage or repair is recorded. */
   public Optional<IncidentReport> report() {
-    Map<String, IncidentReport.Topic> topics = new TreeMap<>();
-    Function<TopicPartition, IncidentReport.Topic> topic =
-        id ->
-            topics.computeIfAbsent(
-                id.topic(),
-                name ->
-                    new IncidentReport.Topic(
-                        name,
-                        new ArrayList<>(),
-                        new ArrayList<>(),
-                        new ArrayList<>(),
-                        new ArrayList<>()));
-    Set<TopicPartition> concerned = new TreeSet<>(outages.keySet());
-    concerned.addAll(salvage.partitions());
-    Map<TopicPartition, List<LogTail>> tails = unsaved.checked();
-    var savable = unsaved.savable(externalElections(), uptimes);
-    concerned.addAll(tails.keySet());
-    externalElections().forEach(election -> concerned.add(election.id()));
-    for (TopicPartition id : concerned) {
-      PartitionLedger ledger = salvage.of(id);
-      List<Outage> own = outages(id);
-      if (!own.isEmpty()) {
-        topic.apply(id).outages().addAll(own);
-      }
-      SalvageBalance balance =
-          ledger.balance(
-              own, tails.getOrDefault(id, List.of()), savable.getOrDefault(id, List.of()));
-      boolean mayHaveSavedAbandoned =
-          balance.untracked().isPresent()
-              && own.stream()
-                  .flatMap(outage -> outage.impact().stream())
-                  .anyMatch(impact -> impact.loss().abandoned() > 0);
-      if (!balance.statuses().isEmpty()
-          || !balance.gone().isEmpty()
-          || !balance.remote().isEmpty()
-          || balance.intactRemote() > 0
-          || mayHaveSavedAbandoned) {
-        topic.apply(id).saved().addAll(ledger.saved());
-        topic.apply(id).restored().addAll(ledger.restored());
-        topic.apply(id).balances().add(balance);
-      }
-    }
+    List<IncidentReport.Topic> topics = TopicReports.of(this, outages.keySet(), uptimes);
     if (topics.isEmpty() && repairs.results().isEmpty() && quorum.summary().outages().isEmpty()) {
       return Optional.empty();
     }
@@ -551,8 +504,8 @@ public final class IncidentHistory {
             clusterId,
             first,
             IncidentReport.ended(
-                topics.values().stream().flatMap(one -> one.latest().stream()).toList()),
-            List.copyOf(topics.values()),
+                topics.stream().flatMap(topic -> topic.latest().stream()).toList()),
+            topics,
             orders.values().stream().filter(order -> !order.success()).toList(),
             List.copyOf(notes),
             repairs.results(),

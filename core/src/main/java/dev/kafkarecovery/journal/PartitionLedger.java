@@ -5,8 +5,6 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentEvent.Restored;
 import dev.kafkarecovery.journal.IncidentEvent.Saved;
 import dev.kafkarecovery.journal.SalvageBalance.Gone;
-import dev.kafkarecovery.plan.DataLoss;
-import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.salvage.RecordSpan;
 import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.SavedContent;
@@ -23,7 +21,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /** The salvage events of one partition, and what follows from them. */
@@ -303,15 +300,13 @@ final class PartitionLedger {
                       .toList()));
     }
     layers.addBelow(source.toList());
-    others.forEach(
-        topic ->
-            layers.addBelow(
-                accountsOf(topic).toList().stream()
-                    .filter(
-                        range ->
-                            range.status() != RecordStatus.PENDING
-                                && range.status() != RecordStatus.RESTORED)
-                    .toList()));
+    for (String topic : others) {
+      layers.addBelow(
+          accountsOf(topic).toList().stream()
+              .filter(range -> range.status() != RecordStatus.PENDING)
+              .filter(range -> range.status() != RecordStatus.RESTORED)
+              .toList());
+    }
     // Copies of what the leader has kept are not lost. The longest replica knows best how
     // transactions ended.
     saved.stream()
@@ -338,45 +333,17 @@ final class PartitionLedger {
         : statuses;
   }
 
-  private static OptionalInt lastEpoch(Saved event) {
-    return event.detail().stream()
-        .flatMap(detail -> detail.statuses().stream())
-        .mapToInt(StatusRange::leaderEpoch)
-        .max();
-  }
-
   private static long end(Saved saved) {
     return covered(saved).stream()
         .mapToLong(Offsets::to)
         .reduce(saved.span().toOffset(), Math::max);
   }
 
-  private static List<Offsets> covered(Saved saved) {
+  static List<Offsets> covered(Saved saved) {
     return saved
         .detail()
         .map(SavedContent.Detail::covered)
         .orElseGet(() -> List.of(new Offsets(saved.span().fromOffset(), saved.span().toOffset())));
-  }
-
-  /** The unsaved offsets that the leader lacks, unless an election has counted its loss. */
-  private List<Gone> uncounted(List<LogTail> unsaved, List<Outage> outages, OptionalInt leader) {
-    for (Outage outage : outages) {
-      DataLoss loss = outage.impact().map(Impact::loss).orElse(DataLoss.UNKNOWN);
-      if (outage.state().open() || loss.lost().orElse(0) + loss.abandoned() > 0) {
-        return List.of();
-      }
-    }
-    List<Offsets> covered = new ArrayList<>();
-    saved.forEach(range -> covered.addAll(covered(range)));
-    List<Gone> gone = new ArrayList<>();
-    for (LogTail tail : unsaved) {
-      if (!leader.equals(OptionalInt.of(tail.broker()))) {
-        Offsets offsets = new Offsets(tail.from(), tail.to());
-        offsets.without(covered).forEach(hole -> gone.add(Gone.of(hole)));
-        covered.add(offsets);
-      }
-    }
-    return gone;
   }
 
   long savedInOutage(Offsets wanted) {
@@ -389,35 +356,15 @@ final class PartitionLedger {
    * @param savable the unsaved offsets that a stopped broker may still have
    */
   SalvageBalance balance(List<Outage> outages, List<LogTail> unsaved, List<Offsets> savable) {
-    List<Gone> gone = new ArrayList<>();
     List<StatusRange> statuses = statuses();
-    int previousEpoch = Integer.MIN_VALUE;
-    for (Outage outage : outages) {
-      int after = previousEpoch;
-      // Where no disk was read, remote segments show how far the lost log reached at least.
-      long remoteEnd = outages.size() == 1 ? remote.lostEnd(outage.leader()) : 0;
-      outage
-          .impact()
-          .ifPresent(
-              impact ->
-                  gone.addAll(
-                      gone(
-                          impact,
-                          remoteEnd,
-                          statuses,
-                          epoch ->
-                              epoch < 0
-                                  || outage.leaderEpoch() < 0
-                                  || (epoch > after && epoch <= outage.leaderEpoch()))));
-      previousEpoch =
-          outage.impact().filter(impact -> !impact.loss().none()).isPresent()
-              ? outage.leaderEpoch()
-              : after;
-    }
+    GoneOffsets offsets = new GoneOffsets(saved, statuses, collected, untracked().isPresent());
+    // Where no disk was read, remote segments show how far the lost log reached at least.
+    long remoteEnd = outages.size() == 1 ? remote.lostEnd(outages.get(0).leader()) : 0;
+    List<Gone> gone = new ArrayList<>(offsets.byElections(outages, remoteEnd));
     Optional<IncidentEvent.Accounted> last = Optional.ofNullable(accounts.peekFirst());
     OptionalInt leader =
         outages.isEmpty() ? OptionalInt.empty() : outages.get(outages.size() - 1).leader();
-    gone.addAll(uncounted(unsaved, outages, leader));
+    gone.addAll(offsets.uncounted(unsaved, outages, leader));
     long intact = 0;
     for (Offsets part : remote.intact(leader)) {
       intact += part.to() - part.from();
@@ -432,52 +379,6 @@ final class PartitionLedger {
         intact,
         untracked(),
         savable);
-  }
-
-  /**
-   * @param epochs those in which the history that this election cut was written
-   */
-  private List<Gone> gone(
-      Impact impact, long remoteEnd, List<StatusRange> statuses, IntPredicate epochs) {
-    List<Saved> own = new ArrayList<>(saved);
-    own.removeIf(event -> !lastEpoch(event).stream().allMatch(epochs));
-    List<Offsets> covered = new ArrayList<>();
-    own.forEach(saved -> covered.addAll(covered(saved)));
-    for (StatusRange range : statuses) {
-      if (own.isEmpty()
-          && range.status() != RecordStatus.ABANDONED
-          && epochs.test(range.leaderEpoch())) {
-        covered.add(new Offsets(range.fromOffset(), range.toOffset()));
-      }
-    }
-    DataLoss loss = impact.loss();
-    List<Integer> unread = new ArrayList<>(loss.unreadBrokers());
-    unread.removeAll(collected);
-    OptionalLong none = OptionalLong.empty();
-    if (impact.fromOffset().isEmpty()) {
-      OptionalLong offsets =
-          unread.isEmpty() && covered.isEmpty() && untracked().isEmpty() ? loss.lost() : none;
-      return unread.isEmpty() && loss.lost().equals(OptionalLong.of(0))
-          ? List.of()
-          : List.of(new Gone(none, none, offsets, unread));
-    }
-    List<Gone> gone = new ArrayList<>();
-    long from = impact.fromOffset().getAsLong();
-    long end = Math.max(remoteEnd, from + loss.lost().orElse(0) - loss.older());
-    for (Offsets part : covered) {
-      end = Math.max(end, part.to());
-    }
-    long to = impact.toOffset().orElse(end);
-    if (loss.older() > 0) {
-      gone.add(new Gone(none, none, OptionalLong.of(loss.older()), List.of()));
-    }
-    for (Offsets hole : new Offsets(from, to).without(covered)) {
-      gone.add(Gone.of(hole));
-    }
-    if (!unread.isEmpty()) {
-      gone.add(new Gone(OptionalLong.of(to), none, none, unread));
-    }
-    return gone;
   }
 
   /** The directory whose unrestored records lead up to this offset. */
@@ -528,6 +429,6 @@ final class PartitionLedger {
 
   /** Empty once a later salvage or restore has accounted for the records. */
   Optional<IncidentEvent.Untracked> untracked() {
-    return untracked.filter(any -> saved.isEmpty() && accounts.isEmpty());
+    return saved.isEmpty() && accounts.isEmpty() ? untracked : Optional.empty();
   }
 }

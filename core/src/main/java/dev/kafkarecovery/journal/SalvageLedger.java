@@ -161,14 +161,14 @@ public final class SalvageLedger {
 
   /** The events that give the same unfinished work of earlier incidents. */
   List<IncidentEvent> earlierEvents() {
-    return Stream.concat(
-            Stream.concat(
-                applications.events().stream(),
-                earlier.values().stream().flatMap(PartitionLedger::events)),
-            directories(earlier).stream()
-                .filter(dismissed::contains)
-                .map(path -> new IncidentEvent.Dismissed(Unfinished.RECORDS, path.toString())))
-        .toList();
+    List<IncidentEvent> events = new ArrayList<>(applications.events());
+    earlier.values().forEach(ledger -> ledger.events().forEach(events::add));
+    for (Path directory : directories(earlier)) {
+      if (dismissed.contains(directory)) {
+        events.add(new IncidentEvent.Dismissed(Unfinished.RECORDS, directory.toString()));
+      }
+    }
+    return List.copyOf(events);
   }
 
   private PartitionLedger open(TopicPartition id) {
@@ -203,18 +203,17 @@ public final class SalvageLedger {
 
   /** What a report cannot cover because it was not journalled. */
   List<String> unfinished() {
-    return Stream.concat(
-            collecting.stream()
-                .map(
-                    "the end of the salvage of broker %d, which was killed or is still running. Save its disk again"
-                        ::formatted),
-            partitions.values().stream()
-                .filter(ledger -> ledger.untracked().isPresent())
-                .limit(1)
-                .map(
-                    any ->
-                        "what a release before 0.3.0 saved and restored. A restore counts the records of its salvage directory"))
-        .toList();
+    List<String> unfinished = new ArrayList<>();
+    for (int broker : collecting) {
+      unfinished.add(
+          "the end of the salvage of broker %d, which was killed or is still running. Save its disk again"
+              .formatted(broker));
+    }
+    if (partitions.values().stream().anyMatch(ledger -> ledger.untracked().isPresent())) {
+      unfinished.add(
+          "what a release before 0.3.0 saved and restored. A restore counts the records of its salvage directory");
+    }
+    return List.copyOf(unfinished);
   }
 
   /** Every directory in which records of this incident were saved. */
@@ -247,7 +246,7 @@ public final class SalvageLedger {
     if (segments(id).isEmpty()) {
       return Optional.empty();
     }
-    return of(id).directoryBefore(offset).map(Path::of).filter(path -> !dismissed.contains(path));
+    return unlessDismissed(of(id).directoryBefore(offset));
   }
 
   /** The records of a partition that were restored to a topic since its last election. */
@@ -265,20 +264,14 @@ public final class SalvageLedger {
   /** How many records of this incident have each status, without those that are dismissed. */
   public Map<RecordStatus, Long> totals() {
     Map<RecordStatus, Long> totals = new EnumMap<>(RecordStatus.class);
-    partitions
-        .values()
-        .forEach(
-            ledger ->
-                ledger.statuses().stream()
-                    .filter(
-                        range ->
-                            dismissed.isEmpty()
-                                || ledger
-                                    .directoryOf(range)
-                                    .map(Path::of)
-                                    .filter(dismissed::contains)
-                                    .isEmpty())
-                    .forEach(range -> totals.merge(range.status(), range.records(), Long::sum)));
+    for (PartitionLedger ledger : partitions.values()) {
+      for (StatusRange range : ledger.statuses()) {
+        if (dismissed.isEmpty()
+            || ledger.directoryOf(range).map(Path::of).filter(dismissed::contains).isEmpty()) {
+          totals.merge(range.status(), range.records(), Long::sum);
+        }
+      }
+    }
     return totals;
   }
 
@@ -341,15 +334,12 @@ public final class SalvageLedger {
     // A parent that also holds an earlier incident would restore too much.
     siblings.keySet().removeIf(root -> !all.containsAll(Salvage.runFolders(root)));
     Map<Path, Map<TopicPartition, Long>> pending = new LinkedHashMap<>();
-    pending()
-        .forEach(
-            (directory, records) -> {
-              Map<TopicPartition, Long> sums =
-                  pending.computeIfAbsent(
-                      siblings.getOrDefault(root(directory), 0L) > 1 ? root(directory) : directory,
-                      any -> new TreeMap<>());
-              records.forEach((id, count) -> sums.merge(id, count, Long::sum));
-            });
+    for (var entry : pending().entrySet()) {
+      Path root = root(entry.getKey());
+      Path named = siblings.getOrDefault(root, 0L) > 1 ? root : entry.getKey();
+      Map<TopicPartition, Long> sums = pending.computeIfAbsent(named, any -> new TreeMap<>());
+      entry.getValue().forEach((id, count) -> sums.merge(id, count, Long::sum));
+    }
     Set<Path> first = new HashSet<>();
     for (TopicPartition id : tiered()) {
       of(id)
@@ -372,24 +362,24 @@ public final class SalvageLedger {
   private Map<Path, Map<TopicPartition, Long>> pending() {
     Map<Path, Map<TopicPartition, Long>> pending = new LinkedHashMap<>();
     for (Map<TopicPartition, PartitionLedger> ledgers : List.of(earlier, partitions)) {
-      ledgers.forEach(
-          (id, ledger) -> {
-            for (StatusRange range : ledger.statuses()) {
-              if (range.status() == RecordStatus.PENDING) {
-                ledger
-                    .directoryOf(range)
-                    .map(Path::of)
-                    .filter(directory -> !dismissed.contains(directory))
-                    .ifPresent(
-                        directory ->
-                            pending
-                                .computeIfAbsent(directory, any -> new TreeMap<>())
-                                .merge(id, range.records(), Long::sum));
-              }
-            }
-          });
+      for (var entry : ledgers.entrySet()) {
+        for (StatusRange range : entry.getValue().statuses()) {
+          if (range.status() != RecordStatus.PENDING) {
+            continue;
+          }
+          Optional<Path> directory = unlessDismissed(entry.getValue().directoryOf(range));
+          if (directory.isPresent()) {
+            var records = pending.computeIfAbsent(directory.get(), any -> new TreeMap<>());
+            records.merge(entry.getKey(), range.records(), Long::sum);
+          }
+        }
+      }
     }
     return pending;
+  }
+
+  private Optional<Path> unlessDismissed(Optional<String> directory) {
+    return directory.map(Path::of).filter(path -> !dismissed.contains(path));
   }
 
   private static Path root(Path directory) {
@@ -402,10 +392,7 @@ public final class SalvageLedger {
     PartitionLedger ledger = of(id);
     for (StatusRange range : ledger.statuses()) {
       if (range.status() == RecordStatus.APPLICATION_STATE) {
-        return ledger
-            .directoryOf(range)
-            .map(Path::of)
-            .filter(directory -> !dismissed.contains(directory));
+        return unlessDismissed(ledger.directoryOf(range));
       }
     }
     return Optional.empty();

@@ -64,7 +64,7 @@ record AssignmentRules(
     Map<Integer, Restriction> restricted = new HashMap<>(of(brokers).restricted);
     List<Integer> down = brokers.stream().filter(one -> !one.live()).map(Broker::id).toList();
     // Checked first, so that the probe leaves no denials in the authorizer's log.
-    if (!down.isEmpty() && new MetadataReader(broker, deadline).permits(AclOperation.CREATE)) {
+    if (!down.isEmpty() && new PermissionReader(broker, deadline).permits(AclOperation.CREATE)) {
       probe(broker, down, restricted, deadline);
     }
     var supported = versions.supportedFeatures().find(METADATA_VERSION);

@@ -72,7 +72,7 @@ final class HiddenTopics {
       var answers =
           brokers.askAll(
               seen.liveNodes(),
-              id -> broker -> new MetadataReader(broker, soon).topicsOnDisk(),
+              id -> broker -> new PermissionReader(broker, soon).topicsOnDisk(),
               soon);
       Set<String> unseen = new TreeSet<>();
       answers.values().forEach(answer -> answer.asOptional().ifPresent(unseen::addAll));
@@ -91,7 +91,8 @@ final class HiddenTopics {
               ? new ArrayList<>()
               : new ArrayList<>(
                   // The first question took all its time if a broker is not responding.
-                  brokers.askAny(broker -> new MetadataReader(broker, next).refused(named), next));
+                  brokers.askAny(
+                      broker -> new PermissionReader(broker, next).refused(named), next));
       if (refused.remove(NO_TOPIC) && refused.isEmpty()) {
         return gap("missing DESCRIBE permission on all topics, and not all brokers are up");
       }
@@ -131,7 +132,7 @@ final class HiddenTopics {
         && BrokerClient.await(
                 brokers.ask(
                     seen.source(),
-                    broker -> new MetadataReader(broker, soon).lacksAuthorizer(NO_TOPIC)),
+                    broker -> new PermissionReader(broker, soon).lacksAuthorizer(NO_TOPIC)),
                 soon)
             .asOptional()
             .orElse(false);

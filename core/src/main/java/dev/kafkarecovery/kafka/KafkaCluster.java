@@ -189,7 +189,7 @@ public final class KafkaCluster implements Cluster {
   public boolean deniesChanges(Duration timeLimit) throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
     return brokers.askAny(
-        broker -> !new MetadataReader(broker, deadline).permits(AclOperation.ALTER), deadline);
+        broker -> !new PermissionReader(broker, deadline).permits(AclOperation.ALTER), deadline);
   }
 
   @Override
@@ -207,7 +207,7 @@ public final class KafkaCluster implements Cluster {
             nodes,
             id ->
                 broker ->
-                    new ReplicaLogReader(broker, deadline)
+                    new ReplicaFetcher(broker, deadline)
                         .offsets(
                             byLeader.getOrDefault(id, List.of()),
                             ListOffsetsRequest.CONSUMER_REPLICA_ID,
@@ -292,7 +292,7 @@ public final class KafkaCluster implements Cluster {
             brokers.ask(
                 node,
                 connection ->
-                    new ReplicaLogReader(connection, deadline)
+                    new ReplicaFetcher(connection, deadline)
                         .chunk(partition, topicId, offset, maxBytes)),
             deadline)
         .flatMap(chunk -> chunk);

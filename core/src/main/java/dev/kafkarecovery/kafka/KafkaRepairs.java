@@ -184,7 +184,7 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
             nodes,
             id ->
                 broker ->
-                    new ReplicaLogReader(broker, deadline)
+                    new ReplicaFetcher(broker, deadline)
                         .offsets(
                             replicas.getOrDefault(id, List.of()),
                             RawRequests.DEBUGGING_REPLICA,

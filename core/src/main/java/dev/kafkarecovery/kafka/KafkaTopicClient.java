@@ -1,15 +1,11 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Answer;
-import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.LogChunk;
-import dev.kafkarecovery.cluster.Observed;
-import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicClient.Failure;
 import dev.kafkarecovery.cluster.TopicClient.TopicInfo;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.common.Deadline;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,15 +15,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.Node;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -38,14 +30,12 @@ import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
-import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.requests.AbstractRequest;
-import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
@@ -58,13 +48,11 @@ import org.apache.kafka.common.requests.InitProducerIdRequest;
 import org.apache.kafka.common.requests.InitProducerIdResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
-import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.MetadataResponse;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
 import org.apache.kafka.common.requests.ProduceRequest;
 import org.apache.kafka.common.requests.ProduceResponse;
-import org.jspecify.annotations.Nullable;
 
 /** A {@link TopicClient} with connections of its own, so that a quota delays nothing else. */
 final class KafkaTopicClient implements TopicClient {
@@ -74,24 +62,15 @@ final class KafkaTopicClient implements TopicClient {
   /** The last version of Fetch and of Produce that names topics. */
   private static final short BY_NAME = 12;
 
-  private record Route(Node leader, int leaderEpoch, Uuid topicId) {}
-
   private final ClientSettings settings;
-  private final BrokerClient brokers;
   private final Duration timeLimit;
-  private final Map<TopicPartition, Route> routes = new HashMap<>();
-
-  /** Each topic's ID when it was first seen, to notice that it was recreated. */
-  private final Map<String, Uuid> topicIds = new HashMap<>();
-
-  /** Until when a broker does not read from this client. */
-  private Deadline throttled = Deadline.after(Duration.ZERO);
+  private final LeaderRouter router;
 
   KafkaTopicClient(ClientSettings settings) {
     this.settings = settings;
-    brokers = new BrokerClient(settings);
     timeLimit =
         Duration.ofMillis(settings.config().getInt(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG));
+    router = new LeaderRouter(settings, timeLimit);
   }
 
   @Override
@@ -105,26 +84,27 @@ final class KafkaTopicClient implements TopicClient {
     Map<String, TopicInfo> found = new HashMap<>();
     Map<String, Map<String, String>> configs = configs(topics);
     boolean capped =
-        askAny(new ApiVersionsRequest.Builder(), ApiVersionsResponse.class)
+        router
+                .askAny(new ApiVersionsRequest.Builder(), ApiVersionsResponse.class)
                 .apiVersion(ApiKeys.FETCH.id)
                 .maxVersion()
             >= LeaderReader.CAPPING_FETCH;
-    for (var topic : metadata(topics).data().topics()) {
+    for (var topic : router.metadata(topics).data().topics()) {
       Errors error = Errors.forCode(topic.errorCode());
       if (error == Errors.UNKNOWN_TOPIC_OR_PARTITION
           || error == Errors.TOPIC_AUTHORIZATION_FAILED
           || error == Errors.INVALID_TOPIC_EXCEPTION) {
         continue;
       }
-      check(topic.errorCode(), null);
+      router.check(topic.errorCode(), null);
       int allowed = topic.topicAuthorizedOperations();
       List<String> denied = new ArrayList<>();
-      Stream.of(AclOperation.READ, AclOperation.WRITE)
-          .filter(
-              right ->
-                  allowed != MetadataResponse.AUTHORIZED_OPERATIONS_OMITTED
-                      && (allowed & (1 << right.code())) == 0)
-          .forEach(right -> denied.add(right.name()));
+      for (AclOperation right : List.of(AclOperation.READ, AclOperation.WRITE)) {
+        if (allowed != MetadataResponse.AUTHORIZED_OPERATIONS_OMITTED
+            && (allowed & (1 << right.code())) == 0) {
+          denied.add(right.name());
+        }
+      }
       if (!configs.containsKey(topic.name())) {
         denied.add(AclOperation.DESCRIBE_CONFIGS.name());
       }
@@ -134,20 +114,20 @@ final class KafkaTopicClient implements TopicClient {
               topic.topicId().toString(),
               topic.partitions().stream()
                   .sorted(Comparator.comparingInt(partition -> partition.partitionIndex()))
-                  .map(
-                      partition ->
-                          new PartitionInfo(
-                              partition.leaderId() < 0
-                                  ? OptionalInt.empty()
-                                  : OptionalInt.of(partition.leaderId()),
-                              partition.replicaNodes().size(),
-                              partition.isrNodes().size()))
+                  .map(KafkaTopicClient::partitionInfo)
                   .toList(),
               configs.getOrDefault(topic.name(), Map.of()),
               denied,
               capped));
     }
     return found;
+  }
+
+  private static PartitionInfo partitionInfo(MetadataResponsePartition partition) {
+    return new PartitionInfo(
+        MetadataReader.leader(partition),
+        partition.replicaNodes().size(),
+        partition.isrNodes().size());
   }
 
   private Map<String, Map<String, String>> configs(Set<String> topics) throws InterruptedException {
@@ -163,7 +143,8 @@ final class KafkaTopicClient implements TopicClient {
                         .setConfigurationKeys(null)));
     Map<String, Map<String, String>> configs = new HashMap<>();
     for (var topic :
-        askAny(new DescribeConfigsRequest.Builder(request), DescribeConfigsResponse.class)
+        router
+            .askAny(new DescribeConfigsRequest.Builder(request), DescribeConfigsResponse.class)
             .data()
             .results()) {
       if (topic.errorCode() == Errors.NONE.code()) {
@@ -175,50 +156,6 @@ final class KafkaTopicClient implements TopicClient {
       }
     }
     return configs;
-  }
-
-  private MetadataResponse metadata(Set<String> topics) throws InterruptedException {
-    MetadataResponse response =
-        askAny(
-            RawRequests.of(
-                new MetadataRequestData()
-                    .setTopics(MetadataRequest.convertToMetadataRequestTopic(topics))
-                    .setAllowAutoTopicCreation(false)
-                    .setIncludeTopicAuthorizedOperations(true)),
-            MetadataResponse.class);
-    brokers.live(List.copyOf(response.brokers()));
-    for (var topic : response.data().topics()) {
-      for (var partition : topic.partitions()) {
-        Node leader = response.brokersById().get(partition.leaderId());
-        if (leader != null) {
-          routes.put(
-              new TopicPartition(topic.name(), partition.partitionIndex()),
-              new Route(leader, partition.leaderEpoch(), topic.topicId()));
-        }
-      }
-    }
-    return response;
-  }
-
-  private Route route(TopicPartition partition) throws InterruptedException {
-    if (!routes.containsKey(partition)) {
-      metadata(Set.of(partition.topic()))
-          .data()
-          .topics()
-          .forEach(topic -> check(topic.errorCode(), null));
-    }
-    Route route = routes.get(partition);
-    if (route == null) {
-      throw new Failure(
-          Answer.Status.NOT_TAKEN, Errors.LEADER_NOT_AVAILABLE.name(), "it has no leader");
-    }
-    if (!topicIds
-        .computeIfAbsent(partition.topic(), name -> route.topicId())
-        .equals(route.topicId())) {
-      throw new Failure(
-          Answer.Status.REFUSED, Errors.INCONSISTENT_TOPIC_ID.name(), "its topic was recreated");
-    }
-    return route;
   }
 
   @Override
@@ -233,24 +170,19 @@ final class KafkaTopicClient implements TopicClient {
 
   /** The leader epoch keeps a deposed leader from answering. */
   private long offset(TopicPartition partition, long timestamp) throws InterruptedException {
-    ListOffsetsRequestData request =
+    var wanted =
+        new ListOffsetsPartition()
+            .setPartitionIndex(partition.partition())
+            .setCurrentLeaderEpoch(router.route(partition).leaderEpoch())
+            .setTimestamp(timestamp);
+    var topic = new ListOffsetsTopic().setName(partition.topic()).setPartitions(List.of(wanted));
+    var request =
         new ListOffsetsRequestData()
             .setReplicaId(RawRequests.DEBUGGING_REPLICA)
-            .setTopics(
-                List.of(
-                    new ListOffsetsTopic()
-                        .setName(partition.topic())
-                        .setPartitions(
-                            List.of(
-                                new ListOffsetsPartition()
-                                    .setPartitionIndex(partition.partition())
-                                    .setCurrentLeaderEpoch(route(partition).leaderEpoch())
-                                    .setTimestamp(timestamp)))));
-    var answer =
-        only(
-            only(ask(partition, RawRequests.of(request), ListOffsetsResponse.class).topics())
-                .partitions());
-    check(answer.errorCode(), null);
+            .setTopics(List.of(topic));
+    var response = router.ask(partition, RawRequests.of(request), ListOffsetsResponse.class);
+    var answer = only(only(response.topics()).partitions());
+    router.check(answer.errorCode(), null);
     return answer.offset();
   }
 
@@ -266,16 +198,10 @@ final class KafkaTopicClient implements TopicClient {
                     new OffsetForLeaderEpochRequestData.OffsetForLeaderPartition()
                         .setPartition(partition.partition())
                         .setLeaderEpoch(leaderEpoch))));
-    var answer =
-        only(
-            only(ask(
-                        partition,
-                        OffsetsForLeaderEpochRequest.Builder.forConsumer(topics),
-                        OffsetsForLeaderEpochResponse.class)
-                    .data()
-                    .topics())
-                .partitions());
-    check(answer.errorCode(), null);
+    var request = OffsetsForLeaderEpochRequest.Builder.forConsumer(topics);
+    var response = router.ask(partition, request, OffsetsForLeaderEpochResponse.class);
+    var answer = only(only(response.data().topics()).partitions());
+    router.check(answer.errorCode(), null);
     return answer.endOffset() < 0 ? OptionalLong.empty() : OptionalLong.of(answer.endOffset());
   }
 
@@ -286,25 +212,13 @@ final class KafkaTopicClient implements TopicClient {
     if (data.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()) {
       return new Fetched(ByteBuffer.allocate(0), logStart(partition), 0);
     }
-    check(data.errorCode(), null);
+    router.check(data.errorCode(), null);
     if (FetchResponse.recordsOrFail(data) instanceof MemoryRecords records
         && records.sizeInBytes() > 0) {
       return new Fetched(records.buffer(), data.logStartOffset(), data.highWatermark());
     }
     // Only a consumer is served from tiered storage, and only a replica above the high watermark.
-    Route route = route(partition);
-    Deadline deadline = deadline();
-    LogChunk chunk =
-        known(
-            route,
-            BrokerClient.await(
-                    brokers.ask(
-                        route.leader(),
-                        broker ->
-                            new ReplicaLogReader(broker, deadline)
-                                .chunk(partition, route.topicId().toString(), offset, FETCH_BYTES)),
-                    deadline)
-                .flatMap(answer -> answer));
+    LogChunk chunk = router.fetchAsReplica(partition, offset, FETCH_BYTES);
     if (chunk.startOffset() > offset) {
       throw new Failure(
           Answer.Status.NOT_TAKEN,
@@ -321,7 +235,7 @@ final class KafkaTopicClient implements TopicClient {
         consume(partition, offset, 1, IsolationLevel.READ_COMMITTED);
     Map<Long, Long> aborted = new HashMap<>();
     if (data.errorCode() != Errors.OFFSET_OUT_OF_RANGE.code()) {
-      check(data.errorCode(), null);
+      router.check(data.errorCode(), null);
       if (data.abortedTransactions() != null) {
         data.abortedTransactions().stream()
             .filter(transaction -> transaction.firstOffset() < offset)
@@ -335,7 +249,7 @@ final class KafkaTopicClient implements TopicClient {
   private FetchResponseData.PartitionData consume(
       TopicPartition partition, long offset, int maxBytes, IsolationLevel isolation)
       throws InterruptedException {
-    Route route = route(partition);
+    LeaderRouter.Route route = router.route(partition);
     FetchRequest.Builder request =
         FetchRequest.Builder.forConsumer(
                 BY_NAME,
@@ -352,8 +266,8 @@ final class KafkaTopicClient implements TopicClient {
                         Optional.of(route.leaderEpoch()))))
             .setMaxBytes(maxBytes)
             .isolationLevel(isolation);
-    FetchResponse response = ask(partition, request, FetchResponse.class);
-    check(response.data().errorCode(), null);
+    FetchResponse response = router.ask(partition, request, FetchResponse.class);
+    router.check(response.data().errorCode(), null);
     if (response.throttleTimeMs() > 0 && response.data().responses().isEmpty()) {
       throw new Failure(
           Answer.Status.NOT_TAKEN,
@@ -372,42 +286,28 @@ final class KafkaTopicClient implements TopicClient {
             new DescribeProducersRequestData.TopicRequest()
                 .setName(partition.topic())
                 .setPartitionIndexes(List.of(partition.partition())));
-    var answer =
-        only(
-            only(ask(
-                        partition,
-                        new DescribeProducersRequest.Builder(request),
-                        DescribeProducersResponse.class)
-                    .data()
-                    .topics())
-                .partitions());
-    check(answer.errorCode(), answer.errorMessage());
+    var builder = new DescribeProducersRequest.Builder(request);
+    var response = router.ask(partition, builder, DescribeProducersResponse.class);
+    var answer = only(only(response.data().topics()).partitions());
+    router.check(answer.errorCode(), answer.errorMessage());
     Map<Long, ProducerState> producers = new HashMap<>();
-    answer
-        .activeProducers()
-        .forEach(
-            state ->
-                producers.put(
-                    state.producerId(),
-                    new ProducerState(
-                        state.lastSequence(),
-                        state.currentTxnStartOffset() < 0
-                            ? OptionalLong.empty()
-                            : OptionalLong.of(state.currentTxnStartOffset()))));
+    for (var state : answer.activeProducers()) {
+      long start = state.currentTxnStartOffset();
+      OptionalLong openSince = start < 0 ? OptionalLong.empty() : OptionalLong.of(start);
+      producers.put(state.producerId(), new ProducerState(state.lastSequence(), openSince));
+    }
     return producers;
   }
 
   @Override
   public long newProducerId() throws InterruptedException {
-    var answer =
-        askAny(
-                new InitProducerIdRequest.Builder(
-                    new InitProducerIdRequestData()
-                        .setTransactionalId(null)
-                        .setTransactionTimeoutMs(Integer.MAX_VALUE)),
-                InitProducerIdResponse.class)
-            .data();
-    check(answer.errorCode(), null);
+    var request =
+        new InitProducerIdRequestData()
+            .setTransactionalId(null)
+            .setTransactionTimeoutMs(Integer.MAX_VALUE);
+    var builder = new InitProducerIdRequest.Builder(request);
+    var answer = router.askAny(builder, InitProducerIdResponse.class).data();
+    router.check(answer.errorCode(), null);
     return answer.producerId();
   }
 
@@ -426,81 +326,17 @@ final class KafkaTopicClient implements TopicClient {
                             .setIndex(partition.partition())
                             .setRecords(MemoryRecords.readableRecords(batch)))));
     ProduceResponse response =
-        ask(
+        router.ask(
             partition,
             new ProduceRequest.Builder(ApiKeys.PRODUCE.oldestVersion(), BY_NAME, request),
             ProduceResponse.class);
     var answer = only(only(response.data().responses()).partitionResponses());
-    check(
+    router.check(
         answer.errorCode(),
         answer.recordErrors().isEmpty()
             ? answer.errorMessage()
             : answer.recordErrors().get(0).batchIndexErrorMessage());
     return new Appended(answer.baseOffset(), Duration.ofMillis(response.throttleTimeMs()));
-  }
-
-  private Deadline deadline() {
-    return Deadline.after(timeLimit.plus(throttled.remaining()));
-  }
-
-  private <T extends AbstractResponse> T ask(
-      TopicPartition partition, AbstractRequest.Builder<?> request, Class<T> type)
-      throws InterruptedException {
-    Route route = route(partition);
-    Deadline deadline = deadline();
-    T response =
-        known(
-            route,
-            BrokerClient.await(
-                brokers.ask(route.leader(), broker -> broker.send(request, type, deadline)),
-                deadline));
-    throttled =
-        Deadline.after(
-            Duration.ofMillis(Math.max(throttled.remainingMs(), response.throttleTimeMs())));
-    return response;
-  }
-
-  private <T extends AbstractResponse> T askAny(AbstractRequest.Builder<?> request, Class<T> type)
-      throws InterruptedException {
-    Deadline deadline = deadline();
-    try {
-      return brokers.askAny(broker -> broker.send(request, type, deadline), deadline);
-    } catch (ClusterException e) {
-      throw new Failure(
-          e.kind() == ClusterException.Kind.CONNECTION
-              ? Answer.Status.UNKNOWN
-              : Answer.Status.REFUSED,
-          Errors.NETWORK_EXCEPTION.name(),
-          String.valueOf(e.getMessage()));
-    }
-  }
-
-  private <T> T known(Route route, Observed<T> answer) {
-    if (answer instanceof Observed.Known<T> known) {
-      return known.value();
-    }
-    routes.clear();
-    Observed.Unknown<T> why = answer.why().orElseThrow();
-    throw new Failure(
-        why.reason() == Reason.NOT_AUTHORIZED || why.reason() == Reason.UNSUPPORTED
-            ? Answer.Status.REFUSED
-            : Answer.Status.UNKNOWN,
-        Errors.NETWORK_EXCEPTION.name(),
-        "broker %d: %s"
-            .formatted(route.leader().id(), why.detail().isEmpty() ? why.reason() : why.detail()));
-  }
-
-  private void check(short code, @Nullable String message) {
-    Errors error = Errors.forCode(code);
-    if (error != Errors.NONE) {
-      routes.clear();
-      throw new Failure(
-          ErrorCodes.ofBroker(
-              error,
-              "the broker returned "
-                  + error.name()
-                  + (message == null || message.isEmpty() ? "" : " (%s)".formatted(message))));
-    }
   }
 
   private static <T> T only(Collection<T> answers) {
@@ -515,6 +351,6 @@ final class KafkaTopicClient implements TopicClient {
 
   @Override
   public void close() {
-    brokers.close();
+    router.close();
   }
 }

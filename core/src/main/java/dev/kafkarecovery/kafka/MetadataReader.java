@@ -26,12 +26,8 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.acl.AccessControlEntryFilter;
-import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
-import org.apache.kafka.common.message.DescribeLogDirsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsRequestData.TopicRequest;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
@@ -42,17 +38,9 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.DescribeAclsRequest;
-import org.apache.kafka.common.requests.DescribeAclsResponse;
-import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeClusterResponse;
-import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 import org.apache.kafka.common.requests.DescribeTopicPartitionsResponse;
 import org.apache.kafka.common.requests.MetadataResponse;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePatternFilter;
-import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.utils.Utils;
 
 /** Reads from one broker what the cluster's metadata says of brokers, partitions and topics. */
 final class MetadataReader {
@@ -101,7 +89,7 @@ final class MetadataReader {
     Broker.State absent = described.isKnown() ? Broker.State.NOT_REGISTERED : Broker.State.NOT_LIVE;
     List<Found> found = found(metadata, targets);
     Observed<Map<TopicPartition, DescribeTopicPartitionsResponsePartition>> eligible =
-        eligible(topics(found.stream().map(Found::id).toList()));
+        ifSupported(() -> eligible(topics(found.stream().map(Found::id).toList())));
     // Before Kafka 4.0, only its replicas show that a broker is down.
     boolean onlyBrokers = targets.listed().filter(Set::isEmpty).isPresent();
     MetadataResponseData assigned =
@@ -120,13 +108,11 @@ final class MetadataReader {
     }
     partitions.sort(Comparator.comparing(PartitionState::id));
     List<MissingEvidence> gaps = new ArrayList<>();
-    metadata.topics().stream()
-        .filter(topic -> topic.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code())
-        .forEach(
-            topic ->
-                gaps.add(
-                    new MissingEvidence(
-                        MissingEvidence.Kind.TOPIC, String.valueOf(topic.name()), "")));
+    for (MetadataResponseTopic topic : metadata.topics()) {
+      if (topic.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code()) {
+        gaps.add(new MissingEvidence(MissingEvidence.Kind.TOPIC, String.valueOf(topic.name()), ""));
+      }
+    }
     return new ClusterMetadata(
         String.valueOf(metadata.clusterId()),
         metadata.controllerId(),
@@ -142,17 +128,15 @@ final class MetadataReader {
   }
 
   private static List<TopicPartition> ledBy(MetadataResponseData metadata, int leader) {
-    return metadata.topics().stream()
-        .flatMap(
-            topic ->
-                topic.partitions().stream()
-                    .filter(partition -> partition.leaderId() == leader)
-                    .map(
-                        partition ->
-                            new TopicPartition(
-                                String.valueOf(topic.name()), partition.partitionIndex())))
-        .sorted()
-        .toList();
+    List<TopicPartition> led = new ArrayList<>();
+    for (MetadataResponseTopic topic : metadata.topics()) {
+      for (MetadataResponsePartition partition : topic.partitions()) {
+        if (partition.leaderId() == leader) {
+          led.add(new TopicPartition(String.valueOf(topic.name()), partition.partitionIndex()));
+        }
+      }
+    }
+    return led.stream().sorted().toList();
   }
 
   /** The leader epoch of every partition without a leader. */
@@ -173,21 +157,6 @@ final class MetadataReader {
       }
     }
     return assigned;
-  }
-
-  /** Whether this user has a permission on the cluster. */
-  boolean permits(AclOperation operation) throws BrokerException, InterruptedException {
-    DescribeClusterRequestData request =
-        new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true);
-    int allowed =
-        broker
-            .send(
-                new DescribeClusterRequest.Builder(request),
-                DescribeClusterResponse.class,
-                deadline)
-            .data()
-            .clusterAuthorizedOperations();
-    return Utils.from32BitField(allowed).contains(operation.code());
   }
 
   /** Who leads these partitions. */
@@ -238,7 +207,7 @@ final class MetadataReader {
     return found;
   }
 
-  private static OptionalInt leader(MetadataResponsePartition partition) {
+  static OptionalInt leader(MetadataResponsePartition partition) {
     return partition.leaderId() < 0 ? OptionalInt.empty() : OptionalInt.of(partition.leaderId());
   }
 
@@ -305,41 +274,40 @@ final class MetadataReader {
     return brokers;
   }
 
-  /** The partitions of these topics with their ELR (KIP-966); unknown on clusters without it. */
-  private Observed<Map<TopicPartition, DescribeTopicPartitionsResponsePartition>> eligible(
-      Set<String> topics) throws BrokerException, InterruptedException {
-    return ifSupported(
-        () -> {
-          Map<TopicPartition, DescribeTopicPartitionsResponsePartition> all = new HashMap<>();
-          List<TopicRequest> open = new ArrayList<>();
-          topics.forEach(name -> open.add(new TopicRequest().setName(name)));
-          DescribeTopicPartitionsRequestData request =
-              new DescribeTopicPartitionsRequestData().setTopics(open);
-          while (!open.isEmpty()) {
-            DescribeTopicPartitionsResponseData data =
-                broker
-                    .send(RawRequests.of(request), DescribeTopicPartitionsResponse.class, deadline)
-                    .data();
-            for (var topic : data.topics()) {
-              String name = String.valueOf(topic.name());
-              topic
-                  .partitions()
-                  .forEach(
-                      partition ->
-                          all.put(new TopicPartition(name, partition.partitionIndex()), partition));
-            }
-            DescribeTopicPartitionsResponseData.Cursor next = data.nextCursor();
-            if (next == null) {
-              break;
-            }
-            request.setCursor(
-                new DescribeTopicPartitionsRequestData.Cursor()
-                    .setTopicName(next.topicName())
-                    .setPartitionIndex(next.partitionIndex()));
-            open.removeIf(topic -> topic.name().compareTo(next.topicName()) < 0);
-          }
-          return all;
-        });
+  /**
+   * The partitions of these topics with their ELR (KIP-966), which older clusters do not support.
+   */
+  private Map<TopicPartition, DescribeTopicPartitionsResponsePartition> eligible(Set<String> topics)
+      throws BrokerException, InterruptedException {
+    Map<TopicPartition, DescribeTopicPartitionsResponsePartition> all = new HashMap<>();
+    List<TopicRequest> open = new ArrayList<>();
+    topics.forEach(name -> open.add(new TopicRequest().setName(name)));
+    DescribeTopicPartitionsRequestData request =
+        new DescribeTopicPartitionsRequestData().setTopics(open);
+    while (!open.isEmpty()) {
+      DescribeTopicPartitionsResponseData data =
+          broker
+              .send(RawRequests.of(request), DescribeTopicPartitionsResponse.class, deadline)
+              .data();
+      for (var topic : data.topics()) {
+        String name = String.valueOf(topic.name());
+        topic
+            .partitions()
+            .forEach(
+                partition ->
+                    all.put(new TopicPartition(name, partition.partitionIndex()), partition));
+      }
+      DescribeTopicPartitionsResponseData.Cursor next = data.nextCursor();
+      if (next == null) {
+        break;
+      }
+      request.setCursor(
+          new DescribeTopicPartitionsRequestData.Cursor()
+              .setTopicName(next.topicName())
+              .setPartitionIndex(next.partitionIndex()));
+      open.removeIf(topic -> topic.name().compareTo(next.topicName()) < 0);
+    }
+    return all;
   }
 
   private static PartitionState partition(
@@ -387,46 +355,5 @@ final class MetadataReader {
               Observed.unknown(Reason.NOT_LIVE, "");
         };
     return new Replica(id, state, log);
-  }
-
-  /** Whether this broker says that it has no authorizer, when asked for a topic's ACLs. */
-  boolean lacksAuthorizer(String topic) throws BrokerException, InterruptedException {
-    var filter =
-        new AclBindingFilter(
-            new ResourcePatternFilter(ResourceType.TOPIC, topic, PatternType.LITERAL),
-            AccessControlEntryFilter.ANY);
-    return broker
-        .send(new DescribeAclsRequest.Builder(filter), DescribeAclsResponse.class, deadline)
-        .error()
-        .is(Errors.SECURITY_DISABLED);
-  }
-
-  /** The topics of the replicas in this broker's log directories. */
-  Set<String> topicsOnDisk() throws BrokerException, InterruptedException {
-    var logs =
-        broker
-            .send(
-                RawRequests.of(new DescribeLogDirsRequestData().setTopics(null)),
-                DescribeLogDirsResponse.class,
-                deadline)
-            .data();
-    if (logs.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()
-        || logs.results().isEmpty()) {
-      throw new BrokerException(
-          Reason.NOT_AUTHORIZED, "missing DESCRIBE permission on the cluster");
-    }
-    return logs.results().stream()
-        .flatMap(dir -> dir.topics().stream())
-        .map(topic -> topic.name())
-        .collect(Collectors.toCollection(TreeSet::new));
-  }
-
-  /** Those of these topics that the user may not describe. */
-  List<String> refused(Set<String> topics) throws BrokerException, InterruptedException {
-    return metadata(Optional.of(topics)).topics().stream()
-        .filter(topic -> topic.errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code())
-        .map(topic -> String.valueOf(topic.name()))
-        .sorted()
-        .toList();
   }
 }

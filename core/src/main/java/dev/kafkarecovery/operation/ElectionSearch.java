@@ -7,27 +7,21 @@ import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.ElectionTraces.Elected;
 import dev.kafkarecovery.cluster.ElectionTraces.Searched;
-import dev.kafkarecovery.cluster.ElectionTraces.Source;
 import dev.kafkarecovery.cluster.ElectionTraces.Time;
 import dev.kafkarecovery.cluster.ElectionTraces.Truncated;
-import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.PartitionHealth;
-import dev.kafkarecovery.cluster.PartitionState;
-import dev.kafkarecovery.cluster.Replica;
-import dev.kafkarecovery.cluster.ReplicaLog;
-import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.SavedRanges;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
+import dev.kafkarecovery.operation.DivergentTails.Compared;
 import dev.kafkarecovery.plan.ExternalElection;
 import dev.kafkarecovery.plan.ExternalElection.Tail;
 import dev.kafkarecovery.plan.ExternalElections;
-import dev.kafkarecovery.plan.Truncation;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.store.FileException;
 import java.time.Duration;
@@ -39,7 +33,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -50,8 +43,6 @@ import java.util.function.Consumer;
  * changes the cluster. Thread-safe.
  */
 public final class ElectionSearch {
-
-  private static final Duration COMPARISON = Duration.ofSeconds(30);
 
   /**
    * A day less than the journalled elections are kept, so that none of those is taken for
@@ -67,12 +58,6 @@ public final class ElectionSearch {
    */
   public record Result(
       IncidentHistory history, List<Searched> searched, List<TopicPartition> unanswered) {}
-
-  /** A disk's log, and where it leaves the leader's. */
-  private record Compared(int broker, ReplicaLog log, long from, boolean intact) {}
-
-  /** The disks of one partition, as compared in this leader epoch. */
-  private record Comparison(int leaderEpoch, Set<Integer> brokers, List<Compared> logs) {}
 
   /** The partitions of which one search has a trace. */
   private record Traced(
@@ -97,11 +82,12 @@ public final class ElectionSearch {
 
   private final RecoveryContext context;
   private final ElectionSources sources;
-  private final Map<TopicPartition, Comparison> comparisons = new HashMap<>();
+  private final DivergentTails tails;
 
   ElectionSearch(RecoveryContext context, ElectionSources sources) {
     this.context = context;
     this.sources = sources;
+    tails = new DivergentTails(context, sources);
   }
 
   /**
@@ -115,33 +101,7 @@ public final class ElectionSearch {
    * Takes a snapshot that has the logs of the supplied disks, so that they are not compared again.
    */
   public synchronized void take(ClusterSnapshot snapshot) {
-    Set<Integer> supplied = sources.onDisks().keySet();
-    for (PartitionState partition : snapshot.partitions()) {
-      Optional<ReplicaLog> leader = partition.log(partition.leader().orElse(-1));
-      if (leader.isEmpty()) {
-        continue;
-      }
-      Set<Integer> brokers = new HashSet<>(supplied);
-      List<Compared> logs = new ArrayList<>();
-      for (Replica replica : partition.replicas()) {
-        if (replica.silent()) {
-          brokers.remove(replica.broker());
-        }
-        Optional<ReplicaLog> log = replica.log().asOptional().filter(any -> replica.onDisk());
-        if (log.isPresent() && log.get().lastEpoch() < partition.leaderEpoch()) {
-          Truncation.divergence(leader.get(), log.get())
-              .ifPresent(
-                  from ->
-                      logs.add(
-                          new Compared(
-                              replica.broker(),
-                              log.get(),
-                              Math.max(from, log.get().startOffset()),
-                              replica.state() == Replica.State.ON_DISK)));
-        }
-      }
-      comparisons.put(partition.id(), new Comparison(partition.leaderEpoch(), brokers, logs));
-    }
+    tails.take(snapshot);
   }
 
   /**
@@ -163,8 +123,8 @@ public final class ElectionSearch {
     Set<TopicPartition> recorded = takeRecords(traced, traces.elections(), now);
 
     List<Searched> searched = new ArrayList<>(traces.searched());
-    searched.addAll(compareDisks(health, recorded, differing));
-    Map<TopicPartition, List<Compared>> disks = disks(health, recorded);
+    searched.addAll(tails.compareDisks(health, recorded, differing));
+    Map<TopicPartition, List<Compared>> disks = tails.disks(health, recorded);
     List<Truncated> truncations =
         traces.truncations().stream().filter(truncation -> recent(truncation.at(), now)).toList();
 
@@ -184,11 +144,10 @@ public final class ElectionSearch {
         (id, logs) -> {
           LeaderLog leader = leaders.get(id);
           if (leader != null) {
-            logs.forEach(
-                disk ->
-                    traced
-                        .of(id)
-                        .add(tail(id, disk, logs, leader), sources.lastUsed(disk.broker())));
+            for (Compared disk : logs) {
+              Tail tail = tails.tail(id, disk, logs, leader);
+              traced.of(id).add(tail, sources.lastUsed(disk.broker()));
+            }
           }
         });
     addSalvaged(traced, recorded);
@@ -272,95 +231,6 @@ public final class ElectionSearch {
     if (epoch >= 0) {
       wanted.add(epoch);
     }
-  }
-
-  /** Compares the logs that may tell something and were not compared under their present leader. */
-  private List<Searched> compareDisks(
-      ClusterHealth health,
-      Set<TopicPartition> recorded,
-      Map<Integer, Set<TopicPartition>> differing)
-      throws InterruptedException {
-    List<Searched> searched = new ArrayList<>();
-    Set<TopicPartition> wanted = new HashSet<>();
-    for (Map.Entry<Integer, Set<TopicPartition>> disk : sources.onDisks().entrySet()) {
-      int broker = disk.getKey();
-      if (health.liveBrokers().contains(broker)) {
-        continue;
-      }
-      searched.add(new Searched(Source.DISK, broker, Optional.empty(), Optional.empty(), ""));
-      Set<TopicPartition> tails = differing.getOrDefault(broker, disk.getValue());
-      for (TopicPartition id : disk.getValue()) {
-        Optional<PartitionHealth> partition =
-            health
-                .partition(id)
-                .filter(one -> !one.offline() && (recorded.contains(id) || tails.contains(id)));
-        if (partition.isPresent() && !compared(partition.get(), broker)) {
-          wanted.add(id);
-        }
-      }
-    }
-    if (!wanted.isEmpty()) {
-      take(context.cluster().snapshot(Targets.of(wanted), COMPARISON));
-    }
-    return searched;
-  }
-
-  private boolean compared(PartitionHealth partition, int broker) {
-    Comparison last = comparisons.get(partition.id());
-    return last != null
-        && last.leaderEpoch() == partition.leaderEpoch()
-        && last.brokers().contains(broker);
-  }
-
-  /** A log without a tail matters only where an election is known. */
-  private Map<TopicPartition, List<Compared>> disks(
-      ClusterHealth health, Set<TopicPartition> recorded) {
-    Map<TopicPartition, List<Compared>> disks = new HashMap<>();
-    comparisons.forEach(
-        (id, comparison) -> {
-          boolean current =
-              health
-                  .partition(id)
-                  .filter(partition -> partition.leaderEpoch() == comparison.leaderEpoch())
-                  .isPresent();
-          boolean anyTail =
-              comparison.logs().stream().anyMatch(disk -> disk.from() < disk.log().endOffset());
-          if (current && (anyTail || recorded.contains(id))) {
-            disks.put(id, comparison.logs());
-          }
-        });
-    return disks;
-  }
-
-  private Tail tail(TopicPartition id, Compared disk, List<Compared> others, LeaderLog leader) {
-    ReplicaLog log = disk.log();
-    long from = Math.min(disk.from(), log.endOffset());
-    long leaderEnd = leader.endOf(log.lastEpoch()).map(EpochEnd::endOffset).orElse(from);
-    OptionalInt droppedBefore = OptionalInt.empty();
-    for (Compared other : others) {
-      long shared = Truncation.divergence(other.log(), log).orElse(log.endOffset());
-      boolean bothHaveTails = from < log.endOffset() && other.from() < other.log().endOffset();
-      // What it shares with a newer disk is a part of that one's tail.
-      if (bothHaveTails && other.log().lastEpoch() > log.lastEpoch() && shared < log.endOffset()) {
-        from = Math.max(from, shared);
-        droppedBefore =
-            OptionalInt.of(
-                Math.min(other.log().lastEpoch(), droppedBefore.orElse(Integer.MAX_VALUE)));
-      }
-    }
-    long committed =
-        Math.min(log.endOffset(), sources.checkpointedHighWatermark(disk.broker(), id).orElse(0));
-    return new Tail(
-        disk.broker(),
-        Source.DISK,
-        log.lastEpoch(),
-        leaderEnd,
-        from,
-        log.endOffset(),
-        Math.max(from, committed),
-        disk.intact(),
-        log.sparse().isPresent(),
-        droppedBefore);
   }
 
   private static void addSalvaged(Traced traced, Set<TopicPartition> recorded) {

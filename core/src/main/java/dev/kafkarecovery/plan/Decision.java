@@ -178,7 +178,7 @@ public record Decision(
 
   /** The brokers that were in sync and have lost records. */
   public List<Integer> lostRecords() {
-    return partition.brokers(replica -> DataLoss.lostRecords(partition, replica));
+    return partition.brokers(replica -> UncertainReplicas.lostRecords(partition, replica));
   }
 
   /** The stopped brokers whose disks hold records that the recommended leader lacks. */
@@ -207,7 +207,7 @@ public record Decision(
     if (!awaited && KeepDown.of(List.of(partition), Set.of()).containsKey(broker)) {
       return OfflineCase.Recommendation.KEEP_DOWN_AND_ELECT;
     }
-    if (DataLoss.lostRecords(partition, replica)) {
+    if (UncertainReplicas.lostRecords(partition, replica)) {
       return OfflineCase.Recommendation.INSPECT;
     }
     if (keepDown.contains(broker)) {

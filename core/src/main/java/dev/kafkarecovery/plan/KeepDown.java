@@ -94,7 +94,7 @@ public final class KeepDown {
 
   /** Whether a replica that was in sync lost records, or has a log that Kafka would set aside. */
   public static boolean returnsWithLess(PartitionState partition, Replica replica) {
-    return DataLoss.lostRecords(partition, replica)
+    return UncertainReplicas.lostRecords(partition, replica)
         || (replica.storage().flatMap(Replica.Storage::notLoadable).isPresent()
             && partition.lastInSync().contains(replica.broker()));
   }
@@ -114,7 +114,7 @@ public final class KeepDown {
                 last ->
                     last.log()
                         .asOptional()
-                        .filter(log -> DataLoss.lacksCommitted(partition, log))
+                        .filter(log -> UncertainReplicas.lacksCommitted(partition, log))
                         .isPresent())
             .map(Replica::broker);
   }

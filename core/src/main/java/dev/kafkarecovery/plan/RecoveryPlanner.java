@@ -110,7 +110,9 @@ public record RecoveryPlanner(
         partition.assignment().stream().filter(id -> !declaredLost.contains(id)).sorted().toList();
     List<Integer> whole =
         left.stream()
-            .filter(id -> !DataLoss.lostRecords(partition, partition.replica(id).orElseThrow()))
+            .filter(
+                id ->
+                    !UncertainReplicas.lostRecords(partition, partition.replica(id).orElseThrow()))
             .toList();
     return whole.isEmpty() ? left : whole;
   }
@@ -131,7 +133,9 @@ public record RecoveryPlanner(
             broker ->
                 partition
                     .replica(broker)
-                    .filter(replica -> replica.online() || DataLoss.lostRecords(partition, replica))
+                    .filter(
+                        replica ->
+                            replica.online() || UncertainReplicas.lostRecords(partition, replica))
                     .isEmpty())
         .sorted()
         .toList();

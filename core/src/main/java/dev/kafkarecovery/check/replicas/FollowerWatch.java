@@ -107,6 +107,7 @@ final class FollowerWatch {
     }
     for (PartitionHealth partition : health.partitions().values()) {
       history
+          .reassignments()
           .recreating(partition)
           .ifPresent(begun -> stalled.add(removed(partition, begun.broker())));
     }
@@ -174,7 +175,8 @@ final class FollowerWatch {
       }
       List<Integer> brokers = new ArrayList<>(partition.outOfSync());
       // A move of this tool has its own progress, and a finding as long as a replica is offline.
-      boolean ownMove = history.move(partition.id()).isPresent() && !partition.down().isEmpty();
+      boolean ownMove =
+          history.reassignments().move(partition.id()).isPresent() && !partition.down().isEmpty();
       List<Integer> adding = partition.reassignment().adding();
       for (int broker : adding) {
         if (!ownMove && !partition.isr().contains(broker) && !partition.down().contains(broker)) {

@@ -62,8 +62,8 @@ final class HighWatermarks {
       PartitionHealth now = health.partitions().get(id);
       if (now == null || !now.served() || now.belowMinIsr()) {
         run.remember(planned(id).skipped("it does not take writes: check again"));
-      } else if (history.swap(now).isPresent() || now.watermarkStuck()) {
-        open.put(id, history.swap(now).orElse(new Swapping(id, now.replicas())));
+      } else if (history.reassignments().swap(now).isPresent() || now.watermarkStuck()) {
+        open.put(id, history.reassignments().swap(now).orElse(new Swapping(id, now.replicas())));
       } else if (now.service() == Service.STALLED) {
         run.remember(planned(id).skipped("its replicas changed since the review: check again"));
       } else {

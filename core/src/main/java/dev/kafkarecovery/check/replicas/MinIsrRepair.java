@@ -111,7 +111,7 @@ public final class MinIsrRepair implements Repair {
                 topics.test(partition.id().topic())
                     && (!partition.belowMinIsr() || lowered.containsKey(partition.id().topic()))
                     && (partition.watermarkStuck()
-                        || findings.history().swap(partition).isPresent()))
+                        || findings.history().reassignments().swap(partition).isPresent()))
         .forEach(partition -> behind.add(partition.id()));
     behind.forEach(id -> changes.add(HighWatermarks.planned(id)));
   }

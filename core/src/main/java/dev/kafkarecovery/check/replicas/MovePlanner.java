@@ -116,7 +116,7 @@ public final class MovePlanner {
   }
 
   private void take(PartitionHealth partition, RepairHistory history) {
-    Optional<RepairEvent.Moving> journalled = history.move(partition.id());
+    Optional<RepairEvent.Moving> journalled = history.reassignments().move(partition.id());
     if (partition.down().isEmpty() && journalled.isEmpty()) {
       return;
     }
@@ -142,7 +142,7 @@ public final class MovePlanner {
     if (journalled
             .filter(move -> ReplicaMove.partlySent(partition, move.from(), move.to()))
             .isPresent()
-        && history.partlySent(partition).isEmpty()
+        && history.reassignments().partlySent(partition).isEmpty()
         && partition.reassignment().inFlight()
         && Collections.disjoint(from, partition.down())) {
       // The broker that held a place has returned, so the first step is all that is needed.
@@ -151,7 +151,10 @@ public final class MovePlanner {
       return;
     }
     Optional<RepairEvent.Moving> begun =
-        history.partlySent(partition).filter(move -> move.to().stream().noneMatch(lost));
+        history
+            .reassignments()
+            .partlySent(partition)
+            .filter(move -> move.to().stream().noneMatch(lost));
     if (begun.isPresent() && continued(partition, begun.get(), size)) {
       return;
     }

@@ -92,6 +92,7 @@ public final class RecreateRepair implements Repair {
       RepairEvent.Recreating event =
           found
               .history()
+              .reassignments()
               .recreating(partition)
               .orElse(
                   new RepairEvent.Recreating(follower.id(), follower.broker(), partition.target()));

@@ -99,7 +99,7 @@ public final class ReplicaCheck implements Check {
   public void run(CheckInput evidence, FindingList found) throws InterruptedException {
     ClusterHealth health = evidence.health();
     RepairHistory history = evidence.history();
-    found.journal(history.endedMoves(health));
+    found.journal(history.reassignments().endedMoves(health));
     found.journal(history.endedRecreations(health));
     List<StalledFollower> stalled = followers.sample(health, history, found);
     Map<TopicPartition, List<StalledFollower>> byPartition =
@@ -167,7 +167,7 @@ public final class ReplicaCheck implements Check {
   }
 
   private static boolean isSwapped(PartitionHealth partition, RepairHistory history) {
-    Optional<RepairEvent.Swapping> swap = history.swap(partition);
+    Optional<RepairEvent.Swapping> swap = history.reassignments().swap(partition);
     return swap.isPresent() && swap.get().swapped().equals(partition.replicas());
   }
 
@@ -185,6 +185,9 @@ public final class ReplicaCheck implements Check {
     boolean meetsCorruptBatch =
         affected.stalled().stream()
             .anyMatch(follower -> follower.adding() && follower.batch().isPresent());
-    return lagging || copiesAgain || meetsCorruptBatch || history.recreating(partition).isPresent();
+    return lagging
+        || copiesAgain
+        || meetsCorruptBatch
+        || history.reassignments().recreating(partition).isPresent();
   }
 }

@@ -114,9 +114,14 @@ final class ReplicaSteps {
   }
 
   private boolean inOwnMove(PartitionHealth partition) {
-    boolean sent = leavesDownBrokers(partition) && history.move(partition.id()).isPresent();
+    boolean sent =
+        leavesDownBrokers(partition) && history.reassignments().move(partition.id()).isPresent();
     return sent
-        || history.partlySent(partition).filter(move -> live.containsAll(move.to())).isPresent();
+        || history
+            .reassignments()
+            .partlySent(partition)
+            .filter(move -> live.containsAll(move.to()))
+            .isPresent();
   }
 
   private static boolean leavesDownBrokers(PartitionHealth partition) {

@@ -113,8 +113,8 @@ public final class TemporarySettings {
 
   /** KRaft lists only the replicas of a move's last step as being added, so the journal decides. */
   private static boolean copying(PartitionHealth partition, RepairHistory history) {
-    return history.partlySent(partition).isPresent()
-        || history.move(partition.id()).stream()
+    return history.reassignments().partlySent(partition).isPresent()
+        || history.reassignments().move(partition.id()).stream()
             .flatMap(move -> move.to().stream().filter(id -> !move.from().contains(id)))
             .anyMatch(id -> partition.replicas().contains(id) && !partition.isr().contains(id));
   }

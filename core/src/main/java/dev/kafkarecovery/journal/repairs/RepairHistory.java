@@ -71,21 +71,14 @@ public final class RepairHistory {
 
   private final Map<TopicPartition, List<Election>> elections = new HashMap<>();
   private final ExternalElectionLedger external = new ExternalElectionLedger();
+  private final ReassignmentLedger reassignments = new ReassignmentLedger();
   private final Map<CommitKey, CommitSeen> commits = new LinkedHashMap<>();
   private final Map<CommitKey, GroupCommit> kept = new HashMap<>();
   private final Set<String> abandoned = new HashSet<>();
-
-  private final Set<TopicPartition> earlierMoves = new HashSet<>();
   private final Set<String> accepted = new HashSet<>();
   private final Map<SettingKey, Setting> settings = new LinkedHashMap<>();
-  private final Map<TopicPartition, Moving> moves = new HashMap<>();
   private final Map<List<Object>, Entry> results = new LinkedHashMap<>();
-  private final Map<TopicPartition, RepairEvent.Swapping> swaps = new HashMap<>();
   private final Map<TopicPartition, Set<String>> storedGroups = new HashMap<>();
-  private final Map<TopicPartition, RepairEvent.Recreating> recreations = new HashMap<>();
-
-  /** Finished recreations. A check that read the cluster before the journal can still see them. */
-  private final Map<TopicPartition, List<Integer>> reduced = new HashMap<>();
 
   private final List<LastCheck> checks = new ArrayList<>();
 
@@ -93,6 +86,7 @@ public final class RepairHistory {
 
   public void take(RepairEvent event, Instant at, String by) {
     affected.take(event);
+    reassignments.take(event);
     if (event instanceof RepairEvent.Diverged diverged) {
       List<Election> known =
           elections.computeIfAbsent(diverged.divergence().id(), any -> new ArrayList<>(1));
@@ -135,24 +129,11 @@ public final class RepairHistory {
     } else if (event instanceof RepairEvent.SettingClosed closed) {
       settings.remove(closed.key());
     } else if (event instanceof Moving moving) {
-      moves.put(moving.id(), moving);
-      earlierMoves.remove(moving.id());
-      reduced.remove(moving.id());
-
       report(
           ReplicaMove.planned(moving.id(), moving.from(), moving.to())
               .as(RepairResult.Status.UNVERIFIED, ""),
           at,
           by);
-    } else if (event instanceof RepairEvent.MoveClosed closed) {
-      moves.remove(closed.id());
-    } else if (event instanceof RepairEvent.Readded readded) {
-      Optional.ofNullable(recreations.remove(readded.id()))
-          .ifPresent(done -> reduced.put(readded.id(), done.without()));
-    } else if (event instanceof RepairEvent.Recreating recreating) {
-      recreations.put(recreating.id(), recreating);
-    } else if (event instanceof RepairEvent.Swapping swap) {
-      swaps.put(swap.id(), swap);
     } else if (event instanceof RepairEvent.Reported reported) {
       report(reported.result(), at, by);
     } else if (event instanceof RepairEvent.Checked checked) {
@@ -169,12 +150,8 @@ public final class RepairHistory {
             result.status() == RepairResult.Status.NOT_NEEDED && old.result().sent()
                 ? new Entry(old.at(), old.by(), result.done())
                 : next);
-    if (result.what() instanceof RepairChange.Move move && result.success()) {
-      moves.remove(move.id());
-    } else if (result.what() instanceof RepairChange.Advance advance
-        && result.status() != RepairResult.Status.UNVERIFIED) {
-      swaps.remove(advance.id());
-    } else if (result.what() instanceof RepairChange.Abandon abandon) {
+    reassignments.take(result);
+    if (result.what() instanceof RepairChange.Abandon abandon) {
       abandoned.add(abandon.transactionalId());
     }
   }
@@ -205,7 +182,7 @@ public final class RepairHistory {
   public void newIncident() {
     results.clear();
     accepted.clear();
-    earlierMoves.addAll(moves.keySet());
+    reassignments.newIncident();
     checks.clear();
     affected = new AffectedGroups();
   }
@@ -222,9 +199,7 @@ public final class RepairHistory {
                 new RepairEvent.Reported(
                     RepairResult.planned(new RepairChange.Abandon(id)).done())));
     events.addAll(settings.values());
-    events.addAll(moves.values());
-    events.addAll(swaps.values());
-    events.addAll(recreations.values());
+    events.addAll(reassignments.unfinished());
     return events;
   }
 
@@ -250,6 +225,10 @@ public final class RepairHistory {
 
   public ExternalElectionLedger external() {
     return external;
+  }
+
+  public ReassignmentLedger reassignments() {
+    return reassignments;
   }
 
   /** Whoever made them, oldest first. */
@@ -333,56 +312,6 @@ public final class RepairHistory {
     return Collections.unmodifiableMap(settings);
   }
 
-  /** The reassignment that this tool began, if it was not seen to complete. */
-  public Optional<Moving> move(TopicPartition id) {
-    return Optional.ofNullable(moves.get(id));
-  }
-
-  /**
-   * The same if only its first step was sent, in this incident, and the brokers that it leaves are
-   * still down.
-   */
-  public Optional<Moving> partlySent(PartitionHealth partition) {
-    return move(partition.id())
-        .filter(move -> !earlierMoves.contains(move.id()))
-        .filter(move -> ReplicaMove.partlySent(partition, move.from(), move.to()))
-        .filter(
-            move ->
-                partition.replicas().stream()
-                    .allMatch(id -> move.to().contains(id) || partition.down().contains(id)));
-  }
-
-  /**
-   * Ends the moves that have completed, and those whose partitions became healthy on other
-   * replicas, as when a broker returns.
-   */
-  public List<RepairEvent> endedMoves(ClusterHealth health) {
-    List<RepairEvent> events = new ArrayList<>();
-    for (Moving move : moves.values()) {
-      PartitionHealth now = health.partitions().get(move.id());
-      if (now == null
-          || recreating(now).isPresent()
-          || now.replicas().equals(reduced.get(move.id()))
-          || !health.reassignmentsKnown()
-          || !now.down().isEmpty()
-          || now.reassignment().inFlight()) {
-        continue;
-      }
-      RepairResult planned = ReplicaMove.planned(move.id(), move.from(), move.to());
-      if (!now.replicas().containsAll(move.to())) {
-        events.add(new RepairEvent.MoveClosed(move.id()));
-        events.add(
-            new RepairEvent.Reported(
-                planned.skipped(
-                    "not completed: its replicas are %s, and all are live"
-                        .formatted(now.replicas()))));
-      } else if (now.served() && ReplicaMove.completed(now, move.to())) {
-        events.add(new RepairEvent.Reported(planned.as(RepairResult.Status.NOT_NEEDED, "")));
-      }
-    }
-    return events;
-  }
-
   /** Ends the recreations that no run saw complete, and whose followers are now in sync. */
   public List<RepairEvent> endedRecreations(ClusterHealth health) {
     List<RepairEvent> events = new ArrayList<>();
@@ -393,29 +322,13 @@ public final class RepairHistory {
         if (now.isPresent() && now.get().served() && now.get().isr().contains(recreate.broker())) {
           events.add(
               new RepairEvent.Reported(entry.result().as(RepairResult.Status.NOT_NEEDED, "")));
-          if (recreations.containsKey(recreate.id())) {
+          if (reassignments.awaitsReadding(recreate.id())) {
             events.add(new RepairEvent.Readded(recreate.id()));
           }
         }
       }
     }
     return events;
-  }
-
-  /** The swap of two replicas that was not seen to be undone, unless they have changed since. */
-  public Optional<RepairEvent.Swapping> swap(PartitionHealth partition) {
-    return swaps.isEmpty()
-        ? Optional.empty()
-        : Optional.ofNullable(swaps.get(partition.id()))
-            .filter(swap -> List.of(swap.before(), swap.swapped()).contains(partition.replicas()));
-  }
-
-  /** The replica that was removed from this partition and not added again. */
-  public Optional<RepairEvent.Recreating> recreating(PartitionHealth partition) {
-    return recreations.isEmpty()
-        ? Optional.empty()
-        : Optional.ofNullable(recreations.get(partition.id()))
-            .filter(recreating -> recreating.without().equals(partition.replicas()));
   }
 
   /** Whether the last attempt at this change failed. */
