@@ -40,7 +40,7 @@ public record ClusterPaths(String clusterId, List<Node> nodes) {
   /** Replaces what was known of that node. */
   public ClusterPaths with(Node node) {
     List<Node> all = new ArrayList<>(nodes);
-    all.removeIf(one -> one.id() == node.id());
+    all.removeIf(known -> known.id() == node.id());
     all.add(node);
     return new ClusterPaths(clusterId, all);
   }

@@ -27,20 +27,13 @@ public final class LastSeenLogs {
     SeenLogs known = partitions.get(seen.id());
     if (known != null && known.sameOutage(seen)) {
       List<LastSeen> changed = new ArrayList<>();
-      partitions.put(
-          seen.id(),
-          merged(
-              known,
-              seen.with(
-                  seen.logs().stream()
-                      .filter(
-                          log ->
-                              known
-                                  .log(log.broker())
-                                  .filter(old -> old.at().isAfter(log.at()))
-                                  .isEmpty())
-                      .toList()),
-              changed));
+      List<LastSeen> newer = new ArrayList<>();
+      for (LastSeen log : seen.logs()) {
+        if (known.log(log.broker()).filter(old -> old.at().isAfter(log.at())).isEmpty()) {
+          newer.add(log);
+        }
+      }
+      partitions.put(seen.id(), merged(known, seen.with(List.copyOf(newer)), changed));
       return !changed.isEmpty();
     }
     boolean later =
@@ -125,19 +118,17 @@ public final class LastSeenLogs {
       return partition;
     }
     return partition.mapReplicas(
-        replica ->
-            replica.log().isKnown()
-                ? replica.withLog(
-                    replica
-                        .log()
-                        .map(
-                            log ->
-                                remembered
-                                    .apply(replica)
-                                    .filter(seen -> seen.log().sameEnd(log))
-                                    .map(seen -> log.withEpochs(seen.log().epochs()))
-                                    .orElse(log)))
-                : replica.withLastSeen(remembered.apply(replica)));
+        replica -> {
+          Optional<LastSeen> seen = remembered.apply(replica);
+          if (!(replica.log() instanceof Observed.Known<ReplicaLog> now)) {
+            return replica.withLastSeen(seen);
+          }
+          ReplicaLog log = now.value();
+          if (seen.isPresent() && seen.get().log().sameEnd(log)) {
+            log = log.withEpochs(seen.get().log().epochs());
+          }
+          return replica.withLog(Observed.known(log));
+        });
   }
 
   private static SeenLogs merged(SeenLogs known, SeenLogs other, List<LastSeen> changed) {

@@ -6,6 +6,7 @@ import dev.kafkarecovery.common.DebugLog;
 import java.io.File;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -36,9 +37,11 @@ final class ChildProcesses {
 
   /** Starts a command line that runs the user's command. */
   static Process start(ShellCommand command, List<String> line) {
-    ProcessBuilder builder =
-        new ProcessBuilder(
-            Stream.concat(Stream.of("setsid").filter(any -> SETSID), line.stream()).toList());
+    List<String> words = new ArrayList<>(line);
+    if (SETSID) {
+      words.add(0, "setsid");
+    }
+    ProcessBuilder builder = new ProcessBuilder(words);
     builder.environment().put("SSH_ASKPASS_REQUIRE", "never");
     try {
       Process process = register(builder);

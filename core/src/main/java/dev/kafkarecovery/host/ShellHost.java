@@ -139,7 +139,7 @@ public final class ShellHost implements Host, AutoCloseable {
   public List<Path> existing(Collection<String> patterns) throws IOException {
     String words =
         patterns.stream()
-            .map(one -> quote(Path.of(one)).replace("*", "'*'"))
+            .map(pattern -> quote(Path.of(pattern)).replace("*", "'*'"))
             .collect(Collectors.joining(" "));
     return records(run(STAT + " " + words, 0)).keySet().stream()
         .map(name -> Path.of(name).normalize())

@@ -5,6 +5,7 @@ import java.io.Reader;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -18,7 +19,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A directory behind a shell, listed in one round trip with all its folders. */
@@ -94,12 +94,11 @@ final class ShellTree implements Host {
 
   @Override
   public List<String> names(Path directory) throws IOException {
-    return Stream.concat(
-            list(directory).keySet().stream(),
-            brokenLinks.stream()
-                .filter(any -> directory.equals(root))
-                .map(link -> String.valueOf(link.getFileName())))
-        .toList();
+    List<String> names = new ArrayList<>(list(directory).keySet());
+    if (directory.equals(root)) {
+      brokenLinks.forEach(link -> names.add(String.valueOf(link.getFileName())));
+    }
+    return List.copyOf(names);
   }
 
   @Override

@@ -42,21 +42,14 @@ final class EarlyRun {
             election.basis().map(PlannedElection.Basis::leaderEpoch).orElse(-1),
             Impact.of(election.loss()),
             at);
-    election
-        .basis()
-        .filter(basis -> !emptyReplicas && !basis.loss().none())
-        .ifPresent(
-            basis ->
-                events.add(
-                    diverged(
-                        new Divergence(
-                            election.id(),
-                            basis.topicId(),
-                            basis.leaderEpoch(),
-                            basis.endOffset(),
-                            List.of(
-                                Divergence.Branch.unread(
-                                    basis.endOffset() - basis.loss().revived()))))));
+    PlannedElection.Basis basis = election.basis().orElse(null);
+    if (basis != null && !emptyReplicas && !basis.loss().none()) {
+      long end = basis.endOffset();
+      var branches = List.of(Divergence.Branch.unread(end - basis.loss().revived()));
+      events.add(
+          diverged(
+              new Divergence(election.id(), basis.topicId(), basis.leaderEpoch(), end, branches)));
+    }
     return events;
   }
 
@@ -122,7 +115,8 @@ final class EarlyRun {
         List.of(
             new IncidentEvent.Offline(id, epoch, at),
             new IncidentEvent.Decided(id, leader, OptionalInt.empty(), note, emptyReplicas, impact),
-            new IncidentEvent.Untracked(id, directory.filter(any -> saved.isPresent()), saved)));
+            new IncidentEvent.Untracked(
+                id, saved.isPresent() ? directory : Optional.empty(), saved)));
   }
 
   private static IncidentEvent diverged(Divergence divergence) {
@@ -144,17 +138,16 @@ final class EarlyRun {
   List<IncidentEvent> settled(JsonNode line, Instant at) {
     Map<String, ResultCode> codes = new HashMap<>();
     if (line.path("results").isArray()) {
-      line.path("results")
-          .forEach(
-              result ->
-                  codes.put(
-                      result.path("partition").asText(),
-                      switch (result.path("outcome").asText()) {
-                        case "ELECTED" -> ResultCode.ELECTED;
-                        case "NOT_NEEDED" -> ResultCode.HAS_LEADER;
-                        // Its failures include another leader, so only the cluster can tell.
-                        default -> ResultCode.NO_LEADER_YET;
-                      }));
+      for (JsonNode result : line.path("results")) {
+        codes.put(
+            result.path("partition").asText(),
+            switch (result.path("outcome").asText()) {
+              case "ELECTED" -> ResultCode.ELECTED;
+              case "NOT_NEEDED" -> ResultCode.HAS_LEADER;
+              // Its failures include another leader, so only the cluster can tell.
+              default -> ResultCode.NO_LEADER_YET;
+            });
+      }
     } else {
       line.path("results")
           .forEachEntry((name, code) -> codes.put(name, ResultCode.valueOf(code.asText())));

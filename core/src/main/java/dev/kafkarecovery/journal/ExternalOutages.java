@@ -57,7 +57,7 @@ final class ExternalOutages {
     Impact impact = election.impact();
     // Logs that were read during the outage can tell more than what is left of them now.
     Optional<Impact> judged =
-        seen.flatMap(Outage::impact).filter(one -> one.loss().lost().isPresent());
+        seen.flatMap(Outage::impact).filter(counted -> counted.loss().lost().isPresent());
     if (judged.isPresent()
         && !election.unread().isEmpty()
         && judged.get().loss().lost().orElse(0) >= election.lostAtLeast()) {

@@ -145,9 +145,8 @@ final class HistoryReader {
       cut = !seal.reached(end) && !faults.containsKey(parsed);
     } catch (FileException e) {
       // A journal that a run opened and did not need is deleted again.
-      failure =
-          Optional.of(String.valueOf(e.getMessage()))
-              .filter(any -> Files.exists(journal, LinkOption.NOFOLLOW_LINKS));
+      boolean exists = Files.exists(journal, LinkOption.NOFOLLOW_LINKS);
+      failure = exists ? Optional.of(String.valueOf(e.getMessage())) : Optional.empty();
     }
     return same.get();
   }
@@ -258,12 +257,9 @@ final class HistoryReader {
             JournalReader.byPartition(line.path("partitions"));
         sent = Set.copyOf(elections.keySet());
         if (!run.hasEvents) {
-          elections
-              .values()
-              .forEach(
-                  node ->
-                      events.addAll(
-                          run.early.decided(Json.value(node, PlannedElection.class), at)));
+          for (var node : elections.values()) {
+            events.addAll(run.early.decided(Json.value(node, PlannedElection.class), at));
+          }
         }
       }
       case "elect-answered" -> accepted = done(line.path("answers"));

@@ -166,7 +166,9 @@ public final class IncidentLog {
     try {
       List<IncidentEvent> news = news(history, cluster, timeLimit);
       record(news);
-      own.filter(any -> !news.isEmpty()).ifPresent(journal -> history.add(journal, now(), news));
+      if (!news.isEmpty()) {
+        own.ifPresent(journal -> history.add(journal, now(), news));
+      }
     } catch (ClusterException | FileException e) {
       history.omits("the current state of the cluster: " + e.getMessage());
     } catch (InterruptedException e) {

@@ -62,8 +62,10 @@ record JournalDigest(int version, Instant until, List<Covered> files, List<Incid
     try {
       String text =
           new String(FileContent.of(file, FileKind.JOURNAL).bytes(), StandardCharsets.UTF_8);
+      if (!JournalSeal.isSealed(text) || JournalSeal.isChanged(text)) {
+        return NONE;
+      }
       return Json.parse(text)
-          .filter(any -> JournalSeal.isSealed(text) && !JournalSeal.isChanged(text))
           .map(node -> Json.value(node, JournalDigest.class))
           .filter(digest -> digest.version == VERSION)
           .orElse(NONE);

@@ -2,6 +2,7 @@ package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.SeenLogs;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.Uptimes;
@@ -87,11 +88,9 @@ public final class LastSeenState {
   private void confirm(ClusterSnapshot snapshot) {
     Map<Integer, Boolean> whole = new HashMap<>();
     for (PartitionState partition : snapshot.partitions()) {
-      partition
-          .replicas()
-          .forEach(
-              replica ->
-                  whole.merge(replica.broker(), replica.log().isKnown(), Boolean::logicalAnd));
+      for (Replica replica : partition.replicas()) {
+        whole.merge(replica.broker(), replica.log().isKnown(), Boolean::logicalAnd);
+      }
     }
     whole.forEach(
         (broker, all) -> {
@@ -122,27 +121,23 @@ public final class LastSeenState {
     for (PartitionState partition : snapshot.partitions()) {
       Optional<ResumedState.Chosen> chosen =
           Optional.ofNullable(past().choices().get(partition.id()));
-      chosen.ifPresent(one -> choices.resume(one.choice(), partition, past().logs()));
+      chosen.ifPresent(earlier -> choices.resume(earlier.choice(), partition, past().logs()));
       // An approval is newer than its review, which may be journalled later.
-      history
-          .approved(
-              partition,
-              past().logs(),
-              chosen
-                  .filter(one -> one.choice().agreed().isPresent())
-                  .map(ResumedState.Chosen::at)
-                  .orElse(Instant.MIN))
-          .filter(any -> partition.offline())
-          .ifPresent(
-              decided -> {
-                if (decided.overrides().isPresent()) {
-                  choices.override(partition, OptionalInt.of(decided.leader()));
-                }
-                choices.agree(partition, decided.leader(), LeaderChoice.Source.APPROVAL);
-                if (!decided.note().isEmpty()) {
-                  choices.note(partition, decided.note());
-                }
-              });
+      Instant reviewed =
+          chosen
+              .filter(earlier -> earlier.choice().agreed().isPresent())
+              .map(ResumedState.Chosen::at)
+              .orElse(Instant.MIN);
+      var decided = history.approved(partition, past().logs(), reviewed).orElse(null);
+      if (decided != null && partition.offline()) {
+        if (decided.overrides().isPresent()) {
+          choices.override(partition, OptionalInt.of(decided.leader()));
+        }
+        choices.agree(partition, decided.leader(), LeaderChoice.Source.APPROVAL);
+        if (!decided.note().isEmpty()) {
+          choices.note(partition, decided.note());
+        }
+      }
     }
     var unused = choices.takeUnrecorded();
     return choices;

@@ -74,7 +74,7 @@ final class OutageTracker {
   }
 
   Optional<Decided> decidedSince(Instant time) {
-    return decided.filter(any -> !decidedAt.isBefore(time));
+    return decided.isEmpty() || decidedAt.isBefore(time) ? Optional.empty() : decided;
   }
 
   void decide(Decided decision, Instant at, String by) {

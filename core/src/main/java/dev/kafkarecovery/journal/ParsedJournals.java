@@ -145,14 +145,16 @@ public final class ParsedJournals {
     JournalDigest known = digest;
     List<String> unread = new ArrayList<>();
     Map<String, JournalDigest.Covered> covered = new HashMap<>();
-    known.files().forEach(one -> covered.put(one.path(), one));
+    known.files().forEach(digested -> covered.put(digested.path(), digested));
     List<JournalDigest.Covered> skipped = new ArrayList<>();
     List<HistoryReader> read = new ArrayList<>();
     Map<Path, Integer> linesBefore = new HashMap<>();
     for (Path journal : store.all(unread::add)) {
       Optional<JournalDigest.Covered> before = Optional.ofNullable(covered.remove(name(journal)));
       if (before
-          .filter(one -> one.whole() && one.stamp().equals(JournalDigest.Stamp.of(journal)))
+          .filter(
+              digested ->
+                  digested.whole() && digested.stamp().equals(JournalDigest.Stamp.of(journal)))
           .isPresent()) {
         skipped.add(before.get());
       } else {
@@ -160,7 +162,7 @@ public final class ParsedJournals {
             Optional.ofNullable(readers.get(journal))
                 .map(SoftReference::get)
                 .orElseGet(() -> new HistoryReader(journal, clusterId, known.until())));
-        before.ifPresent(one -> linesBefore.put(journal, one.lines()));
+        before.ifPresent(digested -> linesBefore.put(journal, digested.lines()));
       }
     }
     update(read);

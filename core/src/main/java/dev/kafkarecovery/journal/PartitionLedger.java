@@ -292,12 +292,12 @@ final class PartitionLedger {
           source.toList().stream()
               .filter(range -> range.status() != RecordStatus.PENDING)
               .toList());
-      others.forEach(
-          topic ->
-              layers.addBelow(
-                  restoredTo(topic).stream()
-                      .map(range -> range.withStatus(RecordStatus.COPIED))
-                      .toList()));
+      for (String topic : others) {
+        layers.addBelow(
+            restoredTo(topic).stream()
+                .map(range -> range.withStatus(RecordStatus.COPIED))
+                .toList());
+      }
     }
     layers.addBelow(source.toList());
     for (String topic : others) {
@@ -383,9 +383,9 @@ final class PartitionLedger {
 
   /** The directory whose unrestored records lead up to this offset. */
   Optional<String> directoryBefore(long offset) {
-    for (Saved one : saved) {
-      long from = one.span().fromOffset();
-      boolean leadsUp = from < offset && offset <= end(one);
+    for (Saved event : saved) {
+      long from = event.span().fromOffset();
+      boolean leadsUp = from < offset && offset <= end(event);
       if (leadsUp
           && statuses().stream()
               .anyMatch(
@@ -393,7 +393,7 @@ final class PartitionLedger {
                       range.status() == RecordStatus.PENDING
                           && range.fromOffset() < offset
                           && from < range.toOffset())) {
-        return Optional.of(one.directory());
+        return Optional.of(event.directory());
       }
     }
     return Optional.empty();

@@ -38,36 +38,34 @@ public final class ResumedState {
       try {
         FileContent.of(journal, FileKind.JOURNAL)
             .forEachLine(
-                (text, number) ->
-                    LineHead.of(text)
-                        .filter(
-                            head ->
-                                head.event().equals(JournalReader.MEMORY)
-                                    && head.clusterId().equals(Optional.of(clusterId))
-                                    && head.at().isAfter(after))
-                        .ifPresent(
-                            head -> {
-                              // Damage is reported with the history.
-                              if (Json.outline(
-                                          text,
-                                          JournalSeal.isSealed(text),
-                                          "events",
-                                          ResumeEvent.class,
-                                          event -> all.take(event, head.at()))
-                                      .isEmpty()
-                                  && JournalSeal.isSealed(text)
-                                  && !JournalSeal.isChanged(text)) {
-                                all.unread.add(
-                                    "%s, line %d: its events are not understood"
-                                        .formatted(journal, number));
-                              }
-                            }));
+                (text, number) -> {
+                  if (!all.takeLine(text, clusterId, after)) {
+                    all.unread.add(
+                        "%s, line %d: its events are not understood".formatted(journal, number));
+                  }
+                });
       } catch (FileException e) {
         all.unread.add(String.valueOf(e.getMessage()));
       }
     }
     all.logs.confirm(all.readAt);
     return all;
+  }
+
+  /** False if an intact line has events that are not understood. */
+  private boolean takeLine(String text, String clusterId, Instant after) {
+    LineHead head = LineHead.of(text).orElse(null);
+    if (head == null
+        || !head.event().equals(JournalReader.MEMORY)
+        || !head.clusterId().equals(Optional.of(clusterId))
+        || !head.at().isAfter(after)) {
+      return true;
+    }
+    boolean sealed = JournalSeal.isSealed(text);
+    var parsed =
+        Json.outline(text, sealed, "events", ResumeEvent.class, event -> take(event, head.at()));
+    // Damage is reported with the history.
+    return parsed.isPresent() || !sealed || JournalSeal.isChanged(text);
   }
 
   private void take(ResumeEvent event, Instant at) {

@@ -104,10 +104,9 @@ public final class UnsavedLedger {
     if (!all.isEmpty()) {
       events.add(new IncidentEvent.Unsaved(all, List.of()));
     }
-    dismissed
-        .values()
-        .forEach(
-            tail -> events.add(new IncidentEvent.Dismissed(Unfinished.UNSAVED, tail.subject())));
+    for (var tail : dismissed.values()) {
+      events.add(new IncidentEvent.Dismissed(Unfinished.UNSAVED, tail.subject()));
+    }
     return events;
   }
 }

@@ -143,26 +143,24 @@ public final class AddOnClient implements RecoverySource {
       throws InterruptedException {
     Map<Integer, List<PartitionState>> byBroker = new TreeMap<>();
     for (PartitionState partition : partitions) {
-      partition.replicas().stream()
-          .filter(replica -> partition.offline() && replica.log().isUnknown(Reason.NOT_LIVE))
-          .forEach(
-              replica ->
-                  byBroker
-                      .computeIfAbsent(replica.broker(), id -> new ArrayList<>())
-                      .add(partition));
+      for (Replica replica : partition.replicas()) {
+        if (partition.offline() && replica.log().isUnknown(Reason.NOT_LIVE)) {
+          byBroker.computeIfAbsent(replica.broker(), id -> new ArrayList<>()).add(partition);
+        }
+      }
     }
     Map<Integer, CompletableFuture<Observed<Map<TopicPartition, Observed<ReplicaLog>>>>> asked =
         new TreeMap<>();
-    byBroker.forEach(
-        (id, theirs) ->
-            Optional.ofNullable(brokers.get(id))
-                .ifPresent(
-                    broker ->
-                        asked.put(
-                            id,
-                            CompletableFuture.supplyAsync(
-                                () -> logs(broker, theirs, Deadline.after(timeLimit)),
-                                AddOnClient::start))));
+    for (var entry : byBroker.entrySet()) {
+      Broker broker = brokers.get(entry.getKey());
+      if (broker != null) {
+        asked.put(
+            entry.getKey(),
+            CompletableFuture.supplyAsync(
+                () -> logs(broker, entry.getValue(), Deadline.after(timeLimit)),
+                AddOnClient::start));
+      }
+    }
     Map<Integer, Map<TopicPartition, Observed<ReplicaLog>>> logs = new HashMap<>();
     Deadline deadline = Deadline.after(timeLimit);
     for (var entry : asked.entrySet()) {
@@ -170,14 +168,10 @@ public final class AddOnClient implements RecoverySource {
           BrokerClient.await(entry.getValue(), deadline);
       answer.asOptional().ifPresent(known -> logs.put(entry.getKey(), known));
       // That nobody answers for a broker that is down is no news.
-      answer
-          .why()
-          .filter(why -> why.reason() == Reason.NOT_AUTHORIZED || why.reason() == Reason.FAILED)
-          .ifPresent(
-              why ->
-                  gaps.add(
-                      new MissingEvidence(
-                          MissingEvidence.Kind.PROGRESS, "" + entry.getKey(), why.detail())));
+      if (answer.isUnknown(Reason.NOT_AUTHORIZED) || answer.isUnknown(Reason.FAILED)) {
+        String detail = answer.why().orElseThrow().detail();
+        gaps.add(new MissingEvidence(MissingEvidence.Kind.PROGRESS, "" + entry.getKey(), detail));
+      }
     }
     return partitions.stream().map(partition -> withLogs(partition, logs)).toList();
   }
@@ -191,15 +185,12 @@ public final class AddOnClient implements RecoverySource {
 
   private static PartitionState withLogs(
       PartitionState partition, Map<Integer, Map<TopicPartition, Observed<ReplicaLog>>> logs) {
-    return partition.withReplicas(
-        partition.replicas().stream()
-            .map(
-                replica ->
-                    Optional.ofNullable(logs.get(replica.broker()))
-                        .map(theirs -> theirs.get(partition.id()))
-                        .map(replica::withLog)
-                        .orElse(replica))
-            .toList());
+    List<Replica> replicas = new ArrayList<>();
+    for (Replica replica : partition.replicas()) {
+      Observed<ReplicaLog> log = logs.getOrDefault(replica.broker(), Map.of()).get(partition.id());
+      replicas.add(log == null ? replica : replica.withLog(log));
+    }
+    return partition.withReplicas(List.copyOf(replicas));
   }
 
   private Observed<Map<TopicPartition, Observed<ReplicaLog>>> logs(

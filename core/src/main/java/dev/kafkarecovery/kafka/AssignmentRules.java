@@ -23,6 +23,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.CreateTopicsResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * How this cluster's controller treats reassignments.
@@ -62,7 +63,7 @@ record AssignmentRules(
       return new AssignmentRules(Optional.of(completion), Map.of(), /* cordonBlocks= */ false);
     }
     Map<Integer, Restriction> restricted = new HashMap<>(of(brokers).restricted);
-    List<Integer> down = brokers.stream().filter(one -> !one.live()).map(Broker::id).toList();
+    List<Integer> down = brokers.stream().filter(listed -> !listed.live()).map(Broker::id).toList();
     // Checked first, so that the probe leaves no denials in the authorizer's log.
     if (!down.isEmpty() && new PermissionReader(broker, deadline).permits(AclOperation.CREATE)) {
       probe(broker, down, restricted, deadline);
@@ -143,15 +144,7 @@ record AssignmentRules(
           Observed.unknown(Reason.NOT_RESPONDING, "the controller's release is unknown"));
     }
     PartitionState moving =
-        partition.withReassignment(
-            inFlight.map(
-                all ->
-                    Optional.ofNullable(all.get(partition.id()))
-                        .map(
-                            reassignment ->
-                                new Reassignment(
-                                    reassignment.adding(), reassignment.removing(), completion))
-                        .orElse(Reassignment.NONE)));
+        partition.withReassignment(inFlight.map(all -> withCompletion(all.get(partition.id()))));
     return restricted.isEmpty() && cordonBlocks
         ? moving
         : moving.mapReplicas(
@@ -160,5 +153,11 @@ record AssignmentRules(
                     Optional.ofNullable(restricted.get(replica.broker()))
                         .or(replica::restriction)
                         .filter(kind -> cordonBlocks || kind != Restriction.CORDONED)));
+  }
+
+  private Reassignment withCompletion(@Nullable Reassignment listed) {
+    return listed == null
+        ? Reassignment.NONE
+        : new Reassignment(listed.adding(), listed.removing(), completion);
   }
 }

@@ -112,22 +112,15 @@ record BatchReader(BrokerConnection broker, ClusterHealth health, Deadline deadl
   private Map<TopicPartition, PartitionData> fetch(Map<TopicPartition, Long> offsets, int bytes)
       throws BrokerException, InterruptedException {
     Map<String, FetchTopic> topics = new LinkedHashMap<>();
-    offsets.forEach(
-        (id, offset) ->
-            topics
-                .computeIfAbsent(
-                    id.topic(),
-                    name ->
-                        new FetchTopic()
-                            .setTopic(name)
-                            .setTopicId(
-                                Uuid.fromString(health.partition(id).orElseThrow().topicId())))
-                .partitions()
-                .add(
-                    new FetchPartition()
-                        .setPartition(id.partition())
-                        .setFetchOffset(offset)
-                        .setPartitionMaxBytes(bytes)));
+    for (var entry : offsets.entrySet()) {
+      TopicPartition id = entry.getKey();
+      FetchTopic topic =
+          topics.computeIfAbsent(
+              id.topic(),
+              name -> ReplicaFetcher.topic(name, health.partition(id).orElseThrow().topicId()));
+      var wanted = new FetchPartition().setPartition(id.partition()).setPartitionMaxBytes(bytes);
+      topic.partitions().add(wanted.setFetchOffset(entry.getValue()));
+    }
     Map<Uuid, String> names = new HashMap<>();
     topics.values().forEach(topic -> names.put(topic.topicId(), topic.topic()));
     var request =

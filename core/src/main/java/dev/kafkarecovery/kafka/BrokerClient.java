@@ -323,7 +323,8 @@ final class BrokerClient implements AutoCloseable {
     // Behind one bootstrap address there can be several brokers.
     preferred
         .flatMap(
-            node -> live.stream().filter(one -> address(one).equals(address(node))).findFirst())
+            node ->
+                live.stream().filter(listed -> address(listed).equals(address(node))).findFirst())
         .ifPresent(node -> byAddress.put(address(node), node));
     live.forEach(node -> byAddress.putIfAbsent(address(node), node));
     settings.bootstrapNodes().forEach(node -> byAddress.putIfAbsent(address(node), node));

@@ -88,14 +88,12 @@ record BrokerStorage(
               bytes(dir.totalBytes()),
               bytes(dir.usableBytes())));
       for (var topic : dir.topics()) {
-        topic
-            .partitions()
-            .forEach(
-                partition ->
-                    (partition.isFutureKey() ? storage.future : storage.replicas)
-                        .put(
-                            new TopicPartition(topic.name(), partition.partitionIndex()),
-                            new Replica.Storage(dir.logDir(), partition.partitionSize())));
+        for (var partition : topic.partitions()) {
+          (partition.isFutureKey() ? storage.future : storage.replicas)
+              .put(
+                  new TopicPartition(topic.name(), partition.partitionIndex()),
+                  new Replica.Storage(dir.logDir(), partition.partitionSize()));
+        }
       }
     }
     return storage;

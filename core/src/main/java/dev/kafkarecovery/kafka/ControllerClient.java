@@ -77,13 +77,12 @@ final class ControllerClient {
       throws InterruptedException {
     // Also without partitions: the answer shows that there is a controller.
     Map<String, ListPartitionReassignmentsTopics> topics = new LinkedHashMap<>();
-    partitions.forEach(
-        id ->
-            topics
-                .computeIfAbsent(
-                    id.topic(), name -> new ListPartitionReassignmentsTopics().setName(name))
-                .partitionIndexes()
-                .add(id.partition()));
+    for (TopicPartition id : partitions) {
+      topics
+          .computeIfAbsent(id.topic(), name -> new ListPartitionReassignmentsTopics().setName(name))
+          .partitionIndexes()
+          .add(id.partition());
+    }
     ListPartitionReassignmentsRequestData request =
         new ListPartitionReassignmentsRequestData()
             .setTimeoutMs((int) Math.max(1, deadline.remainingMs()))
@@ -162,15 +161,10 @@ final class ControllerClient {
           ElectLeadersResponseData data = response.data();
           Answers answers = new Answers(data.errorCode(), null);
           for (var topic : data.replicaElectionResults()) {
-            topic
-                .partitionResult()
-                .forEach(
-                    result ->
-                        answers.add(
-                            topic.topic(),
-                            result.partitionId(),
-                            result.errorCode(),
-                            result.errorMessage()));
+            for (var result : topic.partitionResult()) {
+              answers.add(
+                  topic.topic(), result.partitionId(), result.errorCode(), result.errorMessage());
+            }
           }
           return answers;
         });
@@ -193,15 +187,15 @@ final class ControllerClient {
       return Map.of();
     }
     Map<String, ReassignableTopic> topics = new LinkedHashMap<>();
-    partitions.forEach(
-        id ->
-            topics
-                .computeIfAbsent(id.topic(), name -> new ReassignableTopic().setName(name))
-                .partitions()
-                .add(
-                    new ReassignablePartition()
-                        .setPartitionIndex(id.partition())
-                        .setReplicas(replicas.get(id))));
+    for (TopicPartition id : partitions) {
+      topics
+          .computeIfAbsent(id.topic(), name -> new ReassignableTopic().setName(name))
+          .partitions()
+          .add(
+              new ReassignablePartition()
+                  .setPartitionIndex(id.partition())
+                  .setReplicas(replicas.get(id)));
+    }
     AlterPartitionReassignmentsRequestData request =
         new AlterPartitionReassignmentsRequestData()
             .setTimeoutMs((int) LIMIT.toMillis())
@@ -214,15 +208,10 @@ final class ControllerClient {
           AlterPartitionReassignmentsResponseData data = response.data();
           Answers answers = new Answers(data.errorCode(), data.errorMessage());
           for (var topic : data.responses()) {
-            topic
-                .partitions()
-                .forEach(
-                    partitionResponse ->
-                        answers.add(
-                            topic.name(),
-                            partitionResponse.partitionIndex(),
-                            partitionResponse.errorCode(),
-                            partitionResponse.errorMessage()));
+            for (var result : topic.partitions()) {
+              answers.add(
+                  topic.name(), result.partitionIndex(), result.errorCode(), result.errorMessage());
+            }
           }
           return answers;
         });

@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -58,16 +59,12 @@ final class DependentsReader {
         partitions.stream().map(PartitionState::id).collect(Collectors.toSet());
     Map<TopicPartition, Map<String, Long>> committed = new HashMap<>();
     for (ConsumerGroups.Group group : groups.groups()) {
-      group
-          .commits()
-          .forEach(
-              (id, commit) -> {
-                if (wanted.contains(id)) {
-                  committed
-                      .computeIfAbsent(id, any -> new TreeMap<>())
-                      .put(group.name(), commit.offset());
-                }
-              });
+      for (var commit : group.commits().entrySet()) {
+        if (wanted.contains(commit.getKey())) {
+          var byGroup = committed.computeIfAbsent(commit.getKey(), any -> new TreeMap<>());
+          byGroup.put(group.name(), commit.getValue().offset());
+        }
+      }
     }
     boolean complete =
         groups.complete()
@@ -81,14 +78,10 @@ final class DependentsReader {
     for (var entry : asked.entrySet()) {
       Optional<ProducerStates> answer = BrokerClient.await(entry.getValue(), deadline).asOptional();
       complete &= answer.filter(found -> found.unread().isEmpty()).isPresent();
-      answer.ifPresent(
-          found ->
-              found
-                  .found()
-                  .forEach(
-                      transaction ->
-                          open.computeIfAbsent(transaction.id(), any -> new TreeMap<>())
-                              .merge(entry.getKey(), 1, Integer::sum)));
+      for (OpenTransaction transaction : answer.map(ProducerStates::found).orElse(List.of())) {
+        open.computeIfAbsent(transaction.id(), any -> new TreeMap<>())
+            .merge(entry.getKey(), 1, Integer::sum);
+      }
     }
     return new AffectedClients(committed, open, complete, Map.of());
   }
@@ -97,20 +90,15 @@ final class DependentsReader {
   private static boolean commitsVisible(Leaders leaders, Deadline deadline)
       throws InterruptedException {
     ClusterHealth health = leaders.health();
-    return leaders
-        .ask(
-            health.where(PartitionHealth::underReplicated).stream()
-                .map(PartitionHealth::id)
-                .toList(),
-            (broker, led) ->
-                new LeaderReader(broker, deadline)
-                        .describe(
-                            led.stream().map(id -> health.partition(id).orElseThrow()).toList())
-                        .partitions()
-                        .stream()
-                        .noneMatch(PartitionHealth::mayHideRecords),
-            deadline)
-        .stream()
+    List<TopicPartition> underReplicated =
+        health.where(PartitionHealth::underReplicated).stream().map(PartitionHealth::id).toList();
+    Leaders.Question<Boolean> hidesNothing =
+        (broker, led) -> {
+          var partitions = led.stream().map(id -> health.partition(id).orElseThrow()).toList();
+          var described = new LeaderReader(broker, deadline).describe(partitions);
+          return described.partitions().stream().noneMatch(PartitionHealth::mayHideRecords);
+        };
+    return leaders.ask(underReplicated, hidesNothing, deadline).stream()
         .allMatch(reply -> reply.value().asOptional().orElse(false));
   }
 

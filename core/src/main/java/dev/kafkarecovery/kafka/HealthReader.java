@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.MissingEvidence;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionHealth.Service;
 import dev.kafkarecovery.cluster.Reassignment;
@@ -103,21 +104,14 @@ record HealthReader(
                   .map(PartitionHealth::id)
                   .collect(Collectors.toSet()),
               timeLimit);
-      inFlight
-          .asOptional()
-          .ifPresent(
-              moves ->
-                  moves.forEach(
-                      (id, move) ->
-                          partitions.computeIfPresent(
-                              id, (same, partition) -> partition.with(move))));
-      inFlight
-          .why()
-          .ifPresent(
-              why ->
-                  unknown.add(
-                      "Reassignments could not be listed, and no controller has shown that it is active (%s)."
-                          .formatted(why.detail())));
+      for (var move : inFlight.asOptional().orElse(Map.of()).entrySet()) {
+        partitions.computeIfPresent(move.getKey(), (id, known) -> known.with(move.getValue()));
+      }
+      if (inFlight instanceof Observed.Unknown<?> why) {
+        unknown.add(
+            "Reassignments could not be listed, and no controller has shown that it is active (%s)."
+                .formatted(why.detail()));
+      }
       listed = inFlight.isKnown();
       addCompletion(partitions);
     }
@@ -185,32 +179,25 @@ record HealthReader(
     Set<String> tiered = new TreeSet<>();
     Set<Integer> silent = new TreeSet<>(health.silent());
     List<String> unknown = new ArrayList<>(health.unknown());
-    brokers
-        .askAll(
+    var answers =
+        brokers.askAll(
             new Leaders(brokers, health).nodes(),
             id ->
                 broker ->
                     new LeaderReader(broker, deadline).describe(led.getOrDefault(id, List.of())),
-            deadline)
-        .forEach(
-            (id, answer) -> {
-              answer
-                  .asOptional()
-                  .ifPresent(
-                      described -> {
-                        described
-                            .partitions()
-                            .forEach(partition -> partitions.put(partition.id(), partition));
-                        tiered.addAll(described.tieredTopics());
-                      });
-              answer
-                  .why()
-                  .ifPresent(
-                      why -> {
-                        silent.add(id);
-                        unknown.add("Broker %d did not respond (%s).".formatted(id, why.detail()));
-                      });
-            });
+            deadline);
+    for (var answer : answers.entrySet()) {
+      if (answer.getValue() instanceof Observed.Known<LeaderReader.Described> described) {
+        described
+            .value()
+            .partitions()
+            .forEach(partition -> partitions.put(partition.id(), partition));
+        tiered.addAll(described.value().tieredTopics());
+      } else if (answer.getValue() instanceof Observed.Unknown<?> why) {
+        silent.add(answer.getKey());
+        unknown.add("Broker %d did not respond (%s).".formatted(answer.getKey(), why.detail()));
+      }
+    }
     ClusterSnapshot seen = health.cluster();
     List<MissingEvidence> gaps =
         Stream.concat(seen.gaps().stream(), hiddenTopics.stream()).toList();

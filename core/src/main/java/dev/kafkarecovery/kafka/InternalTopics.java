@@ -44,18 +44,11 @@ record InternalTopics(Leaders leaders, AdminCalls calls, Deadline deadline) {
     List<MissingTopic> missing = new ArrayList<>();
     for (MissingTopic topic : suspects.asOptional().orElse(List.of())) {
       // A KRaft controller also places replicas on fenced brokers, so it has the last word.
-      Answer answer =
-          AdminCalls.answer(
-              calls
-                  .admin()
-                  .createTopics(
-                      List.of(new NewTopic(topic.name(), 1, (short) topic.replicas())),
-                      new CreateTopicsOptions()
-                          .validateOnly(true)
-                          .timeoutMs(AdminCalls.millis(deadline)))
-                  .all(),
-              "CREATE permission",
-              deadline);
+      var trial = List.of(new NewTopic(topic.name(), 1, (short) topic.replicas()));
+      var options = new CreateTopicsOptions().validateOnly(true);
+      var result =
+          calls.admin().createTopics(trial, options.timeoutMs(AdminCalls.millis(deadline)));
+      Answer answer = AdminCalls.answer(result.all(), "CREATE permission", deadline);
       if (answer.error().equals(Errors.INVALID_REPLICATION_FACTOR.name())
           || (answer.status() != Answer.Status.DONE
               && topic.replicas() > leaders.health().cluster().brokers().size())) {

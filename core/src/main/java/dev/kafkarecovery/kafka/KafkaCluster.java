@@ -201,9 +201,8 @@ public final class KafkaCluster implements Cluster {
         (id, leader) -> byLeader.computeIfAbsent(leader, any -> new ArrayList<>()).add(id));
     Map<Integer, Node> nodes = new TreeMap<>(live);
     nodes.keySet().retainAll(byLeader.keySet());
-    Set<TopicPartition> served = new HashSet<>();
-    brokers
-        .askAll(
+    var answers =
+        brokers.askAll(
             nodes,
             id ->
                 broker ->
@@ -214,20 +213,15 @@ public final class KafkaCluster implements Cluster {
                             // Where fewer than min.insync.replicas are in sync, a leader has no
                             // latest offset for consumers (docs/reference/kafka-facts.md).
                             ListOffsetsRequest.EARLIEST_TIMESTAMP),
-            deadline)
-        .values()
-        .forEach(
-            answer ->
-                answer
-                    .asOptional()
-                    .ifPresent(
-                        offsets ->
-                            offsets.forEach(
-                                (id, offset) -> {
-                                  if (offset.isKnown()) {
-                                    served.add(id);
-                                  }
-                                })));
+            deadline);
+    Set<TopicPartition> served = new HashSet<>();
+    for (var answer : answers.values()) {
+      for (var offset : answer.asOptional().orElse(Map.of()).entrySet()) {
+        if (offset.getValue().isKnown()) {
+          served.add(offset.getKey());
+        }
+      }
+    }
     return served;
   }
 

@@ -261,40 +261,23 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
       String group, boolean share, Map<TopicPartition, GroupCommit> offsets, Duration timeLimit)
       throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
+    String permission = "READ permission on the group or its topics";
+    var admin = calls.admin();
     if (share) {
+      Map<org.apache.kafka.common.TopicPartition, Long> starts = new HashMap<>();
+      offsets.forEach((id, commit) -> starts.put(AdminCalls.toKafka(id), commit.offset()));
+      var options = new AlterShareGroupOffsetsOptions().timeoutMs(AdminCalls.millis(deadline));
       return AdminCalls.answer(
-          calls
-              .admin()
-              .alterShareGroupOffsets(
-                  group,
-                  offsets.entrySet().stream()
-                      .collect(
-                          Collectors.toMap(
-                              entry -> AdminCalls.toKafka(entry.getKey()),
-                              entry -> entry.getValue().offset())),
-                  new AlterShareGroupOffsetsOptions().timeoutMs(AdminCalls.millis(deadline)))
-              .all(),
-          "READ permission on the group or its topics",
-          deadline);
+          admin.alterShareGroupOffsets(group, starts, options).all(), permission, deadline);
     }
-    var wanted =
-        offsets.entrySet().stream()
-            .collect(
-                Collectors.toMap(
-                    entry -> AdminCalls.toKafka(entry.getKey()),
-                    entry ->
-                        new OffsetAndMetadata(
-                            entry.getValue().offset(), entry.getValue().metadata())));
+    Map<org.apache.kafka.common.TopicPartition, OffsetAndMetadata> commits = new HashMap<>();
+    offsets.forEach(
+        (id, commit) ->
+            commits.put(
+                AdminCalls.toKafka(id), new OffsetAndMetadata(commit.offset(), commit.metadata())));
+    var options = new AlterConsumerGroupOffsetsOptions().timeoutMs(AdminCalls.millis(deadline));
     return AdminCalls.answer(
-        calls
-            .admin()
-            .alterConsumerGroupOffsets(
-                group,
-                wanted,
-                new AlterConsumerGroupOffsetsOptions().timeoutMs(AdminCalls.millis(deadline)))
-            .all(),
-        "READ permission on the group or its topics",
-        deadline);
+        admin.alterConsumerGroupOffsets(group, commits, options).all(), permission, deadline);
   }
 
   @Override

@@ -132,15 +132,15 @@ final class KafkaTopicClient implements TopicClient {
 
   private Map<String, Map<String, String>> configs(Set<String> topics) throws InterruptedException {
     DescribeConfigsRequestData request = new DescribeConfigsRequestData();
-    topics.forEach(
-        topic ->
-            request
-                .resources()
-                .add(
-                    new DescribeConfigsResource()
-                        .setResourceType(ConfigResource.Type.TOPIC.id())
-                        .setResourceName(topic)
-                        .setConfigurationKeys(null)));
+    for (String topic : topics) {
+      request
+          .resources()
+          .add(
+              new DescribeConfigsResource()
+                  .setResourceType(ConfigResource.Type.TOPIC.id())
+                  .setResourceName(topic)
+                  .setConfigurationKeys(null));
+    }
     Map<String, Map<String, String>> configs = new HashMap<>();
     for (var topic :
         router

@@ -42,6 +42,6 @@ final class LastEpochSearch {
 
   /** Empty if the search is unfinished or the log knows no epoch. */
   Optional<EpochEnd> result() {
-    return found.filter(any -> done());
+    return done() ? found : Optional.empty();
   }
 }

@@ -156,19 +156,16 @@ final class LeaderReader {
       }
       Thread.sleep(pause);
       for (List<TopicPartition> chunk : Chunks.of(unmoved, PER_REQUEST)) {
-        highWatermarks(chunk)
-            .forEach(
-                (id, now) ->
-                    seen.put(
-                        id,
-                        switch (Errors.forCode(now.errorCode())) {
-                          case NONE ->
-                              now.offset() > watermarks.getOrDefault(id, -1L)
-                                  ? Service.UNSTABLE
-                                  : Service.STALLED;
-                          case OFFSET_NOT_AVAILABLE -> Service.STALLED;
-                          default -> Service.UNKNOWN;
-                        }));
+        for (var now : highWatermarks(chunk).entrySet()) {
+          boolean moved = now.getValue().offset() > watermarks.getOrDefault(now.getKey(), -1L);
+          seen.put(
+              now.getKey(),
+              switch (Errors.forCode(now.getValue().errorCode())) {
+                case NONE -> moved ? Service.UNSTABLE : Service.STALLED;
+                case OFFSET_NOT_AVAILABLE -> Service.STALLED;
+                default -> Service.UNKNOWN;
+              });
+        }
       }
       unmoved.removeIf(id -> seen.get(id) != Service.STALLED);
     }
@@ -229,15 +226,15 @@ final class LeaderReader {
     Map<String, Map<String, String>> found = new HashMap<>();
     for (List<String> chunk : Chunks.of(topics, PER_REQUEST)) {
       var request = new DescribeConfigsRequestData();
-      chunk.forEach(
-          topic ->
-              request
-                  .resources()
-                  .add(
-                      new DescribeConfigsResource()
-                          .setResourceType(ConfigResource.Type.TOPIC.id())
-                          .setResourceName(topic)
-                          .setConfigurationKeys(TOPIC_KEYS)));
+      for (var topic : chunk) {
+        request
+            .resources()
+            .add(
+                new DescribeConfigsResource()
+                    .setResourceType(ConfigResource.Type.TOPIC.id())
+                    .setResourceName(topic)
+                    .setConfigurationKeys(TOPIC_KEYS));
+      }
       for (var topic :
           broker
               .send(
@@ -336,15 +333,13 @@ final class LeaderReader {
       return Map.of();
     }
     Map<String, ListOffsetsTopic> topics = new HashMap<>();
-    ids.forEach(
-        id ->
-            topics
-                .computeIfAbsent(id.topic(), name -> new ListOffsetsTopic().setName(name))
-                .partitions()
-                .add(
-                    new ListOffsetsPartition()
-                        .setPartitionIndex(id.partition())
-                        .setTimestamp(timestamp)));
+    for (TopicPartition id : ids) {
+      topics
+          .computeIfAbsent(id.topic(), name -> new ListOffsetsTopic().setName(name))
+          .partitions()
+          .add(
+              new ListOffsetsPartition().setPartitionIndex(id.partition()).setTimestamp(timestamp));
+    }
     // Brokers apply the isolation level to consumers only.
     var request =
         new ListOffsetsRequestData()
@@ -354,12 +349,9 @@ final class LeaderReader {
     Map<TopicPartition, ListOffsetsPartitionResponse> answers = new HashMap<>();
     for (var topic :
         broker.send(RawRequests.of(request), ListOffsetsResponse.class, deadline).topics()) {
-      topic
-          .partitions()
-          .forEach(
-              response ->
-                  answers.put(
-                      new TopicPartition(topic.name(), response.partitionIndex()), response));
+      for (var response : topic.partitions()) {
+        answers.put(new TopicPartition(topic.name(), response.partitionIndex()), response);
+      }
     }
     return answers;
   }

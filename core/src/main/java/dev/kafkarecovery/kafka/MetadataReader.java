@@ -102,9 +102,9 @@ final class MetadataReader {
       }
     }
     List<PartitionState> partitions = new ArrayList<>();
-    for (Found one : found) {
+    for (Found target : found) {
 
-      partitions.add(partition(one, brokers, eligible));
+      partitions.add(partition(target, brokers, eligible));
     }
     partitions.sort(Comparator.comparing(PartitionState::id));
     List<MissingEvidence> gaps = new ArrayList<>();
@@ -218,7 +218,7 @@ final class MetadataReader {
     // On the wire a null list is "all topics".
     request.setTopics(
         topics
-            .map(all -> all.stream().map(one -> new MetadataRequestTopic().setName(one)).toList())
+            .map(all -> all.stream().map(name -> new MetadataRequestTopic().setName(name)).toList())
             .orElse(null));
     return broker.send(RawRequests.of(request), MetadataResponse.class, deadline).data();
   }
@@ -291,11 +291,9 @@ final class MetadataReader {
               .data();
       for (var topic : data.topics()) {
         String name = String.valueOf(topic.name());
-        topic
-            .partitions()
-            .forEach(
-                partition ->
-                    all.put(new TopicPartition(name, partition.partitionIndex()), partition));
+        for (var partition : topic.partitions()) {
+          all.put(new TopicPartition(name, partition.partitionIndex()), partition);
+        }
       }
       DescribeTopicPartitionsResponseData.Cursor next = data.nextCursor();
       if (next == null) {

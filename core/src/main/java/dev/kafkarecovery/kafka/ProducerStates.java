@@ -79,26 +79,22 @@ record ProducerStates(
     ProducerStates states = new ProducerStates();
     for (List<TopicPartition> chunk : Chunks.of(partitions, PARTITIONS_PER_REQUEST)) {
       Map<String, TopicRequest> topics = new HashMap<>();
-      chunk.forEach(
-          id ->
-              topics
-                  .computeIfAbsent(id.topic(), name -> new TopicRequest().setName(name))
-                  .partitionIndexes()
-                  .add(id.partition()));
+      for (TopicPartition id : chunk) {
+        topics
+            .computeIfAbsent(id.topic(), name -> new TopicRequest().setName(name))
+            .partitionIndexes()
+            .add(id.partition());
+      }
       var request =
           new DescribeProducersRequest.Builder(
               new DescribeProducersRequestData()
                   .setTopics(new TopicRequestCollection(topics.values().iterator())));
       for (var topic :
           broker.send(request, DescribeProducersResponse.class, deadline).data().topics()) {
-        topic
-            .partitions()
-            .forEach(
-                response ->
-                    states.take(
-                        new TopicPartition(topic.name(), response.partitionIndex()),
-                        response,
-                        wanted));
+        for (var response : topic.partitions()) {
+          states.take(
+              new TopicPartition(topic.name(), response.partitionIndex()), response, wanted);
+        }
       }
     }
     return states;

@@ -133,13 +133,9 @@ record QuorumReader(BrokerClient brokers, BrokerDisks disks) {
       if (error != Errors.NONE) {
         throw new BrokerException(Reason.FAILED, "DescribeConfigs returned " + error.name());
       }
-      result
-          .configs()
-          .forEach(
-              resourceResult ->
-                  settings.put(
-                      resourceResult.name(),
-                      Objects.requireNonNullElse(resourceResult.value(), "")));
+      for (var resourceResult : result.configs()) {
+        settings.put(resourceResult.name(), Objects.requireNonNullElse(resourceResult.value(), ""));
+      }
     }
     return settings;
   }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.common.Node;
@@ -51,13 +52,11 @@ final class ReplicaCollector {
     Deadline deadline = Deadline.after(timeLimit);
     Map<Integer, List<PartitionState>> byBroker = new TreeMap<>();
     for (PartitionState partition : partitions) {
-      partition.replicas().stream()
-          .filter(replica -> replica.online() && live.containsKey(replica.broker()))
-          .forEach(
-              replica ->
-                  byBroker
-                      .computeIfAbsent(replica.broker(), id -> new ArrayList<>())
-                      .add(partition));
+      for (Replica replica : partition.replicas()) {
+        if (replica.online() && live.containsKey(replica.broker())) {
+          byBroker.computeIfAbsent(replica.broker(), id -> new ArrayList<>()).add(partition);
+        }
+      }
     }
     Map<Integer, Observed<Map<TopicPartition, Observed<ReplicaLog>>>> answers =
         brokers.askAll(
@@ -70,14 +69,11 @@ final class ReplicaCollector {
                             topic -> tiered.getOrDefault(topic, false)),
             deadline);
     answers.forEach(
-        (id, answer) ->
-            answer
-                .why()
-                .ifPresent(
-                    why ->
-                        gaps.add(
-                            new MissingEvidence(
-                                MissingEvidence.Kind.BROKER_LOGS, "" + id, why.detail()))));
+        (id, answer) -> {
+          if (answer instanceof Observed.Unknown<?> why) {
+            gaps.add(new MissingEvidence(MissingEvidence.Kind.BROKER_LOGS, "" + id, why.detail()));
+          }
+        });
     // Without a live replica, other brokers' directories matter: as a hint, and for new replicas.
     boolean stranded =
         partitions.stream()
@@ -177,17 +173,13 @@ final class ReplicaCollector {
     Deadline deadline = Deadline.after(timeLimit);
     while (!open.isEmpty() && !deadline.passed()) {
       Map<Integer, Map<PartitionState, Integer>> byBroker = new TreeMap<>();
-      open.forEach(
-          (id, search) ->
-              search
-                  .next()
-                  .forEach(
-                      lookup ->
-                          byBroker
-                              .computeIfAbsent(lookup.broker(), broker -> new HashMap<>())
-                              .put(
-                                  Optional.ofNullable(states.get(id)).orElseThrow(),
-                                  lookup.epoch())));
+      for (var search : open.entrySet()) {
+        PartitionState partition = Objects.requireNonNull(states.get(search.getKey()));
+        for (Lookup lookup : search.getValue().next()) {
+          var lookups = byBroker.computeIfAbsent(lookup.broker(), broker -> new HashMap<>());
+          lookups.put(partition, lookup.epoch());
+        }
+      }
       Map<Integer, Observed<Map<TopicPartition, Optional<EpochEnd>>>> answers =
           brokers.askAll(
               nodes(byBroker.keySet()),
@@ -196,23 +188,22 @@ final class ReplicaCollector {
                       new ReplicaLogReader(broker, deadline)
                           .checkedEpochs(byBroker.getOrDefault(id, Map.of())),
               deadline);
-      byBroker.forEach(
-          (broker, lookups) ->
-              lookups.forEach(
-                  (partition, epoch) -> {
-                    Optional<EpochEnd> found =
-                        Optional.ofNullable(answers.get(broker))
-                            .flatMap(Observed::asOptional)
-                            .map(all -> all.get(partition.id()))
-                            .orElse(null);
-                    EpochSearch search = open.get(partition.id());
-                    if (found == null) {
-                      // Its divergence stays unknown.
-                      open.remove(partition.id());
-                    } else if (search != null) {
-                      search.answer(new Lookup(broker, epoch), found);
-                    }
-                  }));
+      for (var asked : byBroker.entrySet()) {
+        int broker = asked.getKey();
+        Map<TopicPartition, Optional<EpochEnd>> ends =
+            Optional.ofNullable(answers.get(broker)).flatMap(Observed::asOptional).orElse(Map.of());
+        for (var lookup : asked.getValue().entrySet()) {
+          TopicPartition id = lookup.getKey().id();
+          Optional<EpochEnd> found = ends.get(id);
+          EpochSearch search = open.get(id);
+          if (found == null) {
+            // Its divergence stays unknown.
+            open.remove(id);
+          } else if (search != null) {
+            search.answer(new Lookup(broker, lookup.getValue()), found);
+          }
+        }
+      }
       open.values().removeIf(search -> search.next().isEmpty());
     }
     return partitions.stream()

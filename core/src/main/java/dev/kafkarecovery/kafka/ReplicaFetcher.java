@@ -128,16 +128,15 @@ final class ReplicaFetcher {
       for (var topic : response.data().responses()) {
         String name = topic.topic().isEmpty() ? names.get(topic.topicId()) : topic.topic();
         if (name != null) {
-          topic
-              .partitions()
-              .forEach(
-                  data -> receiver.accept(new TopicPartition(name, data.partitionIndex()), data));
+          for (var data : topic.partitions()) {
+            receiver.accept(new TopicPartition(name, data.partitionIndex()), data);
+          }
         }
       }
     }
   }
 
-  private static FetchTopic topic(String name, String id) {
+  static FetchTopic topic(String name, String id) {
     return new FetchTopic().setTopic(name).setTopicId(Uuid.fromString(id));
   }
 

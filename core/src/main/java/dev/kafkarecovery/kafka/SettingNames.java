@@ -62,14 +62,14 @@ public final class SettingNames {
         key.endsWith("jaas.config")
             ? QUOTED.matcher(value).replaceAll("").replaceFirst("^[^;]*", "")
             : VARIABLE_OR_QUERY.matcher(value).replaceAll("");
-    return names.stream()
-        .filter(name -> name.contains(".") && assigns(text, name))
-        .min(Comparator.comparingInt(text::indexOf))
-        .map(name -> "the setting " + name)
-        .or(
-            () ->
-                Optional.of("a setting with a secret")
-                    .filter(any -> !secret(key) && SECRET_SETTING.matcher(text).find()));
+    Optional<String> named =
+        names.stream()
+            .filter(name -> name.contains(".") && assigns(text, name))
+            .min(Comparator.comparingInt(text::indexOf));
+    if (named.isEmpty() && !secret(key) && SECRET_SETTING.matcher(text).find()) {
+      return Optional.of("a setting with a secret");
+    }
+    return named.map(name -> "the setting " + name);
   }
 
   private static boolean assigns(String text, String name) {

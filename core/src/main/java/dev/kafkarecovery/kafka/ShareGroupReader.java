@@ -42,24 +42,16 @@ record ShareGroupReader(Leaders leaders, Duration timeLimit) {
                             .id()));
     Deadline deadline = Deadline.after(timeLimit);
     Map<String, DescribeShareGroupOffsetsResponseGroup> answers = new HashMap<>();
-    leaders
-        .ask(
-            stored.keySet(),
-            (broker, led) ->
-                describe(
-                    broker,
-                    led.stream()
-                        .flatMap(id -> stored.getOrDefault(id, List.of()).stream())
-                        .toList(),
-                    deadline),
-            deadline)
-        .forEach(
-            reply ->
-                reply
-                    .value()
-                    .asOptional()
-                    .orElse(List.of())
-                    .forEach(group -> answers.put(group.groupId(), group)));
+    Leaders.Question<List<DescribeShareGroupOffsetsResponseGroup>> question =
+        (broker, led) -> {
+          var names = led.stream().flatMap(id -> stored.getOrDefault(id, List.of()).stream());
+          return describe(broker, names.toList(), deadline);
+        };
+    for (var reply : leaders.ask(stored.keySet(), question, deadline)) {
+      for (var group : reply.value().asOptional().orElse(List.of())) {
+        answers.put(group.groupId(), group);
+      }
+    }
     for (GroupListing group : groups) {
       var answer = answers.get(group.groupId());
       if (answer == null || answer.errorCode() != Errors.NONE.code()) {

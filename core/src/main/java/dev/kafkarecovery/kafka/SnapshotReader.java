@@ -189,14 +189,10 @@ final class SnapshotReader implements AutoCloseable {
               new MissingEvidence(
                   MissingEvidence.Kind.CONTROLLER, "", active.why().orElseThrow().detail()));
     }
-    active
-        .asOptional()
-        .ifPresent(
-            known ->
-                replacedVoters =
-                    known.replaced().stream()
-                        .map(Controllers.Member::id)
-                        .collect(Collectors.toSet()));
+    if (active instanceof Observed.Known<Controllers> known) {
+      replacedVoters =
+          known.value().replaced().stream().map(Controllers.Member::id).collect(Collectors.toSet());
+    }
     noController.ifPresent(gaps::add);
     hidden.join().ifPresent(gaps::add);
     Optional<Quorum> quorum =
@@ -344,22 +340,17 @@ final class SnapshotReader implements AutoCloseable {
     if (disks.wantsHint(metadata.brokers().values())) {
       Deadline deadline = Deadline.after(timeLimit).atMost(RULES_LIMIT);
       Map<Integer, List<String>> directories = new TreeMap<>();
-      brokers
-          .askAll(
+      var answers =
+          brokers.askAll(
               metadata.liveNodes(),
               id -> broker -> BrokerStorage.readByName(broker, List.of(), deadline),
-              deadline)
-          .forEach(
-              (id, answer) ->
-                  answer
-                      .asOptional()
-                      .ifPresent(
-                          storage ->
-                              directories.put(
-                                  id,
-                                  storage.directories().stream()
-                                      .map(LogDirectory::path)
-                                      .toList())));
+              deadline);
+      for (var answer : answers.entrySet()) {
+        if (answer.getValue() instanceof Observed.Known<BrokerStorage> storage) {
+          var paths = storage.value().directories().stream().map(LogDirectory::path).toList();
+          directories.put(answer.getKey(), paths);
+        }
+      }
       disks.hint(directories);
     }
     Map<Integer, Broker> nodes = new TreeMap<>(metadata.brokers());

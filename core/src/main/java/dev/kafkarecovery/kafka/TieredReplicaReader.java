@@ -161,7 +161,8 @@ record TieredReplicaReader(Leaders leaders, Duration timeLimit) {
         uploaded.map(offset -> offset < 0 ? OptionalLong.empty() : OptionalLong.of(offset));
     return logStart.flatMap(
         start ->
-            localStart.flatMap(local -> last.map(one -> new UploadOffsets(start, local, one))));
+            localStart.flatMap(
+                local -> last.map(upload -> new UploadOffsets(start, local, upload))));
   }
 
   private static Observed<Long> offset(

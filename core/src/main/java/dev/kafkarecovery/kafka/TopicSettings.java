@@ -23,6 +23,14 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse;
 final class TopicSettings {
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
+  private static final List<String> KEYS =
+      List.of(
+          TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG,
+          TopicConfig.CLEANUP_POLICY_CONFIG,
+          TopicConfig.RETENTION_MS_CONFIG,
+          TopicConfig.RETENTION_BYTES_CONFIG,
+          TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG);
+
   private final BrokerClient brokers;
 
   private final Map<String, TopicPolicy> known = new ConcurrentHashMap<>();
@@ -44,13 +52,7 @@ final class TopicSettings {
                     new DescribeConfigsResource()
                         .setResourceType(ConfigResource.Type.TOPIC.id())
                         .setResourceName(topic)
-                        .setConfigurationKeys(
-                            List.of(
-                                TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG,
-                                TopicConfig.CLEANUP_POLICY_CONFIG,
-                                TopicConfig.RETENTION_MS_CONFIG,
-                                TopicConfig.RETENTION_BYTES_CONFIG,
-                                TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG)))
+                        .setConfigurationKeys(KEYS))
             .toList();
     if (!topics.isEmpty()) {
       Deadline deadline = Deadline.after(LIMIT);

@@ -24,7 +24,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
@@ -176,27 +175,21 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
             suspects.isEmpty() ? List.of() : states,
             (broker, led) -> coordinators(broker, led, Set.of(), deadline),
             deadline)) {
-      reply
-          .value()
-          .asOptional()
-          .ifPresent(
-              again ->
-                  again
-                      .byProducer()
-                      .forEach(
-                          (producer, state) -> {
-                            Integer epoch = suspects.get(producer);
-                            if (epoch != null && state.equals(known.get(producer))) {
-                              stuck.add(state.transactionalId());
-                              newest.merge(producer, epoch, Math::max);
-                              // A commit marker with the partition's own epoch may only be late,
-                              // and must not be overtaken.
-                              if (epoch > state.producerEpoch()
-                                  || state.state().equals("PrepareAbort")) {
-                                known.put(producer, state.asStuck());
-                              }
-                            }
-                          }));
+      var again = reply.value().asOptional().map(Coordinators::byProducer).orElse(Map.of());
+      for (var entry : again.entrySet()) {
+        long producer = entry.getKey();
+        Coordinated state = entry.getValue();
+        Integer epoch = suspects.get(producer);
+        if (epoch != null && state.equals(known.get(producer))) {
+          stuck.add(state.transactionalId());
+          newest.merge(producer, epoch, Math::max);
+          // A commit marker with the partition's own epoch may only be late,
+          // and must not be overtaken.
+          if (epoch > state.producerEpoch() || state.state().equals("PrepareAbort")) {
+            known.put(producer, state.asStuck());
+          }
+        }
+      }
     }
     return stuck;
   }
@@ -221,17 +214,14 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
   }
 
   private boolean writable(Coordinated state) {
-    return leaders.health().silent().isEmpty()
-        && Stream.concat(
-                state.partitions().stream().map(leaders.health()::partition),
-                Stream.of(
-                    leaders
-                        .health()
-                        .coordinator(ClusterHealth.TRANSACTIONS, state.transactionalId())))
-            .allMatch(
-                one ->
-                    one.filter(partition -> !partition.mayHideRecords() && !partition.belowMinIsr())
-                        .isPresent());
+    ClusterHealth health = leaders.health();
+    return health.silent().isEmpty()
+        && state.partitions().stream().allMatch(id -> acceptsWrites(health.partition(id)))
+        && acceptsWrites(health.coordinator(ClusterHealth.TRANSACTIONS, state.transactionalId()));
+  }
+
+  private static boolean acceptsWrites(Optional<PartitionHealth> partition) {
+    return partition.filter(known -> !known.mayHideRecords() && !known.belowMinIsr()).isPresent();
   }
 
   private Coordinators coordinators(
@@ -284,13 +274,11 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
         continue;
       }
       Set<TopicPartition> partitions = new HashSet<>();
-      state
-          .topics()
-          .forEach(
-              topic ->
-                  topic
-                      .partitions()
-                      .forEach(index -> partitions.add(new TopicPartition(topic.topic(), index))));
+      for (var topic : state.topics()) {
+        topic
+            .partitions()
+            .forEach(index -> partitions.add(new TopicPartition(topic.topic(), index)));
+      }
       byProducer.put(
           state.producerId(),
           new Coordinated(

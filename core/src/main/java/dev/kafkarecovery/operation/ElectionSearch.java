@@ -265,14 +265,11 @@ public final class ElectionSearch {
     Map<TopicPartition, List<GroupCommit>> commits = new HashMap<>();
     for (ConsumerGroups.Group group :
         wanted.isEmpty() ? List.<ConsumerGroups.Group>of() : groups.groups()) {
-      group
-          .commits()
-          .forEach(
-              (id, commit) -> {
-                if (wanted.contains(id)) {
-                  commits.computeIfAbsent(id, any -> new ArrayList<>()).add(commit);
-                }
-              });
+      for (var commit : group.commits().entrySet()) {
+        if (wanted.contains(commit.getKey())) {
+          commits.computeIfAbsent(commit.getKey(), any -> new ArrayList<>()).add(commit.getValue());
+        }
+      }
     }
     return commits;
   }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -32,31 +33,20 @@ public final class AutomaticElections {
                     byStale.computeIfAbsent(subject, any -> new ArrayList<>()).add(partition));
       }
     }
-    return byStale.entrySet().stream()
-        .map(
-            entry -> {
-              List<String> topics =
-                  entry.getValue().stream()
-                      .map(partition -> partition.id().topic())
-                      .distinct()
-                      .sorted()
-                      .toList();
-              return new MissingEvidence(
-                  MissingEvidence.Kind.UNCLEAN_ELECTION,
-                  entry.getKey(),
-                  "%s%s; last in sync on %s"
-                      .formatted(
-                          String.join(", ", topics.subList(0, Math.min(NAMED, topics.size()))),
-                          topics.size() > NAMED
-                              ? " and %d more".formatted(topics.size() - NAMED)
-                              : "",
-                          entry.getValue().stream()
-                              .flatMap(partition -> partition.lastInSync().stream())
-                              .distinct()
-                              .sorted()
-                              .map(String::valueOf)
-                              .collect(Collectors.joining(", "))));
-            })
-        .toList();
+    List<MissingEvidence> gaps = new ArrayList<>();
+    for (var entry : byStale.entrySet()) {
+      Set<String> topics = new TreeSet<>();
+      Set<Integer> inSync = new TreeSet<>();
+      for (PartitionState partition : entry.getValue()) {
+        topics.add(partition.id().topic());
+        inSync.addAll(partition.lastInSync());
+      }
+      String named = topics.stream().limit(NAMED).collect(Collectors.joining(", "));
+      String more = topics.size() > NAMED ? " and %d more".formatted(topics.size() - NAMED) : "";
+      String brokers = inSync.stream().map(String::valueOf).collect(Collectors.joining(", "));
+      String detail = "%s%s; last in sync on %s".formatted(named, more, brokers);
+      gaps.add(new MissingEvidence(MissingEvidence.Kind.UNCLEAN_ELECTION, entry.getKey(), detail));
+    }
+    return List.copyOf(gaps);
   }
 }

@@ -85,8 +85,8 @@ public record Impact(
         losesTail ? from : OptionalLong.empty(),
         truncates && !unread ? OptionalLong.of(newest.endOffset()) : OptionalLong.empty(),
         // The last record of an abandoned history says nothing about when the lost one began.
-        lastWrite(kept).filter(any -> losesTail && loss.revived() == 0 && loss.older() == 0),
-        lastWrite(newest).filter(any -> truncates && !unread),
+        losesTail && loss.revived() == 0 && loss.older() == 0 ? lastWrite(kept) : Optional.empty(),
+        truncates && !unread ? lastWrite(newest) : Optional.empty(),
         unread ? proven(partition, kept, committed) : OptionalLong.empty(),
         offloadedAtRisk(partition, leader),
         groups,

@@ -2,6 +2,7 @@ package dev.kafkarecovery.plan;
 
 import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.MissingEvidence;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -105,18 +106,17 @@ public final class KeepDown {
    * leader.
    */
   public static Optional<Integer> wipedLastLeader(PartitionState partition) {
-    return partition.lastKnownElr().size() != 1 || !partition.isr().isEmpty()
-        ? Optional.empty()
-        : partition
-            .replica(partition.lastKnownElr().get(0))
-            .filter(last -> last.online() && !partition.lastInSync().contains(last.broker()))
-            .filter(
-                last ->
-                    last.log()
-                        .asOptional()
-                        .filter(log -> UncertainReplicas.lacksCommitted(partition, log))
-                        .isPresent())
-            .map(Replica::broker);
+    if (partition.lastKnownElr().size() != 1 || !partition.isr().isEmpty()) {
+      return Optional.empty();
+    }
+    Replica last = partition.replica(partition.lastKnownElr().get(0)).orElse(null);
+    boolean wiped =
+        last != null
+            && last.online()
+            && !partition.lastInSync().contains(last.broker())
+            && last.log() instanceof Observed.Known<ReplicaLog> log
+            && UncertainReplicas.lacksCommitted(partition, log.value());
+    return wiped ? Optional.of(partition.lastKnownElr().get(0)) : Optional.empty();
   }
 
   /** The same finding for partitions that a snapshot will not contain. */

@@ -65,7 +65,7 @@ public final class LeaderChoices {
     put(
         partition,
         leader.stream()
-            .mapToObj(one -> new LeaderChoice.Named(one, LeaderChoice.Source.OVERRIDE))
+            .mapToObj(broker -> new LeaderChoice.Named(broker, LeaderChoice.Source.OVERRIDE))
             .findFirst(),
         old.agreed(),
         old.reviewed(),
@@ -80,7 +80,8 @@ public final class LeaderChoices {
     put(
         partition,
         old.designated()
-            .filter(one -> one.leader() == leader && one.source() == LeaderChoice.Source.OVERRIDE)
+            .filter(
+                prior -> prior.leader() == leader && prior.source() == LeaderChoice.Source.OVERRIDE)
             .or(() -> named),
         named,
         source == LeaderChoice.Source.APPROVAL ? OptionalInt.of(leader) : old.reviewed(),

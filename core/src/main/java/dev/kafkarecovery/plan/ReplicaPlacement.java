@@ -27,14 +27,7 @@ public final class ReplicaPlacement {
     List<Broker> usable =
         snapshot.brokers().stream()
             .filter(Broker::live)
-            .filter(
-                broker ->
-                    broker
-                        .logDirs()
-                        .map(
-                            dirs ->
-                                dirs.stream().anyMatch(dir -> !dir.cordoned() && !dir.offline()))
-                        .orElse(true))
+            .filter(ReplicaPlacement::hasUsableDirectory)
             .toList();
     Map<Integer, Integer> leaders = new HashMap<>();
     Map<Integer, Integer> replicas = new HashMap<>();
@@ -64,5 +57,10 @@ public final class ReplicaPlacement {
       chosen.put(partition.id(), taken.stream().map(Broker::id).toList());
     }
     return chosen;
+  }
+
+  private static boolean hasUsableDirectory(Broker broker) {
+    return broker.logDirs().isEmpty()
+        || broker.logDirs().get().stream().anyMatch(dir -> !dir.cordoned() && !dir.offline());
   }
 }

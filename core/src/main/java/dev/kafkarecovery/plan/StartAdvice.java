@@ -63,7 +63,7 @@ public record StartAdvice(
   /** The step of each node. */
   public static Map<Integer, Need> steps(Map<Integer, StartAdvice> advice) {
     Map<Integer, Need> steps = new TreeMap<>();
-    advice.forEach((node, one) -> steps.put(node, one.step()));
+    advice.forEach((node, start) -> steps.put(node, start.step()));
     return steps;
   }
 }

@@ -49,7 +49,7 @@ record LastSeenForm(
           log.lastTimestampMs(),
           log.localStartOffset(),
           log.sparse(),
-          Optional.of(true).filter(any -> seen.onDisk()));
+          seen.onDisk() ? Optional.of(true) : Optional.empty());
     }
   }
 

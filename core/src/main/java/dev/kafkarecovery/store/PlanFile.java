@@ -46,7 +46,7 @@ public final class PlanFile {
       Optional<Basis> basis,
       Optional<String> note) {
     Optional<Basis> validBasis() {
-      return basis.filter(any -> basisLeader.orElse(designatedLeader) == designatedLeader);
+      return basisLeader.orElse(designatedLeader) == designatedLeader ? basis : Optional.empty();
     }
   }
 

@@ -192,7 +192,7 @@ public final class JournalReader {
       case "order-left" ->
           partitions(line)
               .keySet()
-              .forEach(id -> sameCluster(run).forEach(one -> one.orders.remove(id)));
+              .forEach(id -> sameCluster(run).forEach(related -> related.orders.remove(id)));
       // The end names the orders that stay changed.
       case "run-ended" -> run.orders.keySet().retainAll(partitions(line).keySet());
       default -> {
@@ -225,10 +225,10 @@ public final class JournalReader {
   private List<Run> sameCluster(Run run) {
     return runs.stream()
         .filter(
-            one ->
-                one.clusterId.isEmpty()
+            other ->
+                other.clusterId.isEmpty()
                     || run.clusterId.isEmpty()
-                    || one.clusterId.equals(run.clusterId))
+                    || other.clusterId.equals(run.clusterId))
         .toList();
   }
 

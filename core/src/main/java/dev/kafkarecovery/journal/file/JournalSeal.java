@@ -119,8 +119,8 @@ public final class JournalSeal {
     String end = line.substring(Math.max(0, line.length() - TAIL_LENGTH));
     Matcher tail = TAIL.matcher(end);
     if (!tail.matches()) {
-      return Optional.of("its checksum is damaged")
-          .filter(any -> end.contains("\"after\":") || end.contains("\"sum\":"));
+      boolean hadChecksum = end.contains("\"after\":") || end.contains("\"sum\":");
+      return hadChecksum ? Optional.of("its checksum is damaged") : Optional.empty();
     }
     boolean follows = sums.contains(tail.group(1));
     sums.add(tail.group(2));

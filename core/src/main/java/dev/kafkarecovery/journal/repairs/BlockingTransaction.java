@@ -128,24 +128,20 @@ public record BlockingTransaction(
     if (verdict == Verdict.ONGOING) {
       return "its coordinator says Ongoing";
     }
+    if (open.coordinated().isEmpty()) {
+      return "outcome unknown; "
+          + open.coordinator()
+              .why()
+              .map(Observed.Unknown::detail)
+              .orElse("no coordinator lists it");
+    }
     // The coordinator keeps only a producer's last transaction, which may be a later one.
-    return open.coordinated()
-        .map(
-            known ->
-                switch (known.state()) {
-                  case "CompleteCommit", "PrepareCommit" ->
-                      "its producer's last transaction was COMMITTED";
-                  case "CompleteAbort", "PrepareAbort" ->
-                      "its producer's last transaction was aborted";
-                  default -> "outcome unknown; its coordinator says " + known.state();
-                })
-        .orElseGet(
-            () ->
-                "outcome unknown; "
-                    + open.coordinator()
-                        .why()
-                        .map(Observed.Unknown::detail)
-                        .orElse("no coordinator lists it"));
+    String state = open.coordinated().get().state();
+    return switch (state) {
+      case "CompleteCommit", "PrepareCommit" -> "its producer's last transaction was COMMITTED";
+      case "CompleteAbort", "PrepareAbort" -> "its producer's last transaction was aborted";
+      default -> "outcome unknown; its coordinator says " + state;
+    };
   }
 
   public RepairResult planned() {

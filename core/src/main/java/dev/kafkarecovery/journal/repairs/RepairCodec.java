@@ -67,17 +67,14 @@ final class RepairCodec {
   }
 
   private static Optional<RepairChange> reset(Matcher group, String change) {
-    return TopicPartition.parse(group.group(2))
-        .flatMap(
-            id ->
-                match(OFFSETS, change)
-                    .map(
-                        offsets ->
-                            new RepairChange.Reset(
-                                group.group(1),
-                                id,
-                                Long.parseLong(offsets.group(1)),
-                                Long.parseLong(offsets.group(2)))));
+    Optional<TopicPartition> id = TopicPartition.parse(group.group(2));
+    Optional<Matcher> offsets = match(OFFSETS, change);
+    if (id.isEmpty() || offsets.isEmpty()) {
+      return Optional.empty();
+    }
+    long from = Long.parseLong(offsets.get().group(1));
+    long to = Long.parseLong(offsets.get().group(2));
+    return Optional.of(new RepairChange.Reset(group.group(1), id.get(), from, to));
   }
 
   private static Optional<Matcher> match(Pattern pattern, String text) {

@@ -53,8 +53,8 @@ public final class RepairHistory {
   public record Election(
       Divergence divergence, Instant at, List<RepairEvent.Examined> examined, Origin origin) {
     public boolean examined(String group) {
-      for (RepairEvent.Examined one : examined) {
-        if (one.all() != one.groups().contains(group)) {
+      for (RepairEvent.Examined check : examined) {
+        if (check.all() != check.groups().contains(group)) {
           return true;
         }
       }
@@ -193,11 +193,10 @@ public final class RepairHistory {
     kept.forEach(
         (key, commit) ->
             events.add(new RepairEvent.CommitClosed(key.group(), key.id(), Optional.of(commit))));
-    abandoned.forEach(
-        id ->
-            events.add(
-                new RepairEvent.Reported(
-                    RepairResult.planned(new RepairChange.Abandon(id)).done())));
+    for (String id : abandoned) {
+      events.add(
+          new RepairEvent.Reported(RepairResult.planned(new RepairChange.Abandon(id)).done()));
+    }
     events.addAll(settings.values());
     events.addAll(reassignments.unfinished());
     return events;

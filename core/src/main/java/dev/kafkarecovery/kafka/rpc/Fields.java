@@ -83,7 +83,7 @@ final class Fields {
 
   static <T> void writeList(Writable out, Collection<T> list, BiConsumer<Writable, T> element) {
     out.writeUnsignedVarint(list.size() + 1);
-    list.forEach(one -> element.accept(out, one));
+    list.forEach(item -> element.accept(out, item));
   }
 
   static <T> void writeNullableList(

@@ -123,13 +123,13 @@ public final class ElectionOperation extends LeaderOperation {
                         snapshot,
                         wait))
             .toList();
-    for (Checked one : checked) {
-      if (one.unsent().isPresent()) {
-        unsent.add(one.unsent().get());
-      } else if (maxLoss.isEmpty() || one.election().loss().atMost(maxLoss.getAsLong())) {
-        ready.add(one.election());
-      } else if (!wait.partitions().contains(one.election().id())) {
-        overLimit.add(one.election());
+    for (Checked result : checked) {
+      if (result.unsent().isPresent()) {
+        unsent.add(result.unsent().get());
+      } else if (maxLoss.isEmpty() || result.election().loss().atMost(maxLoss.getAsLong())) {
+        ready.add(result.election());
+      } else if (!wait.partitions().contains(result.election().id())) {
+        overLimit.add(result.election());
       }
     }
     if (ready.size() < byId.size()) {
@@ -190,24 +190,22 @@ public final class ElectionOperation extends LeaderOperation {
     ElectionProposal proposal = proposal();
     BiConsumer<Predicate<TopicPartition>, ClusterSnapshot> elect =
         (wanted, seen) -> {
-          RecoveryPlan part =
-              proposal
-                  .plan()
-                  .with(
-                      proposal.plan().elections().stream()
-                          .filter(election -> wanted.test(election.id()))
-                          .toList());
-          if (!part.elections().isEmpty()) {
-            run.take(
+          RecoveryPlan plan = proposal.plan();
+          List<PlannedElection> part =
+              plan.elections().stream().filter(election -> wanted.test(election.id())).toList();
+          if (!part.isEmpty()) {
+            PlanExecutor executor =
                 new PlanExecutor(
-                        context.cluster(),
-                        context.log().journals().clock(),
-                        run.journal(),
-                        context.settings(),
-                        run.saver(),
-                        part,
-                        listener,
-                        stop)
+                    context.cluster(),
+                    context.log().journals().clock(),
+                    run.journal(),
+                    context.settings(),
+                    run.saver(),
+                    plan.with(part),
+                    listener,
+                    stop);
+            run.take(
+                executor
                     .remembering(context.log().lastSeen()::withLastSeen)
                     .run(Optional.of(seen)));
           }

@@ -210,7 +210,7 @@ final class ElectionRun implements AutoCloseable {
             orders,
             List.copyOf(notes),
             stopped || Thread.currentThread().isInterrupted()),
-        target.filter(any -> saved).map(SalvageTarget::directory));
+        saved ? target.map(SalvageTarget::directory) : Optional.empty());
   }
 
   @Override

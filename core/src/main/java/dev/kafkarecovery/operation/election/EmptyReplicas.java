@@ -203,8 +203,9 @@ public final class EmptyReplicas {
       return Optional.of(ResultCode.TOPIC_RECREATED);
     }
     boolean untouched = !before.containsKey(now.id()) && !elected.contains(now.id());
-    return Optional.of(ResultCode.LEADER_EPOCH_CHANGED)
-        .filter(any -> untouched && then.leaderEpoch() != now.leaderEpoch());
+    return untouched && then.leaderEpoch() != now.leaderEpoch()
+        ? Optional.of(ResultCode.LEADER_EPOCH_CHANGED)
+        : Optional.empty();
   }
 
   private boolean oldReplicaIsBack(PartitionState now) {

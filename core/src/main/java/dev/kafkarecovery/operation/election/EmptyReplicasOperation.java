@@ -128,16 +128,12 @@ public final class EmptyReplicasOperation extends LeaderOperation {
       listener.onStep(ExecutionListener.Phase.SAVING_RECORDS);
       RecordSaver.Saved saved = saver.get().save(proposal.removals(), stop);
       saved.notes().forEach(note -> run.note(new Note(Note.Kind.SALVAGE, note)));
-      saved
-          .failed()
-          .forEach(
-              (id, why) ->
-                  listener.onResult(
-                      ElectionResult.unsent(
-                          Objects.requireNonNull(elections.get(id)),
-                          ResultCode.SALVAGE_FAILED,
-                          Optional.empty(),
-                          why)));
+      for (var failure : saved.failed().entrySet()) {
+        PlannedElection election = Objects.requireNonNull(elections.get(failure.getKey()));
+        listener.onResult(
+            ElectionResult.unsent(
+                election, ResultCode.SALVAGE_FAILED, Optional.empty(), failure.getValue()));
+      }
       replicas.keySet().removeAll(saved.failed().keySet());
     }
     listener.onStep(ExecutionListener.Phase.ELECTING);

@@ -10,13 +10,13 @@ import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.plan.RecoveryReport;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.store.FileException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 
 /** Gives offline partitions leaders: existing replicas, or new and empty ones. */
 public abstract sealed class LeaderOperation implements Operation<ElectionProgress, ElectionOutcome>
@@ -44,14 +44,9 @@ public abstract sealed class LeaderOperation implements Operation<ElectionProgre
               .map(known::state)
               .map(state -> known.newReplicas().isEmpty() ? state : state.withReplicas(List.of()))
               .toList();
-      proposal =
-          known.with(
-              clients(lossy)
-                  .withMinIsr(
-                      minIsr(
-                          known.plan().elections().stream()
-                              .map(election -> election.id().topic())
-                              .collect(Collectors.toSet()))));
+      Set<String> topics = new HashSet<>();
+      known.plan().elections().forEach(election -> topics.add(election.id().topic()));
+      proposal = known.with(clients(lossy).withMinIsr(minIsr(topics)));
     }
     return proposal;
   }

@@ -296,28 +296,21 @@ public final class PlanExecutor {
     List<ReadyElection> open = ready;
     for (int round = 0; saver.isPresent() && !open.isEmpty(); round++) {
       listener.onStep(Phase.SAVING_RECORDS);
-      Saved saved =
-          saver
-              .get()
-              .save(
-                  open.stream()
-                      .map(
-                          election ->
-                              new Removal(election.partition(), election.election(), Map.of()))
-                      .toList(),
-                  stop);
+      List<Removal> removals = new ArrayList<>();
+      for (ReadyElection election : open) {
+        removals.add(new Removal(election.partition(), election.election(), Map.of()));
+      }
+      Saved saved = saver.get().save(List.copyOf(removals), stop);
       saved.notes().forEach(note -> notes.add(new Note(Note.Kind.SALVAGE, note)));
       if (stop.getAsBoolean()) {
         return List.of();
       }
-      open.stream()
-          .filter(election -> saved.failed().containsKey(election.id()))
-          .forEach(
-              election ->
-                  settle(
-                      election.election(),
-                      ResultCode.SALVAGE_FAILED,
-                      saved.failed().getOrDefault(election.id(), "")));
+      for (ReadyElection election : open) {
+        String failure = saved.failed().get(election.id());
+        if (failure != null) {
+          settle(election.election(), ResultCode.SALVAGE_FAILED, failure);
+        }
+      }
       open = open.stream().filter(election -> !results.containsKey(election.id())).toList();
       if (!saved.wrote()) {
         return open;

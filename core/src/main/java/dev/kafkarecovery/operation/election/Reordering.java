@@ -80,11 +80,9 @@ final class Reordering {
       switch (answer.status()) {
         case DONE, NOT_NEEDED -> {
           ready.add(election);
-          change
-              .unregistered()
-              .forEach(
-                  broker ->
-                      removed.computeIfAbsent(broker, any -> new TreeSet<>()).add(election.id()));
+          for (var broker : change.unregistered()) {
+            removed.computeIfAbsent(broker, any -> new TreeSet<>()).add(election.id());
+          }
         }
         case NOT_TAKEN, UNKNOWN ->
             retry.of(election.election(), ResultCode.NO_CONTROLLER, answer.text());
@@ -165,13 +163,7 @@ final class Reordering {
     PartitionState partition =
         unregistered.isEmpty()
             ? election.partition()
-            : election
-                .partition()
-                .mapReplicas(
-                    replica ->
-                        unregistered.contains(replica.broker()) && !replica.online()
-                            ? replica.withRestriction(Optional.of(Restriction.UNREGISTERED))
-                            : replica);
+            : election.partition().mapReplicas(this::markUnregistered);
     return ControllerRule.orderFor(partition, election.election().leader())
         .map(
             order ->
@@ -203,5 +195,11 @@ final class Reordering {
                                 ? entry.getValue().iterator().next()
                                 : entry.getValue().size() + " partitions")))
         .toList();
+  }
+
+  private Replica markUnregistered(Replica replica) {
+    return unregistered.contains(replica.broker()) && !replica.online()
+        ? replica.withRestriction(Optional.of(Restriction.UNREGISTERED))
+        : replica;
   }
 }

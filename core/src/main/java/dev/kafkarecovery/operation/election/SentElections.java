@@ -202,32 +202,28 @@ final class SentElections {
     } catch (ClusterException e) {
       // Asked again until the time is up.
     }
-    moved.forEach(
-        (election, shown) -> {
-          int leader = shown.leader().orElseThrow();
-          Optional<ReplicaLog> log =
-              Optional.ofNullable(states.get(election.election().id()))
-                  .flatMap(now -> now.log(leader));
-          if (log.isPresent() || olderThan(election, settings.verifyTimeout())) {
-            Optional<ReplicaLog> inherited =
-                log.flatMap(known -> ElectionResult.inherited(election.partition(), known));
-            boolean same =
-                inherited.isPresent()
-                    && election
-                        .partition()
-                        .log(election.election().leader())
-                        .filter(inherited.get()::sameEnd)
-                        .isPresent();
-            PartitionState seen =
-                same
-                    ? election.partition()
-                    : ElectionResult.withLog(election.partition(), leader, inherited);
-            settle(
-                new Sent(election.election(), seen, election.answer(), election.nanoTime()),
-                same ? ResultCode.ELECTED : ResultCode.OTHER_LEADER,
-                shown.leader());
-          }
-        });
+    for (var entry : moved.entrySet()) {
+      Sent election = entry.getKey();
+      Leadership shown = entry.getValue();
+      int leader = shown.leader().orElseThrow();
+      Optional<ReplicaLog> log =
+          Optional.ofNullable(states.get(election.election().id())).flatMap(now -> now.log(leader));
+      if (log.isPresent() || olderThan(election, settings.verifyTimeout())) {
+        Optional<ReplicaLog> inherited =
+            log.flatMap(known -> ElectionResult.inherited(election.partition(), known));
+        Optional<ReplicaLog> designated = election.partition().log(election.election().leader());
+        boolean same =
+            inherited.isPresent() && designated.filter(inherited.get()::sameEnd).isPresent();
+        PartitionState seen =
+            same
+                ? election.partition()
+                : ElectionResult.withLog(election.partition(), leader, inherited);
+        settle(
+            new Sent(election.election(), seen, election.answer(), election.nanoTime()),
+            same ? ResultCode.ELECTED : ResultCode.OTHER_LEADER,
+            shown.leader());
+      }
+    }
   }
 
   private void checkLeader(Sent election, Optional<Leadership> shown) {
