@@ -53,7 +53,7 @@ class ChangeOptions {
     return Contexts.of(
         environment,
         journal,
-        Optional.of("This run is read-only.").filter(any -> dryRun || readOnly));
+        dryRun || readOnly ? Optional.of("This run is read-only.") : Optional.empty());
   }
 
   OperationRunner runner(Environment environment, Output output) {

@@ -112,7 +112,7 @@ public final class CommandModels {
   private static void addHelp(CommandLine line, String name) {
     CommandSpec spec = line.getCommandSpec();
     String example = "  ${bin}" + name + " " + String.join(" ", spec.usageMessage().footer());
-    spec.mixinStandardHelpOptions(true).versionProvider(new Commands.Version());
+    spec.mixinStandardHelpOptions(true).versionProvider(new Version());
     spec.usageMessage()
         .sortOptions(false)
         .customSynopsis("${bin}" + VerbHelp.synopsis(name, spec))

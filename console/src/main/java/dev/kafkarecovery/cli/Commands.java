@@ -1,30 +1,20 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.LastSeen;
 import dev.kafkarecovery.common.DebugLog;
-import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.ResumeEvent;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.kafka.KafkaCluster;
-import dev.kafkarecovery.node.progress.InvalidOptionException;
-import dev.kafkarecovery.operation.NotStartedException;
 import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.OrderChange;
 import dev.kafkarecovery.plan.PlannedElection;
-import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.store.Json;
-import dev.kafkarecovery.text.Sanitizer;
 import dev.kafkarecovery.text.ShellWord;
-import dev.kafkarecovery.text.Verb;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -34,7 +24,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -44,17 +33,13 @@ import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
-import picocli.CommandLine.IVersionProvider;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.TypeConversionException;
-import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Runs a command and turns whatever goes wrong into a sentence and an exit status. */
-public final class Commands {
-  /** The last words of each help text. */
+/** Starts a command: parses its arguments with the configuration's defaults, and runs it. */
+final class Commands {
+  /** The last line of each help text. */
   static final String EXIT_STATUS =
       "Exit status: 0 done or not needed; 1 something failed; 2 bad arguments or files, nothing sent.";
 
@@ -106,7 +91,7 @@ public final class Commands {
     try {
       status = program.applyAsInt(environment);
     } catch (Error e) {
-      status = crashed(e, environment);
+      status = Failures.crashed(e, environment);
     }
     environment.out().flush();
     if (out.failure().isPresent()) {
@@ -120,7 +105,8 @@ public final class Commands {
    * Obeys {@code --verbose} and {@code --debug-log}; to be called before the first logger is made.
    */
   static void logMore(String[] arguments) {
-    boolean debugLog = Stream.of(arguments).anyMatch(one -> one.startsWith(DebugLogOption.NAME));
+    boolean debugLog =
+        Stream.of(arguments).anyMatch(argument -> argument.startsWith(DebugLogOption.NAME));
     if (Arrays.asList(arguments).contains(VERBOSE)) {
       System.setProperty(LOG_LEVEL, "WARN");
     } else if (!debugLog
@@ -207,7 +193,7 @@ public final class Commands {
               : Optional.empty();
       if (config.isPresent()) {
         line.setDefaultValueProvider(config.get());
-        config.get().warnings().forEach(warning -> say(environment, warning));
+        config.get().warnings().forEach(warning -> Failures.say(environment, warning));
       }
       return line.setOut(out)
           .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
@@ -218,7 +204,7 @@ public final class Commands {
           .registerConverter(String.class, Commands::word)
           .setParameterExceptionHandler(
               (mistake, given) -> {
-                say(environment, explained(mistake, given, config, environment));
+                Failures.say(environment, Failures.explained(mistake, given, config, environment));
                 return ExitStatus.USAGE;
               })
           .setExecutionStrategy(
@@ -229,20 +215,20 @@ public final class Commands {
                     prepareVerb(verb, parsed);
                   }
                 } catch (FileException | UsageException unusable) {
-                  return failed(unusable, Optional.empty(), verbose, environment);
+                  return Failures.failed(unusable, Optional.empty(), verbose, environment);
                 }
                 config.ifPresent(file -> DebugLog.log("from %s: %s", file.file(), file.usedKeys()));
 
                 return new CommandLine.RunLast().execute(parsed);
               })
           .setExecutionExceptionHandler(
-              (failure, any, parsed) -> failed(failure, config, verbose, environment))
+              (failure, any, parsed) -> Failures.failed(failure, config, verbose, environment))
           .execute(arguments);
     } catch (FileException | UsageException unusable) {
-      return failed(unusable, Optional.empty(), verbose, environment);
+      return Failures.failed(unusable, Optional.empty(), verbose, environment);
     } catch (OutOfMemoryError outOfMemory) {
       DebugLog.failure("the command", outOfMemory);
-      return failed(
+      return Failures.failed(
           "out of memory: increase the heap with KAFKA_RECOVERY_OPTS=-Xmx2g", environment);
     }
   }
@@ -273,141 +259,5 @@ public final class Commands {
           "it cannot be read in this locale: set LC_ALL to a UTF-8 locale that locale -a lists");
     }
     return ShellWord.read(text);
-  }
-
-  /**
-   * Picocli quotes the arguments that it cannot place, and those may be parts of a shell command.
-   */
-  private static Exception withoutCommands(ParameterException mistake, String[] arguments) {
-    if (mistake instanceof UnmatchedArgumentException unknown
-        && !unknown.getUnmatched().isEmpty()) {
-      String name = unknown.getUnmatched().get(0).split("=", 2)[0];
-      if (name.matches("--[a-z.-]+")) {
-        return new UsageException("Unknown option: '%s'".formatted(name));
-      }
-      Optional<String> unquoted = Suggestions.unquotedCommand(List.of(arguments));
-      if (unquoted.isPresent()) {
-        return new UsageException(unquoted.get());
-      }
-    }
-    String message = oneLine(mistake);
-    for (String argument : arguments) {
-      String name = argument.split("=", 2)[0];
-      if (HostOptions.COMMAND_OPTIONS.contains(name)) {
-        message = message.replace(argument.replace('\n', ' '), name);
-      }
-    }
-    return new UsageException(message);
-  }
-
-  private static String explained(
-      ParameterException mistake,
-      String[] arguments,
-      Optional<ConfigFile> config,
-      Environment environment) {
-    if (mistake instanceof UnmatchedArgumentException unknown
-        && !unknown.getUnmatched().isEmpty()
-        && !environment.released()) {
-      CommandSpec verb = mistake.getCommandLine().getCommandSpec();
-      return Suggestions.unknownOption(
-          verb.name().substring(Verb.PROGRAM.length() + 1),
-          unknown.getUnmatched().get(0),
-          verb.optionsMap().keySet(),
-          List.of(arguments));
-    }
-    return Sanitizer.withoutCredentials(explained(withoutCommands(mistake, arguments), config))
-        + " (--help shows the options)";
-  }
-
-  private static String explained(Exception failure, Optional<ConfigFile> config) {
-    return config.map(file -> file.explain(oneLine(failure))).orElse(oneLine(failure));
-  }
-
-  private static int failed(
-      Exception failure, Optional<ConfigFile> config, boolean verbose, Environment environment) {
-    environment.out().flush();
-    DebugLog.failure("the command", failure);
-    if (verbose) {
-      failure.printStackTrace(environment.err());
-    }
-    Throwable cause = failure instanceof NotStartedException ? failure.getCause() : failure;
-    if (cause instanceof UsageException
-        || cause instanceof InvalidOptionException
-        || cause instanceof FileException
-        || cause instanceof SalvageException
-        || (cause instanceof ClusterException cluster
-            && cluster.kind() == ClusterException.Kind.CONFIGURATION)) {
-      // Status 2 promises that nothing was sent.
-      if (environment.stop().anyChange()) {
-        return failed(explained(failure, config), environment);
-      }
-      say(environment, explained(failure, config));
-      return ExitStatus.USAGE;
-    }
-    if (cause instanceof ClusterException
-        || cause instanceof HostException
-        || cause instanceof UncheckedIOException) {
-      return failed(oneLine(failure), environment);
-    }
-    String hint = verbose ? "" : "; --verbose shows the stack trace";
-    return failed(
-        "unexpected failure, %s: %s%s"
-            .formatted(failure.getClass().getSimpleName(), oneLine(failure), hint),
-        environment);
-  }
-
-  /** Such as for a native library that cannot be loaded. The JSON document is due all the same. */
-  static int crashed(Error error, Environment environment) {
-    return failed(
-        "unexpected failure, %s; --debug-log has the stack trace".formatted(error), environment);
-  }
-
-  private static int failed(String sentence, Environment environment) {
-    say(environment, sentence);
-    int status = environment.stop().status().orElse(ExitStatus.FAILED);
-    environment.stop().printFinalOutput(sentence, status);
-    return status;
-  }
-
-  private static String oneLine(Exception failure) {
-    return String.valueOf(failure.getMessage()).replace('\n', ' ');
-  }
-
-  private static void say(Environment environment, String sentence) {
-    environment.err().println(Sanitizer.printable(sentence, environment.ascii()));
-  }
-
-  /** Version and commit out of the build, and what it runs on. */
-  public static final class Version implements IVersionProvider {
-    @Override
-    public String[] getVersion() {
-      String version = Commands.class.getPackage().getImplementationVersion();
-      Properties git = resource("/git.properties");
-      String commit = git.getProperty("git.commit.id.abbrev", "");
-      return new String[] {
-        "Kafka Recovery Console %s%s%s"
-            .formatted(
-                version == null ? "(not packaged)" : version,
-                commit.isEmpty() ? "" : ", commit " + commit,
-                git.getProperty("git.dirty", "").equals("true") ? " with changes" : ""),
-        "Java %s, kafka-clients %s"
-            .formatted(
-                System.getProperty("java.version"),
-                resource("/kafka/kafka-version.properties").getProperty("version"))
-      };
-    }
-
-    /** Empty if there is none: a build without git knows no commit. */
-    private static Properties resource(String name) {
-      Properties properties = new Properties();
-      try (InputStream stream = Commands.class.getResourceAsStream(name)) {
-        if (stream != null) {
-          properties.load(stream);
-        }
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
-      return properties;
-    }
   }
 }

@@ -278,14 +278,15 @@ final class ConfigFile implements IDefaultValueProvider {
     return at >= 0 && at + 1 < arguments.size()
         ? Optional.of(arguments.get(at + 1))
         : arguments.stream()
-            .filter(one -> one.startsWith(CLUSTER + "="))
-            .map(one -> one.substring(CLUSTER.length() + 1))
+            .filter(argument -> argument.startsWith(CLUSTER + "="))
+            .map(argument -> argument.substring(CLUSTER.length() + 1))
             .findFirst();
   }
 
   /** Whether the command line has this option. */
   boolean typed(String option) {
-    return arguments.stream().anyMatch(one -> one.equals(option) || one.startsWith(option + "="));
+    return arguments.stream()
+        .anyMatch(argument -> argument.equals(option) || argument.startsWith(option + "="));
   }
 
   /** The value of {@code cluster.X.setting} for each X that has one. */
@@ -307,7 +308,9 @@ final class ConfigFile implements IDefaultValueProvider {
     }
     String key = PREFIX + clusterId + "." + setting;
     Optional<String> value = Optional.ofNullable(values.get(key));
-    value.ifPresent(any -> used.add(key));
+    if (value.isPresent()) {
+      used.add(key);
+    }
     return value;
   }
 

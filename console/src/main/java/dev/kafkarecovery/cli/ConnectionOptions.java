@@ -42,10 +42,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -56,9 +53,6 @@ import picocli.CommandLine.Option;
  * stays the same for a cluster belongs into the configuration file.
  */
 final class ConnectionOptions {
-
-  private static final Pattern ADDRESS =
-      Pattern.compile("(?:[A-Za-z_0-9]+://)?(?:\\[[0-9A-Fa-f:.%]+]|[^\\s:/\\[\\]]+):([0-9]{1,5})");
 
   @Option(
       names = "--bootstrap-server",
@@ -235,23 +229,7 @@ final class ConnectionOptions {
           "--bootstrap-server is required: host:port of one or more brokers. On Kubernetes, --kubernetes NAMESPACE will do");
     }
     String servers = address();
-    if (servers.contains("@")) {
-      throw new UsageException(
-          "--bootstrap-server must be host:port, without a login: put that in --command-config");
-    }
-    for (String address : servers.split(",", -1)) {
-      Matcher matcher = ADDRESS.matcher(address.strip());
-      if (!matcher.matches()) {
-        throw new UsageException(
-            "--bootstrap-server must be host:port, separated by commas, such as b1:9092,b2:9092");
-      }
-      int port = Integer.parseInt(matcher.group(1));
-      if (port < 1 || port > 65_535) {
-        throw new UsageException(
-            "--bootstrap-server: the port of '%s' is not between 1 and 65535"
-                .formatted(address.strip()));
-      }
-    }
+    new BootstrapServers(servers).check();
     Properties properties = client();
     properties.setProperty("bootstrap.servers", servers);
     return properties;
@@ -318,8 +296,7 @@ final class ConnectionOptions {
 
   private BrokerDisks disks(
       Environment environment, BrokerDisks.Running running, HostOptions through) {
-    List<String> names =
-        addresses().stream().map(one -> one.replaceAll(":\\d+$|[\\[\\]]", "")).distinct().toList();
+    BootstrapServers servers = new BootstrapServers(address());
     try {
       through.requirePipe(environment);
       var unused = through.logs();
@@ -329,12 +306,12 @@ final class ConnectionOptions {
               logDirs,
               running,
               through.shells(),
-              names,
+              servers.hosts(),
               kubernetes.cluster().map(Pods.class::cast));
       if (namesCluster()) {
         disks.trustTopicIds(partitions -> topicIds(environment, partitions));
       }
-      disks.knownPaths().expect(ports());
+      disks.knownPaths().expect(servers.ports());
       disks.knownPaths().resume(pathsFolder(environment).read());
       return disks;
     } catch (InvalidOptionException e) {
@@ -342,29 +319,11 @@ final class ConnectionOptions {
     }
   }
 
-  /** Each {@code host:port} of {@code --bootstrap-server}. */
-  private List<String> addresses() {
-    return Stream.of(address().split(",", -1))
-        .map(one -> one.strip().replaceFirst("^\\w+://", ""))
-        .filter(one -> !one.isEmpty())
-        .toList();
-  }
-
-  private List<Integer> ports() {
-    List<Integer> ports = new ArrayList<>();
-    for (String address : addresses()) {
-      Matcher parts = ADDRESS.matcher(address);
-      if (parts.matches()) {
-        ports.add(Integer.valueOf(parts.group(1)));
-      }
-    }
-    return ports;
-  }
-
   /** Where the paths of this cluster's brokers are remembered. */
   PathsFolder pathsFolder(Environment environment) {
     return new PathsFolder(
-        Journals.stateFolder(environment).resolve("paths"), Set.copyOf(addresses()));
+        Journals.stateFolder(environment).resolve("paths"),
+        Set.copyOf(new BootstrapServers(address()).addresses()));
   }
 
   /** The logs of live brokers, from the same sources as those of stopped ones. */

@@ -105,10 +105,7 @@ public final class ConsoleCommand extends VerbCommand {
     Theme colours = theme(theme, "--theme");
     ConsoleSettings settings = settings();
     BrokerDisks disks = connection.disksIncludingRunning(environment);
-    Optional<String> refusal =
-        saved.isPresent()
-            ? Optional.of("This is a saved snapshot: nothing can be elected.")
-            : Optional.of("The console was started with --read-only.").filter(any -> readOnly);
+    Optional<String> refusal = whyReadOnly();
     Contexts contexts =
         Contexts.of(environment, journal, refusal)
             .savingTo(
@@ -118,7 +115,9 @@ public final class ConsoleCommand extends VerbCommand {
                             directory ->
                                 new SalvageTarget(
                                     directory, /* folderPerRun= */ true, election.withoutSalvage)));
-    refusal.ifPresent(any -> connection.hosts().repeatSources());
+    if (refusal.isPresent()) {
+      connection.hosts().repeatSources();
+    }
     disks
         .knownPaths()
         .onChange(
@@ -183,6 +182,13 @@ public final class ConsoleCommand extends VerbCommand {
     } finally {
       cluster.ifPresent(Cluster::close);
     }
+  }
+
+  private Optional<String> whyReadOnly() {
+    if (snapshotFile != null) {
+      return Optional.of("This is a saved snapshot: nothing can be elected.");
+    }
+    return readOnly ? Optional.of("The console was started with --read-only.") : Optional.empty();
   }
 
   private static Theme theme(String wanted, String source) {

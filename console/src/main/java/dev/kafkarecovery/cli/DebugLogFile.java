@@ -133,7 +133,7 @@ final class DebugLogFile implements AutoCloseable {
     own.setAdditive(false);
     own.addAppender(appender);
     DebugLog.writeTo(entry -> own.debug(printable(entry)));
-    DebugLog.log("%s", String.join("; ", new Commands.Version().getVersion()));
+    DebugLog.log("%s", String.join("; ", new Version().getVersion()));
     if (!kafka.isWarnEnabled()) {
       // Without --verbose, they must not reach standard error.
       kafka.setAdditive(false);

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
       Commands.EXIT_STATUS,
       ""
     },
-    versionProvider = Commands.Version.class,
+    versionProvider = Version.class,
     customSynopsis =
         "${bin}kafka-elect-leaders.sh --bootstrap-server <host:port,...> --path-to-json-file"
             + " <file> [options]",

@@ -296,9 +296,11 @@ final class HostOptions {
 
   /** With a shell, a page on localhost is on the broker's host. */
   Optional<Tunnel> route(Broker broker, URL page) {
+    if (!List.of("localhost", "127.0.0.1", "[::1]").contains(page.getHost())) {
+      return tunnel();
+    }
     return shells
         .command(broker.id())
-        .filter(any -> List.of("localhost", "127.0.0.1", "[::1]").contains(page.getHost()))
         .map(command -> shells.host(command.of(broker.id(), broker.host())).tunnel())
         .or(this::tunnel);
   }

@@ -229,9 +229,9 @@ final class JsonReport {
   /** From now on the results of these are unknown, until {@link #result} has them. */
   synchronized void sending(ElectionProposal proposal) {
     List<PlannedElection> elections = proposal.plan().elections();
-    versionOne
-        .filter(any -> proposal.newReplicas().isEmpty())
-        .ifPresent(old -> old.sending(elections));
+    if (proposal.newReplicas().isEmpty()) {
+      versionOne.ifPresent(old -> old.sending(elections));
+    }
     for (PlannedElection election : elections) {
       results.put(
           election.id(),

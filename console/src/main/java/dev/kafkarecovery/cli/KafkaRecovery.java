@@ -43,7 +43,7 @@ public final class KafkaRecovery {
       return ExitStatus.FINE;
     }
     if (typed.version()) {
-      environment.out().println(String.join("\n", new Commands.Version().getVersion()));
+      environment.out().println(String.join("\n", new Version().getVersion()));
       return ExitStatus.FINE;
     }
     if (typed.verb().isEmpty()) {

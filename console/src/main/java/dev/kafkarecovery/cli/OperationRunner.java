@@ -150,21 +150,15 @@ final class OperationRunner {
       return true;
     }
     environment.stop().idle();
-    String question =
-        presenter.action()
-            + "?"
-            + presenter
-                .asking()
-                .map(stake -> " " + stake)
-                .filter(any -> consent.words().isPresent())
-                .orElse("");
+    String question = presenter.action() + "?";
+    String stake = presenter.asking().map(" "::concat).orElse("");
     if (consent.words().isEmpty()) {
       return output.agreed(question);
     }
     String answer =
         output.ask(
             "%s To continue, type  %s  and press enter:"
-                .formatted(question, consent.words().get()));
+                .formatted(question + stake, consent.words().get()));
     return answer.equals(consent.words().get()) || (presenter.takesYes() && Output.isYes(answer));
   }
 

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
       Commands.EXIT_STATUS,
       ""
     },
-    versionProvider = Commands.Version.class,
+    versionProvider = Version.class,
     customSynopsis =
         "${bin}kafka-repair (check | quorum | replicas | min-isr | offsets | transactions |%n         readers | dismiss | report)"
             + "%n         --bootstrap-server <host:port,...> [options]",

@@ -258,7 +258,9 @@ final class RepairTool {
                                 directory, /* folderPerRun= */ true, /* bestEffort= */ false)))
             .identify(cluster);
     clusterId = context.log().clusterId();
-    context.readOnly().ifPresent(any -> connection.hosts().repeatSources());
+    if (context.readOnly().isPresent()) {
+      connection.hosts().repeatSources();
+    }
     var unused = sources.selectSavedSources(ConfigFile.of(command), clusterId);
     context
         .log()

@@ -21,7 +21,7 @@ import picocli.CommandLine.Command;
       Commands.EXIT_STATUS,
       ""
     },
-    versionProvider = Commands.Version.class,
+    versionProvider = Version.class,
     customSynopsis = {
       "${bin}kafka-salvage (collect | list | print | produce) <dir> [options]",
       "       ${bin}kafka-salvage segments [options]"

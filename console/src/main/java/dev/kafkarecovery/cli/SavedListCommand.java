@@ -66,7 +66,7 @@ final class SavedListCommand extends VerbCommand {
                 : new Listing(
                     salvage.clusterId(),
                     salvage.ranges(),
-                    Optional.of(faults).filter(any -> verify)));
+                    verify ? Optional.of(faults) : Optional.empty()));
     return faults.isEmpty() ? ExitStatus.FINE : ExitStatus.FAILED;
   }
 }

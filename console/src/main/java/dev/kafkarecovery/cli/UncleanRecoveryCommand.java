@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
       "",
       Commands.EXIT_STATUS
     },
-    versionProvider = Commands.Version.class,
+    versionProvider = Version.class,
     customSynopsis =
         "${bin}kafka-unclean-recovery.sh --bootstrap-server <host:port,...>%n"
             + "         (--all-offline-partitions | --path-to-json-file <file>)%n"

@@ -148,7 +148,7 @@ final class Rig {
     try {
       status = program.apply(all.toArray(String[]::new), environment);
     } catch (FakeRepairs.Killed e) {
-      status = Commands.crashed(e, environment);
+      status = Failures.crashed(e, environment);
     }
     renewStop();
     return new Run(status, text(out), text(err));
