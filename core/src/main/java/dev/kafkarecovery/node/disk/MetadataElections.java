@@ -11,7 +11,8 @@ import dev.kafkarecovery.cluster.StorageTraces;
 import dev.kafkarecovery.cluster.StorageTraces.NewDisk;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.host.Host;
-import java.nio.ByteBuffer;
+import dev.kafkarecovery.node.disk.MetadataDecoder.PartitionFields;
+import dev.kafkarecovery.node.disk.MetadataDecoder.PartitionKey;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,11 +25,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
  * Finds the unclean elections and the replaced disks in a KRaft metadata log, by following each
- * partition's changes. The fields are read by position, as in {@link MetadataRecords}.
+ * partition's changes.
  */
 public final class MetadataElections {
 
@@ -36,12 +36,7 @@ public final class MetadataElections {
   private static final long LOCAL_HISTORY = 3_000_000;
 
   private static final long REMOTE_HISTORY = 400_000;
-  private static final int REGISTER_BROKER = 0;
   private static final int NO_LEADER = -1;
-  private static final int SAME_LEADER = -2;
-  private static final int RECOVERING = 1;
-
-  private record Key(Uuid topicId, int partition) {}
 
   private static final class Partition {
     List<Integer> isr = List.of();
@@ -52,10 +47,21 @@ public final class MetadataElections {
     boolean recovering;
     Optional<Instant> offlineSince = Optional.empty();
     final List<Elected> elections = new ArrayList<>(0);
+
+    void updateInSync(PartitionFields fields) {
+      isr = fields.isr.orElse(isr);
+      elr = fields.elr.orElse(elr);
+      lastKnownElr = fields.lastKnownElr.orElse(lastKnownElr);
+      recovering = fields.recovering.orElse(recovering);
+    }
+
+    List<Integer> lastInSync() {
+      return ElectionTraces.lastInSync(isr, elr, lastKnownElr);
+    }
   }
 
   private final Map<Uuid, String> names = new HashMap<>();
-  private final Map<Key, Partition> partitions = new HashMap<>();
+  private final Map<PartitionKey, Partition> partitions = new HashMap<>();
   private final List<Elected> elections = new ArrayList<>();
   private final Set<TopicPartition> outages = new HashSet<>();
   private final Map<Integer, Set<Uuid>> logDirs = new HashMap<>();
@@ -108,7 +114,7 @@ public final class MetadataElections {
     for (PartitionHealth partition : cluster) {
       Partition logged =
           found.partitions.get(
-              new Key(
+              new PartitionKey(
                   ids.getOrDefault(partition.topicId(), Uuid.ZERO_UUID),
                   partition.id().partition()));
       behind |= partition.leaderEpoch() > (logged == null ? 0 : logged.epoch);
@@ -129,125 +135,66 @@ public final class MetadataElections {
         : Optional.of(new Time(Instant.ofEpochMilli(timestamp), /* zoned= */ true));
   }
 
-  private void take(int type, ByteBuffer value, long timestamp) {
+  private void take(MetadataDecoder record, long timestamp) {
     first = first < 0 ? timestamp : first;
     last = timestamp;
-    int version = ByteUtils.readUnsignedVarint(value);
-    if (type == MetadataRecords.TOPIC) {
-      String name = MetadataRecords.string(value);
-      names.put(MetadataRecords.uuid(value), name);
-    } else if (type == REGISTER_BROKER && version >= 3) {
-      int broker = value.getInt();
-      register(broker, registeredDirectories(value), timestamp);
-    } else if (type == MetadataRecords.PARTITION) {
-      partitions.put(key(value), partition(version, value));
-    } else if (type == MetadataRecords.PARTITION_CHANGE) {
-      Key key = key(value);
-      Partition partition = partitions.get(key);
-      if (partition != null) {
-        change(key, partition, tags(value), timestamp);
+    switch (record.type()) {
+      case MetadataDecoder.TOPIC -> {
+        MetadataDecoder.Topic topic = record.topic();
+        names.put(topic.id(), topic.name());
       }
+      case MetadataDecoder.REGISTER_BROKER ->
+          record.registration().ifPresent(registration -> register(registration, timestamp));
+      case MetadataDecoder.PARTITION -> create(record.partitionWithTags());
+      case MetadataDecoder.PARTITION_CHANGE -> change(record.partitionChange(), timestamp);
+      default -> {}
     }
   }
 
-  private void register(int broker, Set<Uuid> directories, long timestamp) {
+  private void register(MetadataDecoder.Registration registration, long timestamp) {
+    int broker = registration.broker();
+    Set<Uuid> directories = registration.directories();
     Set<Uuid> before = logDirs.put(broker, directories);
     boolean replaced =
         before != null && !before.containsAll(directories) && !directories.containsAll(before);
     if (!replaced) {
       return;
     }
+    Instant time = Instant.ofEpochMilli(timestamp);
     partitions.forEach(
         (key, partition) -> {
-          List<Integer> inSync =
-              ElectionTraces.lastInSync(partition.isr, partition.elr, partition.lastKnownElr);
-          if (inSync.equals(List.of(broker))) {
+          if (partition.lastInSync().equals(List.of(broker))) {
             newDisks.add(
-                new NewDisk(
-                    id(key),
-                    key.topicId().toString(),
-                    broker,
-                    partition.epoch,
-                    Instant.ofEpochMilli(timestamp)));
+                new NewDisk(id(key), key.topicId().toString(), broker, partition.epoch, time));
           }
         });
   }
 
-  /** Reads a broker's registration from behind its ID. */
-  private static Set<Uuid> registeredDirectories(ByteBuffer value) {
-    byte unusedMigrating = value.get();
-    var unusedIncarnation = MetadataRecords.uuid(value);
-    long unusedEpoch = value.getLong();
-    for (int endpoints = MetadataRecords.length(value); endpoints > 0; endpoints--) {
-      var unusedName = MetadataRecords.string(value);
-      var unusedHost = MetadataRecords.string(value);
-      int unusedPortAndProtocol = value.getInt();
-      var unusedTags = tags(value);
-    }
-    for (int features = MetadataRecords.length(value); features > 0; features--) {
-      var unusedName = MetadataRecords.string(value);
-      int unusedVersions = value.getInt();
-      var unusedTags = tags(value);
-    }
-    var unusedRack = MetadataRecords.string(value);
-    short unusedFencedAndStopping = value.getShort();
-    Set<Uuid> directories = new HashSet<>();
-    ByteBuffer field = tags(value).get(0);
-    if (field != null) {
-      for (int left = MetadataRecords.length(field); left > 0; left--) {
-        directories.add(MetadataRecords.uuid(field));
-      }
-    }
-    return directories;
-  }
-
-  private TopicPartition id(Key key) {
+  private TopicPartition id(PartitionKey key) {
     return new TopicPartition(names.getOrDefault(key.topicId(), ""), key.partition());
   }
 
-  private static Partition partition(int version, ByteBuffer value) {
+  private void create(PartitionFields fields) {
     Partition partition = new Partition();
-    var unusedReplicas = MetadataRecords.brokers(value);
-    partition.isr = MetadataRecords.brokers(value);
-    var unusedRemoving = MetadataRecords.brokers(value);
-    var unusedAdding = MetadataRecords.brokers(value);
-    partition.leader = value.getInt();
-    partition.epoch = value.getInt();
-    int unusedPartitionEpoch = value.getInt();
-    int directories = version >= 1 ? MetadataRecords.length(value) : 0;
-    value.position(value.position() + directories * 2 * Long.BYTES);
-    tags(value)
-        .forEach(
-            (tag, field) -> {
-              switch (tag) {
-                case 0 -> partition.recovering = field.get() == RECOVERING;
-                case 1 -> partition.elr = MetadataRecords.brokers(field);
-                case 2 -> partition.lastKnownElr = MetadataRecords.brokers(field);
-                default -> {}
-              }
-            });
-    return partition;
+    partition.updateInSync(fields);
+    partition.leader = fields.leader.orElseThrow();
+    partition.epoch = fields.leaderEpoch.orElseThrow();
+    partitions.put(fields.key, partition);
   }
 
-  private void change(
-      Key key, Partition partition, Map<Integer, ByteBuffer> fields, long timestamp) {
-    List<Integer> inSync =
-        ElectionTraces.lastInSync(partition.isr, partition.elr, partition.lastKnownElr);
-    int leader = SAME_LEADER;
-    for (Map.Entry<Integer, ByteBuffer> field : fields.entrySet()) {
-      switch (field.getKey()) {
-        case 0 -> partition.isr = MetadataRecords.brokers(field.getValue());
-        case 1 -> leader = field.getValue().getInt();
-        case 5 -> partition.recovering = field.getValue().get() == RECOVERING;
-        case 6 -> partition.elr = MetadataRecords.brokers(field.getValue());
-        case 7 -> partition.lastKnownElr = MetadataRecords.brokers(field.getValue());
-        default -> {}
-      }
-    }
-    noteReturns(partition);
-    if (leader == SAME_LEADER) {
+  private void change(PartitionFields fields, long timestamp) {
+    PartitionKey key = fields.key;
+    Partition partition = partitions.get(key);
+    if (partition == null) {
       return;
     }
+    List<Integer> inSync = partition.lastInSync();
+    partition.updateInSync(fields);
+    noteReturns(partition);
+    if (fields.leader.isEmpty()) {
+      return;
+    }
+    int leader = fields.leader.get();
     TopicPartition id = id(key);
     if (partition.leader == NO_LEADER && leader != NO_LEADER) {
       outages.add(id);
@@ -287,22 +234,5 @@ public final class MetadataElections {
         }
       }
     }
-  }
-
-  private static Key key(ByteBuffer value) {
-    int partition = value.getInt();
-    return new Key(MetadataRecords.uuid(value), partition);
-  }
-
-  private static Map<Integer, ByteBuffer> tags(ByteBuffer value) {
-    Map<Integer, ByteBuffer> fields = new HashMap<>();
-    for (int left = ByteUtils.readUnsignedVarint(value); left > 0; left--) {
-      int tag = ByteUtils.readUnsignedVarint(value);
-      int size = ByteUtils.readUnsignedVarint(value);
-      int start = value.position();
-      value.position(start + size);
-      fields.put(tag, value.slice(start, size));
-    }
-    return fields;
   }
 }

@@ -7,7 +7,6 @@ import dev.kafkarecovery.node.disk.Segment.ValidBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
@@ -23,7 +22,6 @@ import org.apache.kafka.common.record.internal.ControlRecordUtils;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /** Reads a KRaft metadata log as a starting node would: the latest snapshot, then the segments. */
 final class MetadataLogScan {
@@ -47,11 +45,11 @@ final class MetadataLogScan {
   /** Takes the records. */
   interface Receiver {
     /**
-     * Takes a record's value, from behind its type.
+     * Takes a record that is not decoded yet.
      *
      * @param timestamp when it was appended; {@link RecordBatch#NO_TIMESTAMP} in a snapshot
      */
-    void take(int type, ByteBuffer value, long timestamp);
+    void take(MetadataDecoder record, long timestamp);
   }
 
   private final Receiver records;
@@ -74,7 +72,7 @@ final class MetadataLogScan {
 
   /** Blocks while the disk hangs. */
   static Observed<MetadataLog.Content> read(DiskFile folder) {
-    return new MetadataLogScan((type, value, timestamp) -> {}, 0).scan(folder).content();
+    return new MetadataLogScan((record, timestamp) -> {}, 0).scan(folder).content();
   }
 
   /** The same, and it passes the records on. */
@@ -202,15 +200,13 @@ final class MetadataLogScan {
       if (batch.isControlBatch()) {
         applyControl(record);
       } else {
-        ByteBuffer value = record.value();
-        int unusedFrameVersion = ByteUtils.readUnsignedVarint(value);
-        int type = ByteUtils.readUnsignedVarint(value);
-        if (type == MetadataRecords.TOPIC) {
+        MetadataDecoder decoder = new MetadataDecoder(record.value());
+        if (decoder.type() == MetadataDecoder.TOPIC) {
           topics++;
-        } else if (type == MetadataRecords.REMOVE_TOPIC) {
+        } else if (decoder.type() == MetadataDecoder.REMOVE_TOPIC) {
           topics--;
         }
-        records.take(type, value, timestamp);
+        records.take(decoder, timestamp);
       }
     }
   }
@@ -222,14 +218,12 @@ final class MetadataLogScan {
       voters.clear();
       for (VotersRecord.Voter voter : ControlRecordUtils.deserializeVotersRecord(record).voters()) {
         voters.put(voter.voterId(), voter.voterDirectoryId().toString());
-        voter.endpoints().stream()
-            .findFirst()
-            .ifPresent(
-                endpoint ->
-                    addresses.put(
-                        voter.voterId(),
-                        (endpoint.host().contains(":") ? "[%s]:%d" : "%s:%d")
-                            .formatted(endpoint.host(), endpoint.port())));
+        if (!voter.endpoints().isEmpty()) {
+          VotersRecord.Endpoint endpoint = voter.endpoints().iterator().next();
+          String host =
+              endpoint.host().contains(":") ? "[" + endpoint.host() + "]" : endpoint.host();
+          addresses.put(voter.voterId(), "%s:%d".formatted(host, endpoint.port()));
+        }
       }
     }
   }

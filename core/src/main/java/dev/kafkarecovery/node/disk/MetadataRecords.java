@@ -1,9 +1,6 @@
 package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.TopicPartition;
-import java.nio.BufferUnderflowException;
-import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
@@ -14,33 +11,18 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.utils.internals.ByteUtils;
 
-/**
- * What a metadata log says about topics, and about the replicas of one node. The classes of these
- * records are not part of kafka-clients, so the few fields that are needed are read by position.
- */
+/** What a metadata log says about topics, and about the replicas of one node. */
 public final class MetadataRecords {
-  static final int TOPIC = 2;
-  static final int REMOVE_TOPIC = 9;
-  static final int PARTITION = 3;
-  static final int PARTITION_CHANGE = 5;
-  private static final int FEATURE_LEVEL = 12;
-  private static final int PRODUCER_IDS = 15;
-  private static final int SAME_LEADER = -2;
-  private static final int LEADER_TAG = 1;
-  private static final int REPLICAS_TAG = 2;
-  private static final int DIRECTORIES_TAG = 8;
-
   private record Key(String topicId, int partition) {}
-
-  /** The node's place among the replicas, and its directory; empty if none is assigned. */
-  private record Assignment(int index, String directoryId) {}
 
   private final int node;
   private final Map<String, String> names = new HashMap<>();
   private final Map<String, String> ids = new HashMap<>();
-  private final Map<Key, Assignment> replicas = new HashMap<>();
+
+  /** Of each of the node's replicas; empty if it is assigned to no directory. */
+  private final Map<Key, String> directoryIds = new HashMap<>();
+
   private final Map<Key, List<Integer>> assignments = new HashMap<>();
   private final Map<Key, Integer> leaderEpochs = new HashMap<>();
   private long nextProducerId;
@@ -54,128 +36,48 @@ public final class MetadataRecords {
     this.node = node;
   }
 
-  /** Takes a record's value, from behind its type. */
-  void take(int type, ByteBuffer value, long timestamp) {
+  void take(MetadataDecoder record, long timestamp) {
     lastTimestamp = timestamp;
-    int version = ByteUtils.readUnsignedVarint(value);
-    switch (type) {
-      case TOPIC -> {
-        String name = string(value);
-        String id = uuid(value).toString();
-        names.put(id, name);
-        ids.put(name, id);
+    switch (record.type()) {
+      case MetadataDecoder.TOPIC -> {
+        MetadataDecoder.Topic topic = record.topic();
+        String id = topic.id().toString();
+        names.put(id, topic.name());
+        ids.put(topic.name(), id);
       }
-      case REMOVE_TOPIC -> {
-        String id = uuid(value).toString();
+      case MetadataDecoder.REMOVE_TOPIC -> {
+        String id = record.removedTopicId().toString();
         ids.remove(names.getOrDefault(id, ""), id);
       }
-      case FEATURE_LEVEL -> {
-        if (string(value).equals("metadata.version")) {
-          metadataVersion = value.getShort();
-        }
-      }
-      case PRODUCER_IDS -> {
-        int unusedBroker = value.getInt();
-        long unusedBrokerEpoch = value.getLong();
-        nextProducerId = value.getLong();
-      }
-      case PARTITION -> partition(version, value);
-      case PARTITION_CHANGE -> change(value);
+      case MetadataDecoder.FEATURE_LEVEL ->
+          metadataVersion = record.featureLevel("metadata.version").orElse(metadataVersion);
+      case MetadataDecoder.PRODUCER_IDS -> nextProducerId = record.nextProducerId();
+      case MetadataDecoder.PARTITION -> apply(record.partition());
+      case MetadataDecoder.PARTITION_CHANGE -> apply(record.partitionChange());
       default -> {}
     }
   }
 
-  private void partition(int version, ByteBuffer value) {
-    Key key = key(value);
-    int index = assignReplicas(key, value);
-    // The ISR, and the replicas being removed and added.
-    for (int i = 0; i < 3; i++) {
-      var unused = brokers(value);
+  private void apply(MetadataDecoder.PartitionFields fields) {
+    Key key = new Key(fields.key.topicId().toString(), fields.key.partition());
+    if (fields.leaderEpoch.isPresent()) {
+      leaderEpochs.put(key, fields.leaderEpoch.get());
+    } else if (fields.leader.isPresent()) {
+      leaderEpochs.merge(key, 1, Integer::sum);
     }
-    int unusedLeader = value.getInt();
-    leaderEpochs.put(key, value.getInt());
-    int unusedPartitionEpoch = value.getInt();
-    assign(key, index, version >= 1 ? directory(value, index) : "");
-  }
-
-  private void change(ByteBuffer value) {
-    Key key = key(value);
-    Assignment before = replicas.getOrDefault(key, new Assignment(-1, ""));
-    int index = before.index();
-    String directory = before.directoryId();
-    for (int fields = ByteUtils.readUnsignedVarint(value); fields > 0; fields--) {
-      int tag = ByteUtils.readUnsignedVarint(value);
-      int size = ByteUtils.readUnsignedVarint(value);
-      int end = value.position() + size;
-      if (tag == LEADER_TAG && value.getInt() != SAME_LEADER) {
-        leaderEpochs.merge(key, 1, Integer::sum);
-      } else if (tag == REPLICAS_TAG) {
-        index = assignReplicas(key, value);
-      } else if (tag == DIRECTORIES_TAG) {
-        directory = directory(value, index);
-      }
-      value.position(end);
-    }
-    assign(key, index, directory);
-  }
-
-  private void assign(Key key, int index, String directory) {
+    fields.replicas.ifPresent(brokers -> assignments.put(key, brokers));
+    int index = assignments.getOrDefault(key, List.of()).indexOf(node);
     if (index < 0) {
-      replicas.remove(key);
-    } else {
-      replicas.put(key, new Assignment(index, directory));
-    }
-  }
-
-  private static Key key(ByteBuffer value) {
-    int partition = value.getInt();
-    return new Key(uuid(value).toString(), partition);
-  }
-
-  /** Gives the place of the node among them. */
-  private int assignReplicas(Key key, ByteBuffer value) {
-    List<Integer> brokers = brokers(value);
-    assignments.put(key, brokers);
-    return brokers.indexOf(node);
-  }
-
-  static List<Integer> brokers(ByteBuffer value) {
-    Integer[] brokers = new Integer[length(value)];
-    for (int i = 0; i < brokers.length; i++) {
-      brokers[i] = value.getInt();
-    }
-    return List.of(brokers);
-  }
-
-  static String string(ByteBuffer value) {
-    byte[] text = new byte[length(value)];
-    value.get(text);
-    return new String(text, StandardCharsets.UTF_8);
-  }
-
-  private static String directory(ByteBuffer value, int index) {
-    String found = "";
-    int count = length(value);
-    for (int i = 0; i < count; i++) {
-      Uuid id = uuid(value);
+      directoryIds.remove(key);
+    } else if (fields.directories.isPresent()) {
+      List<Uuid> directories = fields.directories.get();
       // Kafka reserves the smallest IDs for "unassigned", "lost" and "migrating".
-      if (i == index && id.getMostSignificantBits() != 0) {
-        found = id.toString();
-      }
+      boolean assigned =
+          index < directories.size() && directories.get(index).getMostSignificantBits() != 0;
+      directoryIds.put(key, assigned ? directories.get(index).toString() : "");
+    } else {
+      directoryIds.putIfAbsent(key, "");
     }
-    return found;
-  }
-
-  static int length(ByteBuffer value) {
-    int length = Math.max(0, ByteUtils.readUnsignedVarint(value) - 1);
-    if (length > value.remaining()) {
-      throw new BufferUnderflowException();
-    }
-    return length;
-  }
-
-  static Uuid uuid(ByteBuffer value) {
-    return new Uuid(value.getLong(), value.getLong());
   }
 
   void beginsAt(long offset) {
@@ -215,13 +117,12 @@ public final class MetadataRecords {
    */
   public Optional<String> topicId(TopicPartition partition) {
     return Optional.ofNullable(ids.get(partition.topic()))
-        .filter(id -> replicas.containsKey(new Key(id, partition.partition())));
+        .filter(id -> directoryIds.containsKey(new Key(id, partition.partition())));
   }
 
   /** The ID of the directory to which the node's replica was assigned, from Kafka 3.7 on. */
   public Optional<String> directoryId(String topicId, int partition) {
-    return Optional.ofNullable(replicas.get(new Key(topicId, partition)))
-        .map(Assignment::directoryId)
+    return Optional.ofNullable(directoryIds.get(new Key(topicId, partition)))
         .filter(id -> !id.isEmpty());
   }
 
