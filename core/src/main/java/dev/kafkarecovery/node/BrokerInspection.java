@@ -162,7 +162,7 @@ final class BrokerInspection implements AutoCloseable {
       while (true) {
         // A pod tells sooner than its disk whether Kafka runs.
         Optional<DiskCheck> checked =
-            disk.filter(any -> pod().map(pod -> pod.runs() == any.running()).orElse(true));
+            disk.filter(check -> pod().map(pod -> pod.runs() == check.running()).orElse(true));
         Optional<BrokerRecovery> read = byLog(checked).map(byLog -> withPod(byLog, checked));
         if (read.isPresent()) {
           tellDisk(read.get());

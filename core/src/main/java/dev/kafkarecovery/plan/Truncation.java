@@ -10,6 +10,10 @@ import java.util.OptionalLong;
  * Where the logs of two replicas diverge, and so from which offset a follower removes its records.
  * Two logs hold the same records up to the end of the last leader epoch that both have (KIP-101,
  * KIP-279).
+ *
+ * <p>This predicts what Kafka does. {@link ReplicaDifferences} answers another question, which
+ * records a leader is not shown to have, and so also counts holes and forgotten epochs. A save
+ * covers both.
  */
 public final class Truncation {
   private Truncation() {}
@@ -49,15 +53,23 @@ public final class Truncation {
             : Math.max(kept, follower.startOffset()));
   }
 
+  /** The same for two brokers' replicas. Empty also if either log is unknown. */
+  public static OptionalLong offset(PartitionState partition, int leader, int follower) {
+    Optional<ReplicaLog> leaderLog = partition.log(leader);
+    Optional<ReplicaLog> followerLog = partition.log(follower);
+    return leaderLog.isPresent() && followerLog.isPresent()
+        ? offset(leaderLog.get(), followerLog.get())
+        : OptionalLong.empty();
+  }
+
   /** How many of the offsets that a follower removes are only in tiered storage. */
   public static long offloaded(PartitionState partition, int leader, int follower) {
-    Optional<ReplicaLog> log =
-        partition.log(follower).filter(replicaLog -> replicaLog.localStartOffset().isPresent());
-    if (log.isEmpty() || partition.log(leader).isEmpty()) {
+    OptionalLong localStart =
+        partition.log(follower).map(ReplicaLog::localStartOffset).orElse(OptionalLong.empty());
+    if (localStart.isEmpty()) {
       return 0;
     }
-    long localStart = log.get().localStartOffset().getAsLong();
-    return Math.max(
-        0, localStart - offset(partition.log(leader).get(), log.get()).orElse(localStart));
+    long end = localStart.getAsLong();
+    return Math.max(0, end - offset(partition, leader, follower).orElse(end));
   }
 }

@@ -27,7 +27,7 @@ final class BatchSummary {
   private long lastChecksum;
   private String fault = "";
 
-  /** Reads a file as far as it is sound. */
+  /** Reads a file as far as it is intact. */
   static BatchSummary of(Path file) throws IOException {
     BatchSummary summary = new BatchSummary();
     try (FileRecords batches = FileRecords.open(file.toFile(), /* mutable= */ false)) {
@@ -49,7 +49,7 @@ final class BatchSummary {
     return summary;
   }
 
-  /** Compares a file with what the manifest says; empty if it is sound. */
+  /** Compares a file with what the manifest says; empty if it is intact. */
   static Optional<String> fault(Path file, SavedFile expected) {
     try {
       BatchSummary found = of(file);
@@ -106,7 +106,7 @@ final class BatchSummary {
         && lastChecksum == batch.checksum();
   }
 
-  /** Whether the whole file is sound and as the manifest says. */
+  /** Whether the whole file is intact and as the manifest says. */
   boolean is(SavedFile expected) {
     // Earlier releases counted a compressed batch of format v0 or v1 as one record.
     long counted = legacy ? expected.records() : records;
@@ -114,7 +114,7 @@ final class BatchSummary {
         && new SavedFile(bytes, counted, firstOffset, lastOffset, file().crc32c()).equals(expected);
   }
 
-  /** What the manifest says of the sound part of the file. */
+  /** What the manifest says of the intact part of the file. */
   SavedFile file() {
     String checksum = String.format(Locale.ROOT, "%08x", crc.getValue());
     return new SavedFile(bytes, records, firstOffset, lastOffset, checksum);

@@ -16,7 +16,7 @@ public final class DamageSearch {
 
   private DamageSearch() {}
 
-  /** The offset of the first damage that sound records follow; empty if there is none. */
+  /** The offset of the first damage that intact records follow; empty if there is none. */
   public static Observed<OptionalLong> first(LogSource source, PartitionState partition, int broker)
       throws InterruptedException {
     ReplicaLog log = partition.log(broker).orElseThrow();

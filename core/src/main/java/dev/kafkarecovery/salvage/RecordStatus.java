@@ -35,7 +35,7 @@ public enum RecordStatus {
   /** Its application replays the topic in order, and has written to it since. */
   OUT_OF_ORDER;
 
-  /** The doubtful classes that the console restores only if the operator chooses them. */
+  /** The uncertain classes that the console restores only if the operator chooses them. */
   public static final Set<RecordStatus> OPTIONAL =
       Set.of(ABANDONED, POSSIBLY_RESENT, OPEN_TRANSACTION, POSSIBLY_DELETED);
 }

@@ -97,22 +97,22 @@ final class ReplicaFiles implements AutoCloseable {
   }
 
   private void recover(Path file, List<SavedFile> listed) throws IOException {
-    BatchSummary sound = BatchSummary.of(file);
+    BatchSummary intact = BatchSummary.of(file);
     if (listed.stream().anyMatch(expected -> file.endsWith(expected.name()))) {
-      if (listed.stream().noneMatch(sound::is)) {
+      if (listed.stream().noneMatch(intact::is)) {
         throw new SalvageException("%s is damaged: use a new directory".formatted(file));
       }
-    } else if (sound.file().bytes() == 0) {
+    } else if (intact.file().bytes() == 0) {
       Files.delete(file);
       return;
     } else {
       // An earlier run did not finish this file. Its whole batches are as good as any.
       try (FileChannel unfinished = FileChannel.open(file, StandardOpenOption.WRITE)) {
-        unfinished.truncate(sound.file().bytes());
+        unfinished.truncate(intact.file().bytes());
         force(unfinished, file);
       }
     }
-    finished.put(sound.file().firstOffset(), sound);
+    finished.put(intact.file().firstOffset(), intact);
   }
 
   /** A disk reports a fault once. What it did not take must not be found, and trusted, later. */

@@ -52,79 +52,78 @@ public final class SalvagedEvidence {
 
   /** The first marker of this producer after the transaction's start, if all replicas agree. */
   public Optional<Marker> marker(OpenTransaction open, String topicId) {
-    return markers.computeIfAbsent(
-        open.key(),
-        key -> {
-          Set<Marker> found = new HashSet<>();
-          for (Source source : sources.getOrDefault(open.id(), List.of())) {
-            TruncatedRange range = source.saved().range();
-            // The transaction must have begun in the part of the log that both histories share.
-            if (range.topicId().equals(topicId)
-                && open.startOffset() < range.from()
-                && source.saved().deleted().isEmpty()) {
-              scan(
-                  source,
-                  batch -> {
-                    if (!batch.isControlBatch() || batch.producerId() != open.producerId()) {
-                      return true;
-                    }
-                    batch.ensureValid();
-                    batch.forEach(
-                        record ->
-                            found.add(
-                                new Marker(
-                                    ControlRecordType.parse(record.key())
-                                        == ControlRecordType.COMMIT,
-                                    batch.producerEpoch())));
-                    return false;
-                  });
-            }
-          }
-          return found.size() == 1 ? found.stream().findFirst() : Optional.empty();
-        });
+    return markers.computeIfAbsent(open.key(), key -> findMarker(open, topicId));
+  }
+
+  private Optional<Marker> findMarker(OpenTransaction open, String topicId) {
+    Set<Marker> found = new HashSet<>();
+    for (Source source : sources.getOrDefault(open.id(), List.of())) {
+      TruncatedRange range = source.saved().range();
+      // The transaction must have begun in the part of the log that both histories share.
+      if (range.topicId().equals(topicId)
+          && open.startOffset() < range.from()
+          && source.saved().deleted().isEmpty()) {
+        scan(source, batch -> !takeMarker(batch, open.producerId(), found));
+      }
+    }
+    return found.size() == 1 ? found.stream().findFirst() : Optional.empty();
+  }
+
+  /** False if the batch is no marker of this producer. */
+  private static boolean takeMarker(RecordBatch batch, long producerId, Set<Marker> found) {
+    if (!batch.isControlBatch() || batch.producerId() != producerId) {
+      return false;
+    }
+    batch.ensureValid();
+    batch.forEach(record -> found.add(new Marker(isCommit(record), batch.producerEpoch())));
+    return true;
+  }
+
+  private static boolean isCommit(Record marker) {
+    return ControlRecordType.parse(marker.key()) == ControlRecordType.COMMIT;
   }
 
   /** The commits that a partition of {@code __consumer_offsets} lost, by group. */
   public Map<String, Map<TopicPartition, Long>> commits(TopicPartition id) {
-    return commits.computeIfAbsent(
-        id,
-        any -> {
-          Map<String, Map<TopicPartition, Long>> found = new TreeMap<>();
-          for (Source source : sources.getOrDefault(id, List.of())) {
-            // A transactional commit counts once its marker says so.
-            Map<Long, Map<String, Map<TopicPartition, Long>>> pending = new HashMap<>();
-            scan(
-                source,
-                batch -> {
-                  batch.ensureValid();
-                  for (Record record : batch) {
-                    if (!batch.isControlBatch()) {
-                      takeCommit(
-                          record,
-                          batch.isTransactional()
-                              ? pending.computeIfAbsent(
-                                  batch.producerId(), producer -> new HashMap<>())
-                              : found);
-                      continue;
-                    }
-                    Map<String, Map<TopicPartition, Long>> ended =
-                        pending.remove(batch.producerId());
-                    if (ended != null
-                        && ControlRecordType.parse(record.key()) == ControlRecordType.COMMIT) {
-                      ended.forEach(
-                          (group, offsets) ->
-                              offsets.forEach(
-                                  (partition, offset) ->
-                                      found
-                                          .computeIfAbsent(group, name -> new TreeMap<>())
-                                          .merge(partition, offset, Math::max)));
-                    }
-                  }
-                  return true;
-                });
+    return commits.computeIfAbsent(id, this::readCommits);
+  }
+
+  private Map<String, Map<TopicPartition, Long>> readCommits(TopicPartition id) {
+    Map<String, Map<TopicPartition, Long>> found = new TreeMap<>();
+    for (Source source : sources.getOrDefault(id, List.of())) {
+      // A transactional commit counts once its marker says so.
+      Map<Long, Map<String, Map<TopicPartition, Long>>> pending = new HashMap<>();
+      scan(
+          source,
+          batch -> {
+            takeCommits(batch, pending, found);
+            return true;
+          });
+    }
+    return found;
+  }
+
+  private static void takeCommits(
+      RecordBatch batch,
+      Map<Long, Map<String, Map<TopicPartition, Long>>> pending,
+      Map<String, Map<TopicPartition, Long>> found) {
+    batch.ensureValid();
+    for (Record record : batch) {
+      if (batch.isControlBatch()) {
+        Map<String, Map<TopicPartition, Long>> ended = pending.remove(batch.producerId());
+        if (ended != null && isCommit(record)) {
+          for (Map.Entry<String, Map<TopicPartition, Long>> group : ended.entrySet()) {
+            Map<TopicPartition, Long> offsets =
+                found.computeIfAbsent(group.getKey(), name -> new TreeMap<>());
+            group.getValue().forEach((id, offset) -> offsets.merge(id, offset, Math::max));
           }
-          return found;
-        });
+        }
+      } else if (batch.isTransactional()) {
+        takeCommit(record, pending.computeIfAbsent(batch.producerId(), id -> new HashMap<>()));
+      } else {
+        takeCommit(record, found);
+      }
+    }
   }
 
   /**
@@ -149,14 +148,14 @@ public final class SalvagedEvidence {
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
-  private static void scan(Source source, Predicate<RecordBatch> goOn) {
+  private static void scan(Source source, Predicate<RecordBatch> wantsMore) {
     for (SavedRange.SavedFile file : source.saved().files()) {
       try (FileRecords records =
           FileRecords.open(
               source.saved().range().directory(source.directory()).resolve(file.name()).toFile(),
               /* mutable= */ false)) {
         for (RecordBatch batch : records.batches()) {
-          if (!goOn.test(batch)) {
+          if (!wantsMore.test(batch)) {
             return;
           }
         }

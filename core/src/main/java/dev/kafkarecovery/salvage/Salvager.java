@@ -220,10 +220,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
       for (Replica replica : partition.replicas()) {
         int broker = replica.broker();
         Optional<ReplicaLog> log = replica.log().asOptional();
-        OptionalLong from =
-            leaderLog.isEmpty() || log.isEmpty()
-                ? OptionalLong.empty()
-                : Truncation.offset(leaderLog.get(), log.get());
+        OptionalLong from = Truncation.offset(partition, leader, broker);
         long end = log.map(ReplicaLog::endOffset).orElse(-1L);
         long leaderEnd = leaderLog.map(ReplicaLog::endOffset).orElse(0L);
         Long differsFrom = removal.differences().get(broker);
@@ -272,7 +269,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
 
   private static void addFailure(
       Map<TopicPartition, String> failed, TopicPartition id, int broker, String why) {
-    failed.merge(id, "broker %d: %s".formatted(broker, why), (one, more) -> one + "; " + more);
+    failed.merge(id, "broker %d: %s".formatted(broker, why), (first, more) -> first + "; " + more);
   }
 
   /** Saves ranges, several at a time; gives those that are not saved, and why. */

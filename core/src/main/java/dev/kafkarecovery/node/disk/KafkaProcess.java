@@ -114,7 +114,7 @@ record KafkaProcess(String clusterId, ClusterPaths.Node paths) {
   private static Optional<Path> serverLog(ShellHost host, HostProcess process) throws IOException {
     Optional<String> folder =
         process.arguments().stream()
-            .filter(one -> one.startsWith(LOG_FOLDER))
+            .filter(argument -> argument.startsWith(LOG_FOLDER))
             .reduce((earlier, later) -> later);
     if (folder.isPresent()) {
       Path file =

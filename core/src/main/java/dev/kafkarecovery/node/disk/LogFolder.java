@@ -79,11 +79,11 @@ public record LogFolder(Path path, Host.Stat stat, Map<String, Host.Stat> files,
   }
 
   /** Whether two listings have the same files with the same content, whoever owns them. */
-  static boolean sameFiles(Map<String, Host.Stat> one, Map<String, Host.Stat> other) {
-    if (one.size() != other.size()) {
+  static boolean sameFiles(Map<String, Host.Stat> files, Map<String, Host.Stat> other) {
+    if (files.size() != other.size()) {
       return false;
     }
-    for (Map.Entry<String, Host.Stat> file : one.entrySet()) {
+    for (Map.Entry<String, Host.Stat> file : files.entrySet()) {
       if (!sameFile(file.getValue(), other.get(file.getKey()))) {
         return false;
       }

@@ -143,7 +143,7 @@ final class LogScan {
   private void checkEnd(long end) throws IOException {
     DiskFile active = segments.present().lastEntry().getValue();
     long reached = directory.recoveryPoints().offset(id).orElse(0L);
-    // A high watermark from before the last truncation can be beyond the end of a sound log.
+    // A high watermark from before the last truncation can be beyond the end of an intact log.
     if (directory.highWatermarks().writtenAfter(active.stat().modified().plusSeconds(1))) {
       reached = Math.max(reached, directory.highWatermarks().offset(id).orElse(0L));
     }

@@ -12,7 +12,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment file of a log. Damaged bytes are skipped, and every sound batch behind them is found.
+ * A segment file of a log. Damaged bytes are skipped, and every intact batch behind them is found.
  * The offset index is only a hint: a crash can leave anything in it.
  */
 final class Segment implements AutoCloseable {
@@ -91,7 +91,7 @@ final class Segment implements AutoCloseable {
     return from(batch.end(), batch.batch().nextOffset());
   }
 
-  /** The first sound batch that holds this offset or follows it. */
+  /** The first intact batch that holds this offset or follows it. */
   @Nullable ValidBatch find(long offset) throws IOException {
     ValidBatch found = near(offset);
     while (found != null && found.batch().lastOffset() < offset) {
@@ -114,7 +114,7 @@ final class Segment implements AutoCloseable {
   }
 
   /**
-   * The last batch of a file that ends in two sound, consecutive batches. It saves the search in
+   * The last batch of a file that ends in two intact, consecutive batches. It saves the search in
    * the index, of which each step is a round trip.
    */
   private @Nullable ValidBatch lastByTail() throws IOException {
@@ -148,7 +148,7 @@ final class Segment implements AutoCloseable {
     return null;
   }
 
-  /** Whole, sound batches from this one on: at least one, and else at most so many bytes. */
+  /** Whole, intact batches from this one on: at least one, and else at most so many bytes. */
   ByteBuffer read(ValidBatch first, int maxBytes) throws IOException {
     ByteBuffer bytes = bytes(first.position(), Math.max(maxBytes, first.batch().sizeInBytes()));
     int end = first.batch().sizeInBytes();
@@ -163,7 +163,7 @@ final class Segment implements AutoCloseable {
     }
   }
 
-  /** The first sound batch at or behind a position that begins at or after the expected offset. */
+  /** The first intact batch at or behind a position that begins at or after the expected offset. */
   private @Nullable ValidBatch from(int position, long expected) throws IOException {
     if (position >= size) {
       return null;

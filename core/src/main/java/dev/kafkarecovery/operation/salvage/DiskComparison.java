@@ -3,6 +3,7 @@ package dev.kafkarecovery.operation.salvage;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
@@ -74,15 +75,11 @@ public final class DiskComparison {
       throws InterruptedException {
     Map<Integer, String> unlisted = addConfiguredDirectories(disks, brokers);
     Set<TopicPartition> partitions = new HashSet<>();
-    disks
-        .listing()
-        .contents()
-        .forEach(
-            (broker, disk) -> {
-              if (brokers.contains(broker)) {
-                partitions.addAll(disk.folders().keySet());
-              }
-            });
+    for (Map.Entry<Integer, DiskContents> disk : disks.listing().contents().entrySet()) {
+      if (brokers.contains(disk.getKey())) {
+        partitions.addAll(disk.getValue().folders().keySet());
+      }
+    }
     ClusterSnapshot snapshot = context.cluster().snapshot(Targets.of(partitions), READ_TIMEOUT);
     return withDifferences(compare(verify(snapshot), brokers, unlisted));
   }
@@ -126,17 +123,12 @@ public final class DiskComparison {
     boolean offloaded = false;
     for (PartitionState partition : snapshot.partitions()) {
       TopicPartition id = partition.id();
-      partition.replicas().stream()
-          .filter(
-              replica ->
-                  brokers.contains(replica.broker())
-                      && !replica.readable()
-                      && !replica.log().isUnknown(Reason.NO_REPLICA))
-          .forEach(replica -> unreadable.add(new Unreadable(id, replica)));
-      OptionalInt next =
-          partition.offline()
-              ? RecoveryPlanner.SNAPSHOT_ONLY.decide(partition).leader()
-              : partition.leader();
+      for (Replica replica : partition.replicas()) {
+        if (brokers.contains(replica.broker()) && isUnreadable(replica)) {
+          unreadable.add(new Unreadable(id, replica));
+        }
+      }
+      OptionalInt next = nextLeader(partition);
       if (partition.offline() && Collections.disjoint(brokers, partition.assignment())) {
         // The log of a former replica is compared only with a leader.
         undecided.add(id);
@@ -153,24 +145,16 @@ public final class DiskComparison {
                 new PlannedElection(id, leader, Optional.empty(), ""),
                 Map.of()));
         for (int broker : partition.brokers(Replica::onDisk)) {
-          Optional<Tail> tail = truncated(partition, leader, broker);
-          if (tail.isPresent()) {
+          Replica replica = partition.replica(broker).orElseThrow();
+          OptionalLong from = Truncation.offset(partition, leader, broker);
+          long end = partition.log(broker).map(ReplicaLog::endOffset).orElse(0L);
+          if (!from.equals(OptionalLong.of(end))) {
             truncated++;
-            OptionalLong from = tail.get().from();
-            if (from.isEmpty()
-                || !saved.hold(
-                    LogTail.of(
-                        partition, partition.replica(broker).orElseThrow(), from.getAsLong()))) {
-              unsaved.add(tail.get());
+            if (from.isEmpty() || !saved.hold(LogTail.of(partition, replica, from.getAsLong()))) {
+              unsaved.add(new Tail(id, broker, from, end, !partition.offline()));
             }
           }
-          long localStart =
-              partition.log(broker).map(log -> log.localStartOffset().orElse(0)).orElse(0L);
-          if (saved.of(id).stream()
-              .anyMatch(
-                  range ->
-                      range.range().broker() == broker
-                          && range.deleted().stream().anyMatch(hole -> hole.to() > localStart))) {
+          if (savedWithHoles(saved, partition, broker)) {
             withHoles.add(broker);
           }
           offloaded |= Truncation.offloaded(partition, leader, broker) > 0;
@@ -195,15 +179,23 @@ public final class DiskComparison {
         offloaded);
   }
 
-  private static Optional<Tail> truncated(PartitionState partition, int leader, int broker) {
-    Optional<ReplicaLog> log = partition.log(broker);
-    long end = log.map(ReplicaLog::endOffset).orElse(0L);
-    OptionalLong from =
-        log.flatMap(disk -> partition.log(leader).map(kept -> Truncation.offset(kept, disk)))
-            .orElse(OptionalLong.empty());
-    return from.equals(OptionalLong.of(end))
-        ? Optional.empty()
-        : Optional.of(new Tail(partition.id(), broker, from, end, !partition.offline()));
+  /** The present leader, or else the recommended one. */
+  static OptionalInt nextLeader(PartitionState partition) {
+    return partition.offline()
+        ? RecoveryPlanner.SNAPSHOT_ONLY.decide(partition).leader()
+        : partition.leader();
+  }
+
+  static boolean isUnreadable(Replica replica) {
+    return !replica.readable() && !replica.log().isUnknown(Reason.NO_REPLICA);
+  }
+
+  private static boolean savedWithHoles(SavedRanges saved, PartitionState partition, int broker) {
+    long localStart = partition.log(broker).map(log -> log.localStartOffset().orElse(0)).orElse(0L);
+    return saved.of(partition.id()).stream()
+        .filter(range -> range.range().broker() == broker)
+        .flatMap(range -> range.deleted().stream())
+        .anyMatch(hole -> hole.to() > localStart);
   }
 
   /** Adds what the start verdicts ask for, now or by the journals. */

@@ -8,7 +8,6 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.operation.RecoveryContext;
-import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.salvage.CopiedSegments;
 import dev.kafkarecovery.salvage.JoinedLog;
@@ -63,11 +62,9 @@ public final class RemoteComparison {
     try {
       Salvage salvage = Salvage.read(directory);
       for (SavedRange range : salvage.ranges()) {
+        Path folder = range.directory(directory);
         if (range.files().stream()
-            .allMatch(
-                file ->
-                    range.directory(directory).resolve(file.name()).toFile().length()
-                        == file.bytes())) {
+            .allMatch(file -> folder.resolve(file.name()).toFile().length() == file.bytes())) {
           saved
               .computeIfAbsent(range.range().partition(), id -> new ArrayList<>())
               .add(
@@ -125,20 +122,12 @@ public final class RemoteComparison {
                 || (unread.contains(partition.id()) && topics.contains(partition.id().topic()))
                 || journalled.contains(partition.id())
                 || partition.replicas().stream()
-                    .anyMatch(
-                        replica ->
-                            replica
-                                .log()
-                                .asOptional()
-                                .filter(log -> log.localStartOffset().isPresent())
-                                .isPresent());
+                    .flatMap(replica -> replica.log().asOptional().stream())
+                    .anyMatch(log -> log.localStartOffset().isPresent());
         if (!tiered) {
           continue;
         }
-        OptionalInt leader =
-            partition.offline()
-                ? RecoveryPlanner.SNAPSHOT_ONLY.decide(partition).leader()
-                : partition.leader();
+        OptionalInt leader = DiskComparison.nextLeader(partition);
         if (leader.isEmpty() || partition.log(leader.getAsInt()).isEmpty()) {
           uncompared.add(partition.id());
           continue;

@@ -13,6 +13,7 @@ import dev.kafkarecovery.salvage.restore.PartitionReview;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import dev.kafkarecovery.salvage.restore.RestoreLock;
+import dev.kafkarecovery.salvage.restore.RestoreTask;
 import dev.kafkarecovery.salvage.restore.RestoreWorkers;
 import dev.kafkarecovery.salvage.restore.RetryingClient;
 import dev.kafkarecovery.store.FileException;
@@ -58,37 +59,19 @@ public final class RestoreOperation implements Operation<RestoreProgress, Restor
       throws InterruptedException {
     RestoreTally progress = new RestoreTally(listener);
     try (Change change = context.begin(Set.of());
-        RestoreLock lock =
-            NotStartedException.guarding(
-                () ->
-                    RestoreLock.acquire(
-                        RestorePlanner.directories(
-                            proposal.partitions().stream().map(PartitionReview::task).toList()),
-                        planner.spareLockFolder()))) {
+        RestoreLock lock = NotStartedException.guarding(this::lock)) {
       Consumer<List<IncidentEvent>> journal = events -> record(change, events);
       try {
         journal.accept(corrections());
-        journal.accept(
-            proposal.partitions().stream()
-                .flatMap(
-                    partition ->
-                        RestoreRecorder.events(
-                            partition.task(),
-                            partition.statuses(),
-                            /* running= */ false,
-                            partition.blocker())
-                            .stream())
-                .toList());
+        journal.accept(reviewedStatuses());
       } catch (UncheckedIOException e) {
         throw new NotStartedException(new FileException(String.valueOf(e.getMessage()), e));
       }
-      proposal.partitions().stream()
-          .filter(partition -> partition.records() == 0)
-          .forEach(
-              partition ->
-                  partition
-                      .blocker()
-                      .ifPresent(why -> progress.stopped(partition.task().target(), why)));
+      for (PartitionReview review : proposal.partitions()) {
+        if (review.records() == 0) {
+          review.blocker().ifPresent(why -> progress.stopped(review.task().target(), why));
+        }
+      }
       if (proposal.records() == 0) {
         return progress.now();
       }
@@ -123,6 +106,21 @@ public final class RestoreOperation implements Operation<RestoreProgress, Restor
               (review, blocker) -> progress.stopped(review.task().target(), blocker));
       return progress.now();
     }
+  }
+
+  private RestoreLock lock() {
+    List<RestoreTask> tasks = proposal.partitions().stream().map(PartitionReview::task).toList();
+    return RestoreLock.acquire(RestorePlanner.directories(tasks), planner.spareLockFolder());
+  }
+
+  private List<IncidentEvent> reviewedStatuses() {
+    List<IncidentEvent> events = new ArrayList<>();
+    for (PartitionReview review : proposal.partitions()) {
+      events.addAll(
+          RestoreRecorder.events(
+              review.task(), review.statuses(), /* running= */ false, review.blocker()));
+    }
+    return events;
   }
 
   private List<IncidentEvent> corrections() {
@@ -162,11 +160,10 @@ public final class RestoreOperation implements Operation<RestoreProgress, Restor
               client, review, producer, context.log().journals().clock(), recorder);
       recorder.ended(blocker);
     } catch (UncheckedIOException e) {
-      blocker =
-          blocker.or(
-              () ->
-                  Optional.of(
-                      new RestoreBlocker(Cause.LOCAL_FAILURE, String.valueOf(e.getMessage()))));
+      if (blocker.isEmpty()) {
+        blocker =
+            Optional.of(new RestoreBlocker(Cause.LOCAL_FAILURE, String.valueOf(e.getMessage())));
+      }
     }
     blocker.ifPresent(why -> progress.stopped(review.task().target(), why));
     return blocker;

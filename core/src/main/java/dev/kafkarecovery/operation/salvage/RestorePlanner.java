@@ -107,17 +107,14 @@ public record RestorePlanner(RecoveryContext context) {
       return names;
     }
     for (ConsumerGroups.Group group : groups().groups()) {
-      group
-          .commits()
-          .forEach(
-              (id, commit) -> {
-                for (RepairHistory.Election election : unchecked.getOrDefault(id, List.of())) {
-                  if (!election.examined(group.name())
-                      && commit.offset() > election.divergence().lowest()) {
-                    names.add(group.name());
-                  }
-                }
-              });
+      for (var commit : group.commits().entrySet()) {
+        for (RepairHistory.Election election : unchecked.getOrDefault(commit.getKey(), List.of())) {
+          if (!election.examined(group.name())
+              && commit.getValue().offset() > election.divergence().lowest()) {
+            names.add(group.name());
+          }
+        }
+      }
     }
     return names;
   }
@@ -136,14 +133,12 @@ public record RestorePlanner(RecoveryContext context) {
             .collect(
                 Collectors.groupingBy(
                     saved -> saved.range().partition(), TreeMap::new, Collectors.toList()));
-    options
-        .broker()
-        .ifPresent(
-            broker ->
-                ranges
-                    .values()
-                    .removeIf(
-                        own -> own.stream().noneMatch(saved -> saved.range().broker() == broker)));
+    if (options.broker().isPresent()) {
+      int broker = options.broker().orElseThrow();
+      ranges
+          .values()
+          .removeIf(own -> own.stream().noneMatch(saved -> saved.range().broker() == broker));
+    }
     Set<String> names =
         ranges.keySet().stream()
             .map(id -> options.topic().orElse(id.topic()))
@@ -185,19 +180,15 @@ public record RestorePlanner(RecoveryContext context) {
     List<RestoreTask> tasks = new ArrayList<>();
     // Without headers a run resumes by position, so it must go source by source.
     byTarget.forEach(
-        (target, sources) ->
-            Chunks.of(sources, options.plain() ? 1 : sources.size())
-                .forEach(
-                    some ->
-                        tasks.add(
-                            new RestoreTask(
-                                target,
-                                Optional.ofNullable(topics.get(target.topic())),
-                                some,
-                                options,
-                                codec,
-                                purposes.getOrDefault(
-                                    target.topic(), Recognition.ordinary(target.topic()))))));
+        (target, sources) -> {
+          Optional<TopicInfo> topic = Optional.ofNullable(topics.get(target.topic()));
+          Recognition purpose =
+              purposes.getOrDefault(target.topic(), Recognition.ordinary(target.topic()));
+          for (List<RestoreTask.Source> chunk :
+              Chunks.of(sources, options.plain() ? 1 : sources.size())) {
+            tasks.add(new RestoreTask(target, topic, chunk, options, codec, purpose));
+          }
+        });
     return tasks;
   }
 
@@ -227,15 +218,10 @@ public record RestorePlanner(RecoveryContext context) {
   /** The target topics that no longer have the ID that the review saw. */
   Set<String> recreatedSince(RestoreProposal proposal, BooleanSupplier stop) {
     Map<String, String> reviewed = new HashMap<>();
-    proposal
-        .partitions()
-        .forEach(
-            partition ->
-                partition
-                    .task()
-                    .topic()
-                    .ifPresent(
-                        topic -> reviewed.put(partition.task().target().topic(), topic.topicId())));
+    for (PartitionReview review : proposal.partitions()) {
+      RestoreTask task = review.task();
+      task.topic().ifPresent(topic -> reviewed.put(task.target().topic(), topic.topicId()));
+    }
     ask(
             "the target topics cannot be described",
             client -> client.describe(Set.copyOf(reviewed.keySet())),
@@ -293,7 +279,10 @@ public record RestorePlanner(RecoveryContext context) {
     List<Salvage> parts = new ArrayList<>();
     for (Path directory : context.log().history().salvage().restorable()) {
       try {
-        Optional.of(Salvage.read(directory)).filter(this::ofThisCluster).ifPresent(parts::add);
+        Salvage salvage = Salvage.read(directory);
+        if (ofThisCluster(salvage)) {
+          parts.add(salvage);
+        }
       } catch (SalvageException e) {
         unreadable.accept(String.valueOf(e.getMessage()));
       }
@@ -308,13 +297,13 @@ public record RestorePlanner(RecoveryContext context) {
   <T> T ask(String failure, RetryingClient.Attempt<T> request, BooleanSupplier stop) {
     try (TopicClient client = context.cluster().topicClient()) {
       return new RetryingClient(client, context.ticker(), stop).call(request);
-    } catch (RestoreBlocker.BlockedException met) {
+    } catch (RestoreBlocker.BlockedException e) {
       throw new ClusterException(
-          met.blocker().cause() == Cause.PERMISSION
+          e.blocker().cause() == Cause.PERMISSION
               ? ClusterException.Kind.AUTHORIZATION
               : ClusterException.Kind.CONNECTION,
-          failure + ": " + met.getMessage(),
-          met);
+          failure + ": " + e.getMessage(),
+          e);
     }
   }
 

@@ -3,6 +3,7 @@ package dev.kafkarecovery.operation.salvage;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.repairs.AffectedGroups;
 import dev.kafkarecovery.salvage.RecordStatus;
+import dev.kafkarecovery.salvage.StatusRange;
 import dev.kafkarecovery.salvage.restore.PartitionReview;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
@@ -68,30 +69,25 @@ public record RestoreProposal(
 
   private Map<RecordStatus, Long> sum(Function<PartitionReview, Map<RecordStatus, Long>> counts) {
     Map<RecordStatus, Long> sum = new EnumMap<>(RecordStatus.class);
-    partitions.forEach(
-        partition ->
-            counts
-                .apply(partition)
-                .forEach((status, count) -> sum.merge(status, count, Long::sum)));
+    for (PartitionReview review : partitions) {
+      counts.apply(review).forEach((status, count) -> sum.merge(status, count, Long::sum));
+    }
     return sum;
   }
 
   /** The source topics of the records to write. */
   public SortedSet<String> topics() {
     SortedSet<String> topics = new TreeSet<>();
-    partitions.stream()
-        .filter(partition -> partition.records() > 0)
-        .forEach(
-            partition ->
-                partition
-                    .statuses()
-                    .forEach(
-                        (source, ranges) -> {
-                          if (ranges.stream()
-                              .anyMatch(range -> range.status() == RecordStatus.PENDING)) {
-                            topics.add(source.topic());
-                          }
-                        }));
+    for (PartitionReview review : partitions) {
+      if (review.records() > 0) {
+        for (Map.Entry<TopicPartition, List<StatusRange>> source : review.statuses().entrySet()) {
+          if (source.getValue().stream()
+              .anyMatch(range -> range.status() == RecordStatus.PENDING)) {
+            topics.add(source.getKey().topic());
+          }
+        }
+      }
+    }
     return topics;
   }
 

@@ -24,6 +24,7 @@ import dev.kafkarecovery.salvage.LogSource;
 import dev.kafkarecovery.salvage.Salvager;
 import dev.kafkarecovery.store.FileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -207,24 +208,21 @@ public final class SaveOperation
   }
 
   private static IncidentEvent ended(int broker, SaveProposal after, RecordSaver.Saved saved) {
-    boolean sound = !SaveProposal.damaged(after.snapshot(), broker);
+    boolean intact = !SaveProposal.damaged(after.snapshot(), broker);
     Set<TopicPartition> compared =
         after.removals().stream()
             .map(removal -> removal.partition().id())
             .collect(Collectors.toSet());
-    return new IncidentEvent.Collected(
-        broker,
-        /* running= */ false,
-        after.snapshot().partitions().stream()
-            .filter(
-                partition ->
-                    partition
-                        .replica(broker)
-                        .filter(replica -> sound && replica.state() == Replica.State.ON_DISK)
-                        .isPresent())
-            .map(PartitionState::id)
-            .filter(id -> compared.contains(id) && !saved.failed().containsKey(id))
-            .toList());
+    List<TopicPartition> complete = new ArrayList<>();
+    for (PartitionState partition : after.snapshot().partitions()) {
+      TopicPartition id = partition.id();
+      boolean onDisk =
+          partition.replica(broker).map(Replica::state).equals(Optional.of(Replica.State.ON_DISK));
+      if (intact && onDisk && compared.contains(id) && !saved.failed().containsKey(id)) {
+        complete.add(id);
+      }
+    }
+    return new IncidentEvent.Collected(broker, /* running= */ false, List.copyOf(complete));
   }
 
   /** Saving the records matters more than reporting it. */
@@ -263,19 +261,15 @@ public final class SaveOperation
                 Map.of());
     Map<TopicPartition, String> unsaved = new TreeMap<>();
     for (PartitionState partition : snapshot.partitions()) {
-      partition.replicas().stream()
-          .filter(
-              replica ->
-                  !replica.readable()
-                      && !replica.log().isUnknown(Reason.NO_REPLICA)
-                      && (proposal.brokers().contains(replica.broker())
-                          || SaveProposal.damaged(snapshot, replica.broker())
-                          || replica.log().isUnknown(Reason.NOT_SUPPLIED)))
-          .forEach(
-              replica ->
-                  unsaved.put(
-                      partition.id(),
-                      "its log cannot be read from the disk of broker " + replica.broker()));
+      for (Replica replica : partition.replicas()) {
+        int broker = replica.broker();
+        if (DiskComparison.isUnreadable(replica)
+            && (proposal.brokers().contains(broker)
+                || SaveProposal.damaged(snapshot, broker)
+                || replica.log().isUnknown(Reason.NOT_SUPPLIED))) {
+          unsaved.put(partition.id(), "its log cannot be read from the disk of broker " + broker);
+        }
+      }
     }
 
     if (folder.isEmpty()) {

@@ -95,7 +95,7 @@ public record SaveProposal(
     if (snapshot.partitions().stream().anyMatch(PartitionState::offline)) {
       return Volume.OFFLINE_PARTITIONS;
     }
-    boolean doubtful =
+    boolean uncertain =
         snapshot.has(MissingEvidence.Kind.TOPIC)
             || snapshot.has(MissingEvidence.Kind.CONTROLLER)
             || damaged(snapshot, broker)
@@ -109,10 +109,7 @@ public record SaveProposal(
                 .map(PartitionState::id)
                 .collect(Collectors.toSet())
                 .containsAll(disk.folders().keySet());
-    if (doubtful) {
-      return Volume.UNVERIFIED;
-    }
-    return Volume.RELEASABLE;
+    return uncertain ? Volume.UNVERIFIED : Volume.RELEASABLE;
   }
 
   static boolean damaged(ClusterSnapshot seen, int broker) {
@@ -181,25 +178,18 @@ public record SaveProposal(
 
   /** The partitions of which a disk has records from before the leader's log start. */
   public List<TopicPartition> olderRecords(int broker) {
-    return snapshot.partitions().stream()
-        .filter(
-            partition ->
-                partition
-                    .log(broker)
-                    .filter(disk -> !disk.empty())
-                    .flatMap(
-                        disk ->
-                            partition
-                                .log(partition.leader().orElse(-1))
-                                .filter(
-                                    kept ->
-                                        disk.startOffset()
-                                            < Math.min(
-                                                kept.startOffset(),
-                                                Truncation.offset(kept, disk).orElse(0))))
-                    .isPresent())
-        .map(PartitionState::id)
-        .toList();
+    List<TopicPartition> older = new ArrayList<>();
+    for (PartitionState partition : snapshot.partitions()) {
+      Optional<ReplicaLog> disk = partition.log(broker).filter(log -> !log.empty());
+      Optional<ReplicaLog> kept = partition.log(partition.leader().orElse(-1));
+      if (disk.isPresent() && kept.isPresent()) {
+        long truncation = Truncation.offset(kept.get(), disk.get()).orElse(0);
+        if (disk.get().startOffset() < Math.min(kept.get().startOffset(), truncation)) {
+          older.add(partition.id());
+        }
+      }
+    }
+    return List.copyOf(older);
   }
 
   /** Copies on several disks count once. A log counts whole if its truncation offset is unknown. */

@@ -9,6 +9,7 @@ import dev.kafkarecovery.operation.Outcome;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.salvage.LogSource;
 import dev.kafkarecovery.salvage.Salvager;
+import dev.kafkarecovery.salvage.SavedContent;
 import dev.kafkarecovery.store.FileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -39,8 +40,8 @@ public final class SegmentOperation implements Operation<Long, SegmentOperation.
       implements Outcome {
     @Override
     public boolean complete() {
-      boolean blind = after.losses().isEmpty() && !after.unread().isEmpty();
-      return !blind
+      boolean nothingRead = after.losses().isEmpty() && !after.unread().isEmpty();
+      return !nothingRead
           && after.missing() == 0
           && after.uncompared().isEmpty()
           && failed.isEmpty()
@@ -92,16 +93,7 @@ public final class SegmentOperation implements Operation<Long, SegmentOperation.
       try (Salvager salvager =
           NotStartedException.guarding(
               () -> Salvager.open(directory, context.log().clusterId(), logs))) {
-        salvager.reportTo(
-            content ->
-                journal(
-                    () ->
-                        context
-                            .log()
-                            .record(
-                                List.of(
-                                    new IncidentEvent.Saved(
-                                        content, directory.toAbsolutePath().toString())))));
+        salvager.reportTo(this::journalSaved);
         for (RemoteLoss.Join join : joins.values()) {
           salvager
               .save(join.range(), join.election(), stop)
@@ -112,6 +104,11 @@ public final class SegmentOperation implements Operation<Long, SegmentOperation.
       journal(() -> survey.joined(failed.keySet()).record(context.log(), /* dismiss= */ false));
     }
     return outcome(failed);
+  }
+
+  private void journalSaved(SavedContent content) {
+    IncidentEvent event = new IncidentEvent.Saved(content, directory.toAbsolutePath().toString());
+    journal(() -> context.log().record(List.of(event)));
   }
 
   private Collected outcome(Map<TopicPartition, String> failed) {

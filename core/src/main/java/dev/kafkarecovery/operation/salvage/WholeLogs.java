@@ -68,8 +68,8 @@ public final class WholeLogs {
       }
       read.add(disk);
       logs.addAll(disk.wholeLogs(any -> true));
-      for (StorageDirectory one : disk.directories()) {
-        clusterId = clusterId.isEmpty() ? one.meta().clusterId() : clusterId;
+      for (StorageDirectory logDir : disk.directories()) {
+        clusterId = clusterId.isEmpty() ? logDir.meta().clusterId() : clusterId;
       }
     }
     logs.removeIf(log -> !topics.isEmpty() && !topics.contains(log.id().topic()));
@@ -140,17 +140,13 @@ public final class WholeLogs {
     Map<Integer, Set<String>> saved = new HashMap<>();
     for (NodeDisk disk : disks) {
       Set<LogTail> held = new HashSet<>();
-      ranges.stream()
-          .filter(range -> range.broker() == disk.node())
-          .forEach(
-              range ->
-                  held.add(
-                      new LogTail(
-                          range.partition(),
-                          range.topicId(),
-                          range.broker(),
-                          range.from(),
-                          range.to())));
+      for (TruncatedRange range : ranges) {
+        if (range.broker() == disk.node()) {
+          held.add(
+              new LogTail(
+                  range.partition(), range.topicId(), range.broker(), range.from(), range.to()));
+        }
+      }
       Set<String> topicIds =
           held.stream().map(LogTail::topicId).collect(Collectors.toCollection(HashSet::new));
       disk.wholeLogs(Set.copyOf(topicIds)::contains).stream()

@@ -100,7 +100,7 @@ final class BatchEncoder {
             () ->
                 records.stream()
                     .map(SalvagedRecord::compression)
-                    .filter(one -> !one.equals("none"))
+                    .filter(codec -> !codec.equals("none"))
                     .findFirst()
                     .orElse("none"));
     Compression usual = Compression.of(name).build();

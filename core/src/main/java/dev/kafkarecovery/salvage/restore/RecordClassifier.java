@@ -53,7 +53,9 @@ final class RecordClassifier implements AutoCloseable {
             });
       }
     }
-    log.split.filter(any -> home).ifPresent(split -> split.forEachFirstRecord(visitor));
+    if (home) {
+      log.split.ifPresent(split -> split.forEachFirstRecord(visitor));
+    }
     try (SalvagedRecords records = SalvagedRecords.ofVerified(source.salvage())) {
       while (records.hasNext()) {
         SalvagedRecord record = records.next();
@@ -70,7 +72,7 @@ final class RecordClassifier implements AutoCloseable {
     if (found != RecordStatus.PENDING && found != RecordStatus.POSSIBLY_RESENT) {
       return new RecordDecision(record, found, /* send= */ false);
     }
-    // Before the doubts: in a replayed log, a newer value of the key does not make up for the
+    // Before the risks: in a replayed log, a newer value of the key does not make up for the
     // record.
     if (task.ordered() && log.writtenSince() && record.kind() != Kind.ABORTED) {
       return new RecordDecision(record, RecordStatus.OUT_OF_ORDER, /* send= */ false);

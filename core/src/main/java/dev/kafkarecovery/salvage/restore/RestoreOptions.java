@@ -11,7 +11,7 @@ import java.util.Set;
  *
  * @param topic for all records; empty for their source partitions
  * @param broker only records saved from this broker
- * @param included the doubtful classes of records that are restored all the same
+ * @param included the uncertain classes of records that are restored all the same
  * @param plain adds no headers, so that a later run cannot recognize the records
  * @param resumeAfter leaves out the records up to and including this position
  */
