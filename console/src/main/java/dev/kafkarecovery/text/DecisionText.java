@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What a decision means, in a few words for tables and in sentences for details. */
@@ -367,16 +366,11 @@ public final class DecisionText {
 
   private static void noReplica(
       Decision decision, Map<Integer, BrokerRecovery> recovery, List<String> sentences) {
-    sentences.add(
-        decision.partition().replicas().stream()
-            .map(
-                replica ->
-                    "broker %d: %s"
-                        .formatted(
-                            replica.broker(),
-                            ReplicaText.state(
-                                replica, Optional.ofNullable(recovery.get(replica.broker())))))
-            .collect(Collectors.joining(", ", "No replica is up (", ").")));
+    List<String> states = new ArrayList<>();
+    for (Replica replica : decision.partition().replicas()) {
+      states.add("broker %d: %s".formatted(replica.broker(), ReplicaText.state(replica, recovery)));
+    }
+    sentences.add("No replica is up (%s).".formatted(String.join(", ", states)));
     if (decision.brokers().isEmpty()) {
       sentences.add(
           decision.partition().replicas().stream().anyMatch(Replica::readable)

@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.text.TextTable.Align;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -22,18 +23,15 @@ public final class LogRecoveryTable {
     Map<Integer, Integer> counts = new HashMap<>();
     decisions.forEach(
         decision -> decision.bringsBack().ifPresent(id -> counts.merge(id, 1, Integer::sum)));
-    rows =
-        brokers.stream()
-            .map(
-                broker ->
-                    new Row(
-                        broker,
-                        counts.getOrDefault(broker.id(), 0),
-                        Optional.ofNullable(recovery.get(broker.id()))))
-            .sorted(
-                Comparator.comparing((Row row) -> row.broker().serving())
-                    .thenComparing(row -> -row.bringsBack()))
-            .toList();
+    List<Row> all = new ArrayList<>();
+    for (Broker broker : brokers) {
+      int id = broker.id();
+      all.add(new Row(broker, counts.getOrDefault(id, 0), Optional.ofNullable(recovery.get(id))));
+    }
+    all.sort(
+        Comparator.comparing((Row row) -> row.broker().serving())
+            .thenComparing(row -> -row.bringsBack()));
+    rows = List.copyOf(all);
   }
 
   public List<Row> rows() {

@@ -36,4 +36,11 @@ public final class LossText {
   public static String records(DataLoss loss, long count, String noun) {
     return (loss.upperBound().isPresent() ? "up to " : "") + Words.count(count, noun);
   }
+
+  /** {@link #briefLoss} of a counted loss, for a column whose total has the unit. */
+  public static String withoutUnit(DataLoss loss) {
+    return (loss.upperBound().isPresent() ? "up to " : "")
+        + Words.number(loss.lost().orElseThrow())
+        + (loss.unreadBrokers().isEmpty() ? "" : " + unknown");
+  }
 }

@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -72,33 +73,26 @@ public final class PartitionReport {
             .column("NEXT STEP", Align.LEFT);
     Map<OfflineCase, List<Decision>> byCause =
         decisions.stream().collect(Collectors.groupingBy(OfflineCase::of));
-    byCause.values().stream()
-        .sorted(
-            Comparator.comparing((List<Decision> group) -> OfflineCase.of(group.get(0)).step())
-                .thenComparing(group -> -group.size())
-                .thenComparing(group -> group.get(0).id()))
-        .forEach(
-            group -> {
-              Decision first = group.get(0);
-              String leaders =
-                  Words.few(
-                      group.stream()
-                          .flatMap(decision -> decision.leader().stream().boxed())
-                          .collect(Collectors.toCollection(TreeSet::new))
-                          .stream()
-                          .map(String::valueOf)
-                          .toList());
-              table.row(
-                  Words.number(group.size()),
-                  OfflineCaseText.cause(OfflineCase.of(first)),
-                  leaders.isEmpty() ? "-" : leaders,
-                  leaders.isEmpty()
-                      ? "-"
-                      : LossText.loss(DataLoss.sum(group.stream().map(Decision::loss).toList())),
-                  first.kind() == Kind.UNDECIDED
-                      ? "--details shows why"
-                      : OfflineCaseText.nextStep(OfflineCase.of(first), recovery));
-            });
+    List<List<Decision>> groups = new ArrayList<>(byCause.values());
+    groups.sort(
+        Comparator.comparing((List<Decision> group) -> OfflineCase.of(group.get(0)).step())
+            .thenComparing(group -> -group.size())
+            .thenComparing(group -> group.get(0).id()));
+    for (List<Decision> group : groups) {
+      Decision first = group.get(0);
+      Set<Integer> leaders = new TreeSet<>();
+      group.forEach(decision -> decision.leader().ifPresent(leaders::add));
+      table.row(
+          Words.number(group.size()),
+          OfflineCaseText.cause(OfflineCase.of(first)),
+          leaders.isEmpty() ? "-" : Words.few(leaders.stream().map(String::valueOf).toList()),
+          leaders.isEmpty()
+              ? "-"
+              : LossText.loss(DataLoss.sum(group.stream().map(Decision::loss).toList())),
+          first.kind() == Kind.UNDECIDED
+              ? "--details shows why"
+              : OfflineCaseText.nextStep(OfflineCase.of(first), recovery));
+    }
     return table;
   }
 
@@ -128,26 +122,21 @@ public final class PartitionReport {
             .column("SIZE", Align.RIGHT)
             .column("LOG DIR", Align.LEFT);
     for (Decision decision : decisions) {
+      OptionalInt leader = decision.leader();
       for (Replica replica : decision.partition().replicas()) {
-        boolean chosen = decision.leader().isPresent();
-        table.row(
-            decision.id().toString(),
-            "" + replica.broker(),
-            ReplicaText.state(replica, Optional.ofNullable(recovery.get(replica.broker()))),
-            ReplicaText.endOffset(replica),
-            ReplicaText.epoch(replica),
-            ReplicaText.lastRecord(replica, now),
-            chosen ? "" + decision.leader().getAsInt() : "-",
-            chosen
-                ? ReplicaText.ifLeads(
-                    decision.partition(),
-                    decision.leader().getAsInt(),
-                    decision.loss(),
-                    replica,
-                    now)
-                : "-",
-            ReplicaText.size(replica),
-            ReplicaText.logDir(replica));
+        List<String> cells =
+            new ArrayList<>(List.of(decision.id().toString(), "" + replica.broker()));
+        cells.addAll(ReplicaText.cells(replica, recovery, now));
+        if (leader.isPresent()) {
+          cells.add("" + leader.getAsInt());
+          cells.add(
+              ReplicaText.ifLeads(
+                  decision.partition(), leader.getAsInt(), decision.loss(), replica, now));
+        } else {
+          cells.addAll(List.of("-", "-"));
+        }
+        cells.addAll(List.of(ReplicaText.size(replica), ReplicaText.logDir(replica)));
+        table.row(cells.toArray(String[]::new));
       }
     }
     return table;
@@ -170,41 +159,34 @@ public final class PartitionReport {
         }
         continue;
       }
-      Optional<BrokerRecovery> known = Optional.ofNullable(recovery.get(broker.id()));
-      boolean starting = known.filter(BrokerRecovery::comingBack).isPresent();
-      String benefit =
-          RecoveryText.benefit(
+      BrokerRecovery node = recovery.get(broker.id());
+      BrokerRow row =
+          new BrokerRow(
+              broker,
+              Optional.ofNullable(node),
               Optional.ofNullable(benefits.get(broker.id())),
-              Optional.ofNullable(advice.get(broker.id())),
-              starting);
-      lines.add(
-          "broker %d: %s%s%s"
-              .formatted(
-                  broker.id(),
-                  known
-                      .filter(BrokerRecovery::comingBack)
-                      .map(RecoveryText::state)
-                      .orElseGet(() -> RecoveryText.state(broker, known)),
-                  known
-                      .filter(BrokerRecovery::comingBack)
-                      .map(node -> ", " + RecoveryText.timeLeft(node))
-                      .or(
-                          () ->
-                              known
-                                  .filter(BrokerRecovery::willNotStart)
-                                  .map(node -> ": " + node.start().why()))
-                      .orElse(""),
-                  benefit.isEmpty() ? "" : "; " + benefit));
-      known
-          .filter(
-              node ->
-                  (node.timeLeft().isUnknown(Reason.UNREACHABLE)
-                          || (node.timeLeft().isUnknown(Reason.NOT_LIVE)
-                              && node.state() == BrokerRecovery.State.UNKNOWN
-                              && !node.willNotStart()))
-                      && !node.detail().isEmpty())
-          .ifPresent(node -> lines.add("  " + node.detail()));
+              Optional.ofNullable(advice.get(broker.id())));
+      lines.add(line(row));
+      if (node != null && progressUnknown(node) && !node.detail().isEmpty()) {
+        lines.add("  " + node.detail());
+      }
     }
     return lines;
+  }
+
+  private static String line(BrokerRow row) {
+    String state =
+        row.progress()
+            .map(node -> RecoveryText.state(node) + ", " + RecoveryText.timeLeft(node))
+            .orElseGet(() -> row.state() + row.fault().map(why -> ": " + why).orElse(""));
+    String benefit = row.benefit(row.progress().isPresent());
+    return "broker %d: %s%s".formatted(row.id(), state, benefit.isEmpty() ? "" : "; " + benefit);
+  }
+
+  private static boolean progressUnknown(BrokerRecovery node) {
+    return node.timeLeft().isUnknown(Reason.UNREACHABLE)
+        || (node.timeLeft().isUnknown(Reason.NOT_LIVE)
+            && node.state() == BrokerRecovery.State.UNKNOWN
+            && !node.willNotStart());
   }
 }

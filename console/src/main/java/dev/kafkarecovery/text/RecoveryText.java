@@ -3,9 +3,6 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Observed.Reason;
-import dev.kafkarecovery.cluster.StartVerdict;
-import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.plan.StartBenefit;
 import java.util.Optional;
 
 /** How far a broker is on its way back. */
@@ -36,40 +33,34 @@ public final class RecoveryText {
     if (broker.live() && !shuttingDown) {
       return broker.serving() ? "serving" : "unreachable";
     }
-    if (recovery.filter(known -> known.willNotStart() && !known.comingBack()).isPresent()) {
-      return "will not start";
+    if (recovery.isPresent()) {
+      BrokerRecovery node = recovery.get();
+      if (node.willNotStart() && !node.comingBack()) {
+        return "will not start";
+      }
+      if (node.sourceFailed() && !node.comingBack()) {
+        return "state unknown";
+      }
+      if (node.state() == BrokerRecovery.State.UNKNOWN && node.start().running()) {
+        return "not responding";
+      }
+      if (node.comingBack() || shuttingDown) {
+        return node.state() == BrokerRecovery.State.RECOVERING ? "recovering logs" : state(node);
+      }
     }
-    if (recovery.filter(known -> known.sourceFailed() && !known.comingBack()).isPresent()) {
-      return "state unknown";
+    return switch (broker.state()) {
+      case LIVE, FENCED -> fenced(broker, recovery);
+      case NOT_REGISTERED -> "not registered";
+      case NOT_LIVE -> "down or gone";
+    };
+  }
+
+  private static String fenced(Broker broker, Optional<BrokerRecovery> recovery) {
+    if (recovery.isPresent() && recovery.get().state() == BrokerRecovery.State.SERVING) {
+      return "up, but fenced";
     }
-    boolean runs =
-        recovery
-            .filter(known -> known.state() == BrokerRecovery.State.UNKNOWN)
-            .filter(known -> known.start().running())
-            .isPresent();
-    if (runs) {
-      return "not responding";
-    }
-    return recovery
-        .filter(known -> known.comingBack() || shuttingDown)
-        .map(
-            known ->
-                known.state() == BrokerRecovery.State.RECOVERING ? "recovering logs" : state(known))
-        .orElseGet(
-            () ->
-                switch (broker.state()) {
-                  case LIVE, FENCED ->
-                      recovery
-                              .filter(known -> known.state() == BrokerRecovery.State.SERVING)
-                              .isPresent()
-                          ? "up, but fenced"
-                          : broker.needsProgressSource(recovery)
-                                  && recovery.filter(known -> known.start().diskChecked()).isEmpty()
-                              ? "down or starting"
-                              : "down";
-                  case NOT_REGISTERED -> "not registered";
-                  case NOT_LIVE -> "down or gone";
-                });
+    boolean diskChecked = recovery.isPresent() && recovery.get().start().diskChecked();
+    return broker.needsProgressSource(recovery) && !diskChecked ? "down or starting" : "down";
   }
 
   /** {@code ~20 s}, or why no time can be said. */
@@ -89,33 +80,5 @@ public final class RecoveryText {
             "Log recovery of broker %d is unknown: %s"
                 .formatted(recovery.broker(), recovery.detail()))
         : Optional.empty();
-  }
-
-  /**
-   * What starting a broker would do, for its row; empty if there is nothing to say.
-   *
-   * @param starting whether it was started already
-   */
-  public static String benefit(
-      Optional<StartBenefit> gain, Optional<StartAdvice> advice, boolean starting) {
-    String warning = advice.map(node -> VerdictText.warning(node, starting)).orElse("");
-    if (!warning.isEmpty()) {
-      return warning;
-    }
-    boolean safe =
-        advice.filter(node -> node.outcome().kind() == StartVerdict.Kind.SAFE).isPresent();
-    int bringsBack = gain.map(StartBenefit::bringsBack).orElse(0);
-    int better = gain.map(StartBenefit::better).orElse(0);
-    boolean startNow = advice.filter(node -> node.step() == StartAdvice.Need.START).isPresent();
-    if (bringsBack > 0) {
-      return (startNow ? "safe to start: " : "")
-          + "brings back "
-          + Words.count(bringsBack, "partition")
-          + (safe || starting ? "" : " if its data is intact");
-    }
-    if (better > 0) {
-      return "may have more in " + Words.count(better, "partition");
-    }
-    return startNow ? "safe to start" : "";
   }
 }

@@ -13,12 +13,22 @@ import dev.kafkarecovery.plan.ReplicaRanking;
 import dev.kafkarecovery.plan.Truncation;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /** The cells of a table of replicas. */
 public final class ReplicaText {
   private ReplicaText() {}
+
+  /** STATE, LOG END, EPOCH and LAST RECORD, which the tools and the console both show. */
+  public static List<String> cells(
+      Replica replica, Map<Integer, BrokerRecovery> recovery, Instant now) {
+    return List.of(
+        state(replica, recovery), endOffset(replica), epoch(replica), lastRecord(replica, now));
+  }
 
   static String state(Replica.State state) {
     return switch (state) {
@@ -33,27 +43,26 @@ public final class ReplicaText {
   }
 
   /** Where the replica is: {@code online}, {@code down}, {@code recovering 90 %}. */
-  public static String state(Replica replica, Optional<BrokerRecovery> recovery) {
+  static String state(Replica replica, Map<Integer, BrokerRecovery> recovery) {
     if (replica.online()) {
       return replica.log().why().isEmpty() || replica.log().isUnknown(Reason.NOT_REQUESTED)
           ? "online"
           : replica.silent() ? "not responding" : "not readable";
     }
-    return recovery
-        .filter(BrokerRecovery::comingBack)
-        .map(RecoveryText::state)
-        .orElseGet(
-            () ->
-                replica.log().isUnknown(Reason.NO_REPLICA)
-                    ? "down, log gone"
-                    : replica.state() == Replica.State.FENCED
-                        ? RecoveryText.state(
-                            new Broker(replica.broker(), "", 0, "", Broker.State.FENCED), recovery)
-                        : state(replica.state()));
+    Optional<BrokerRecovery> node = Optional.ofNullable(recovery.get(replica.broker()));
+    if (node.isPresent() && node.get().comingBack()) {
+      return RecoveryText.state(node.get());
+    }
+    if (replica.log().isUnknown(Reason.NO_REPLICA)) {
+      return "down, log gone";
+    }
+    return replica.state() == Replica.State.FENCED
+        ? RecoveryText.state(new Broker(replica.broker(), "", 0, "", Broker.State.FENCED), node)
+        : state(replica.state());
   }
 
   /** {@code 500}, or {@code was 500} for a log that cannot be read any more. */
-  public static String endOffset(Replica replica) {
+  private static String endOffset(Replica replica) {
     return replica
         .latestLog()
         .map(log -> (replica.lastSeen().isPresent() ? "was " : "") + Words.number(log.endOffset()))
@@ -70,28 +79,19 @@ public final class ReplicaText {
   }
 
   /** {@code 40 s ago}. */
-  public static String ago(LastSeen seen, Instant now) {
+  private static String ago(LastSeen seen, Instant now) {
     return Words.duration(Duration.between(seen.at(), now)) + " ago";
   }
 
   /** Why its log is unknown, and what was last seen of it. */
   public static Optional<String> unknown(Replica replica) {
-    return replica
-        .log()
-        .why()
-        .map(
-            why ->
-                DecisionText.unknown(why)
-                    + replica
-                        .lastSeen()
-                        .map(
-                            seen ->
-                                "; last seen at %s with log end %d, epoch %s"
-                                    .formatted(
-                                        Words.moment(seen.at()),
-                                        seen.log().endOffset(),
-                                        epoch(seen.log())))
-                        .orElse(""));
+    String lastSeen = replica.lastSeen().map(ReplicaText::lastSeen).orElse("");
+    return replica.log().why().map(why -> DecisionText.unknown(why) + lastSeen);
+  }
+
+  private static String lastSeen(LastSeen seen) {
+    return "; last seen at %s with log end %d, epoch %s"
+        .formatted(Words.moment(seen.at()), seen.log().endOffset(), epoch(seen.log()));
   }
 
   /** The size of the local segments. */
@@ -106,7 +106,7 @@ public final class ReplicaText {
     return replica.storage().map(Replica.Storage::logDir).orElse(Words.UNKNOWN);
   }
 
-  public static String lastRecord(Replica replica, Instant now) {
+  private static String lastRecord(Replica replica, Instant now) {
     return replica
         .latestLog()
         .map(
@@ -124,24 +124,18 @@ public final class ReplicaText {
    */
   public static String ifLeads(
       PartitionState partition, int leader, DataLoss loss, Replica replica, Instant now) {
+    Optional<ReplicaLog> elected = partition.log(leader);
+    Predicate<Replica> hasMore =
+        other -> elected.isPresent() && ReplicaRanking.hasMore(other, elected.get());
     boolean newest =
         ReplicaRanking.rank(partition).get(0).broker() == leader
-            && partition.log(leader).stream()
-                .allMatch(
-                    log ->
-                        partition.replicas().stream()
-                            .noneMatch(one -> ReplicaRanking.hasMore(one, log)));
+            && partition.replicas().stream().noneMatch(hasMore);
     if (replica.lastSeen().isPresent()) {
-      return (replica.broker() == leader
-              ? "cannot lead, "
-              : partition
-                      .log(leader)
-                      .filter(log -> ReplicaRanking.hasMore(replica, log))
-                      .isPresent()
-                  ? "had more, "
-                  : "")
-          + "seen "
-          + ago(replica.lastSeen().get(), now);
+      String seen = "seen " + ago(replica.lastSeen().get(), now);
+      if (replica.broker() == leader) {
+        return "cannot lead, " + seen;
+      }
+      return hasMore.test(replica) ? "had more, " + seen : seen;
     }
     if (replica.broker() == leader) {
       return newest ? "newest log, leads" : "leads";
@@ -162,10 +156,7 @@ public final class ReplicaText {
     }
     ReplicaLog log = partition.log(replica.broker()).orElseThrow();
     OptionalLong from =
-        partition
-            .log(leader)
-            .map(leading -> Truncation.offset(leading, log))
-            .orElse(OptionalLong.empty());
+        elected.map(leading -> Truncation.offset(leading, log)).orElse(OptionalLong.empty());
     if (from.isEmpty()) {
       return "unknown";
     }

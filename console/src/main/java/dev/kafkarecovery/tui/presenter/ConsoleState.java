@@ -184,6 +184,10 @@ public final class ConsoleState {
     return advice().recovery();
   }
 
+  public Optional<BrokerRecovery> recovery(int broker) {
+    return Optional.ofNullable(recovery().get(broker));
+  }
+
   /** What a review says of these steps, by all that its proposal has read. */
   List<String> warnings(Function<Advice, List<Step>> earlier) {
     evidenceChanged();

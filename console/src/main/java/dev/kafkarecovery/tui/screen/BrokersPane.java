@@ -9,7 +9,7 @@ import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.node.progress.LoadingRate;
 import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.plan.StartBenefit;
+import dev.kafkarecovery.text.BrokerRow;
 import dev.kafkarecovery.text.JournalText;
 import dev.kafkarecovery.text.PodText;
 import dev.kafkarecovery.text.RecoveryText;
@@ -28,7 +28,6 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /** The brokers that do not serve: how far they are, and what their return brings back. */
 final class BrokersPane {
@@ -45,7 +44,7 @@ final class BrokersPane {
   private final IntFunction<Optional<String>> diskNote;
   private final ClusterSnapshot snapshot;
   private boolean focused;
-  private final List<Broker> absent = new ArrayList<>();
+  private final List<BrokerRow> absent = new ArrayList<>();
 
   BrokersPane(
       ConsoleState incident,
@@ -56,35 +55,32 @@ final class BrokersPane {
     this.needsSource = needsSource;
     this.incident = incident;
     this.snapshot = snapshot;
-    snapshot.brokers().stream()
-        .filter(broker -> !broker.serving() || silent(broker))
-        .sorted(
-            Comparator.comparing((Broker broker) -> !warns(broker))
-                .thenComparing(this::timeLeft)
-                .thenComparing(
-                    broker ->
-                        -incident.benefit(broker.id()).map(StartBenefit::bringsBack).orElse(0))
-                .thenComparing(Broker::id))
-        .forEach(absent::add);
+    for (Broker broker : snapshot.brokers()) {
+      if (!broker.serving() || silent(broker)) {
+        int id = broker.id();
+        absent.add(
+            new BrokerRow(
+                broker, incident.recovery(id), incident.benefit(id), incident.verdict(id)));
+      }
+    }
+    absent.sort(
+        Comparator.comparing((BrokerRow row) -> !warns(row))
+            .thenComparing(BrokersPane::timeLeft)
+            .thenComparing(row -> -row.bringsBack())
+            .thenComparing(BrokerRow::id));
   }
 
-  private Duration timeLeft(Broker broker) {
-    return Optional.ofNullable(incident.recovery().get(broker.id()))
+  private static Duration timeLeft(BrokerRow row) {
+    return row.recovery()
         .flatMap(known -> known.timeLeft().asOptional())
         .orElse(Duration.ofDays(1));
   }
 
-  private boolean warns(Broker broker) {
-    return incident
-        .verdict(broker.id())
+  private static boolean warns(BrokerRow row) {
+    return row.advice()
         .map(StartAdvice::outcome)
         .filter(verdict -> verdict.harmful() || verdict.has(StartRisk.Kind.LOGS_NOT_FOUND))
         .isPresent();
-  }
-
-  private String benefit(Broker broker, boolean starting) {
-    return RecoveryText.benefit(
-        incident.benefit(broker.id()), incident.verdict(broker.id()), starting);
   }
 
   private boolean silent(Broker broker) {
@@ -136,8 +132,8 @@ final class BrokersPane {
 
   /** Why progress is missing. A narrow row has no room for it. */
   private Optional<String> footnote(int width) {
-    List<Broker> awaited =
-        absent.stream().filter(broker -> !incident.lostBrokers().contains(broker.id())).toList();
+    List<BrokerRow> awaited =
+        absent.stream().filter(row -> !incident.lostBrokers().contains(row.id())).toList();
     String more = " (d: details)";
     Optional<MissingEvidence> automatic =
         snapshot.gaps().stream()
@@ -155,10 +151,7 @@ final class BrokersPane {
     if (!guessed.isEmpty()) {
       return Optional.of(guessed.get(0).subject() + ": its disk was guessed or remembered" + more);
     }
-    List<BrokerRecovery> known =
-        awaited.stream()
-            .flatMap(broker -> Stream.ofNullable(incident.recovery().get(broker.id())))
-            .toList();
+    List<BrokerRecovery> known = awaited.stream().flatMap(row -> row.recovery().stream()).toList();
     int room = width - 2 - more.length();
     for (BrokerRecovery node : known) {
       if (node.sourceFailed()) {
@@ -166,9 +159,10 @@ final class BrokersPane {
         return Optional.of(shorten(node.broker() + ": " + why, room) + more);
       }
     }
-    for (Broker broker : awaited) {
-      if (needsSource.test(broker) && !hintFits(broker, width)) {
-        String whose = awaited.stream().allMatch(needsSource) ? "" : " of broker " + broker.id();
+    for (BrokerRow row : awaited) {
+      if (needsSource.test(row.broker()) && !hintFits(row, width)) {
+        boolean all = awaited.stream().map(BrokerRow::broker).allMatch(needsSource);
+        String whose = all ? "" : " of broker " + row.id();
         return Optional.of("Log recovery progress%s needs a source: press p".formatted(whose));
       }
     }
@@ -180,17 +174,12 @@ final class BrokersPane {
       }
     }
     for (BrokerRecovery node : known) {
-      Optional<NodePod> pod = node.start().pod().filter(any -> !any.runs() || node.willNotStart());
-      if (pod.isPresent()) {
+      Optional<NodePod> pod = node.start().pod();
+      if (pod.isPresent() && (!pod.get().runs() || node.willNotStart())) {
         boolean causeIsCut = Text.width(node.start().why()) > roomForCause(node.broker(), width);
-        return Optional.of(
-            Text.cutWords(
-                node.broker()
-                    + ": "
-                    + (causeIsCut
-                        ? withoutFolders(node.start().why(), width - 8)
-                        : PodText.summary(pod.get())),
-                width - 2));
+        String note =
+            causeIsCut ? withoutFolders(node.start().why(), width - 8) : PodText.summary(pod.get());
+        return Optional.of(Text.cutWords(node.broker() + ": " + note, width - 2));
       }
     }
     for (BrokerRecovery node : known) {
@@ -220,34 +209,32 @@ final class BrokersPane {
     return fits || clauseEnd < columns / 2 ? cut : cut.substring(0, clauseEnd);
   }
 
-  private boolean hintFits(Broker broker, int width) {
-    String benefit = benefit(broker, /* starting= */ false);
-    return !warns(broker)
-        && broker.uptime().isEmpty()
+  private static boolean hintFits(BrokerRow row, int width) {
+    String benefit = row.benefit(/* starting= */ false);
+    return !warns(row)
+        && row.broker().uptime().isEmpty()
         && ID_WIDTH + STATE_WIDTH + NEEDS_SOURCE.length() + Text.width(benefit) < width;
   }
 
-  private void draw(Canvas canvas, int y, Broker broker) {
-    Optional<BrokerRecovery> recovery = Optional.ofNullable(incident.recovery().get(broker.id()));
+  private void draw(Canvas canvas, int y, BrokerRow row) {
+    Broker broker = row.broker();
     boolean lost = incident.lostBrokers().contains(broker.id());
-    boolean coming = recovery.filter(BrokerRecovery::comingBack).isPresent();
+    boolean coming = row.progress().isPresent();
     String state =
-        lost && !coming
-            ? "declared lost"
-            : broker.serving() ? "not responding" : RecoveryText.state(broker, recovery);
+        lost && !coming ? "declared lost" : broker.serving() ? "not responding" : row.state();
     Role role = coming ? Role.WAITING : Role.OFFLINE;
     canvas.put(0, y, Text.left("" + broker.id(), ID_WIDTH), Role.STRONG);
     int x = canvas.put(ID_WIDTH, y, Text.left(state, STATE_WIDTH), role);
-    String benefit = benefit(broker, coming);
-    if (warns(broker)) {
+    String benefit = row.benefit(coming);
+    if (warns(row)) {
       canvas.putRight(canvas.width(), y, benefit, Role.LOSS);
       if (x + Text.width(benefit) + WHY.length() + 2 <= canvas.width()) {
         canvas.put(x, y, WHY, Role.NOTICE);
       }
       return;
     }
-    if (recovery.filter(BrokerRecovery::willNotStart).isPresent() && !coming && !lost) {
-      String why = recovery.get().start().why();
+    if (row.fault().isPresent() && !lost) {
+      String why = row.fault().get();
       String right =
           Text.width(why) + Text.width(benefit) + hint(broker.id()).length() + 6
                   <= canvas.width() - x
@@ -292,23 +279,19 @@ final class BrokersPane {
       canvas.putRight(canvas.width(), y, claim, Role.TEXT);
       return;
     }
-    if (!lost && needsSource.test(broker) && hintFits(broker, canvas.width())) {
+    if (!lost && needsSource.test(broker) && hintFits(row, canvas.width())) {
       canvas.put(x, y, NEEDS_SOURCE, Role.NOTICE);
     }
     int width = canvas.width() < 86 ? 10 : 20;
-    if (coming && recovery.orElseThrow().loaded() >= 0) {
-      double loaded = recovery.orElseThrow().loaded();
-      gauge(canvas.part(x, y, width, 1), loaded);
-      canvas.put(x + width + 1, y, "%3d %%".formatted((int) (loaded * 100)), Role.TEXT);
-    }
     if (coming) {
-      canvas.put(
-          recovery.orElseThrow().loaded() < 0 ? x : x + width + 8,
-          y,
-          RecoveryText.timeLeft(recovery.orElseThrow()),
-          Role.WAITING);
+      BrokerRecovery progress = row.progress().orElseThrow();
+      double loaded = progress.loaded();
+      if (loaded >= 0) {
+        gauge(canvas.part(x, y, width, 1), loaded);
+        canvas.put(x + width + 1, y, "%3d %%".formatted((int) (loaded * 100)), Role.TEXT);
+      }
+      canvas.put(loaded < 0 ? x : x + width + 8, y, RecoveryText.timeLeft(progress), Role.WAITING);
     }
-
     if (lost && coming) {
       canvas.putRight(canvas.width(), y, "declared lost (b: undo)", Role.LOSS);
     } else if (!lost) {

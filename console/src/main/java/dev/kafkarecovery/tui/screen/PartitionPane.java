@@ -77,16 +77,11 @@ final class PartitionPane {
     }
     for (Replica replica : partition.replicas()) {
       Optional<Long> loaded =
-          Optional.ofNullable(incident.recovery().get(replica.broker()))
-              .filter(any -> replica.latestLog().isEmpty())
-              .map(node -> node.start().loadedEnds().get(id));
-      if (loaded.isPresent()) {
-        y =
-            draw(
-                canvas,
-                y,
-                ReplicaText.provisional(partition, replica.broker(), loaded.get()),
-                Role.WAITING);
+          incident.recovery(replica.broker()).map(node -> node.start().loadedEnds().get(id));
+
+      if (loaded.isPresent() && replica.latestLog().isEmpty()) {
+        String provisional = ReplicaText.provisional(partition, replica.broker(), loaded.get());
+        y = draw(canvas, y, provisional, Role.WAITING);
       }
     }
     for (String sentence :
@@ -140,26 +135,24 @@ final class PartitionPane {
   private Row row(Decision decision, Replica replica, boolean racks) {
     OptionalInt leader = incident.leader(decision);
     boolean leads = leader.equals(OptionalInt.of(replica.broker()));
-    Optional<BrokerRecovery> recovery =
-        Optional.ofNullable(incident.recovery().get(replica.broker()));
-    boolean coming = recovery.filter(BrokerRecovery::comingBack).isPresent();
+    boolean coming =
+        incident.recovery(replica.broker()).filter(BrokerRecovery::comingBack).isPresent();
     String rack =
         incident
             .snapshot()
             .flatMap(snapshot -> snapshot.broker(replica.broker()))
             .map(broker -> " " + broker.rack())
             .orElse("");
+    List<String> cells = new ArrayList<>();
+    cells.add((leads ? "● " : "  ") + replica.broker() + (racks ? rack : ""));
+    cells.addAll(ReplicaText.cells(replica, incident.recovery(), now));
+    cells.add(
+        leader.isPresent()
+            ? ReplicaText.ifLeads(
+                decision.partition(), leader.getAsInt(), incident.loss(decision), replica, now)
+            : "");
     return new Row(
-        List.of(
-            (leads ? "● " : "  ") + replica.broker() + (racks ? rack : ""),
-            ReplicaText.state(replica, recovery),
-            ReplicaText.endOffset(replica),
-            ReplicaText.epoch(replica),
-            ReplicaText.lastRecord(replica, now),
-            leader.isPresent()
-                ? ReplicaText.ifLeads(
-                    decision.partition(), leader.getAsInt(), incident.loss(decision), replica, now)
-                : ""),
+        cells,
         leads ? Role.STRONG : Role.TEXT,
         replica.online() && !replica.silent() ? Role.DONE : coming ? Role.WAITING : Role.OFFLINE);
   }

@@ -160,7 +160,7 @@ final class ProgressMonitor {
    * whose disk shows that it is down.
    */
   boolean needsSource(Broker broker) {
-    Optional<BrokerRecovery> known = Optional.ofNullable(incident.recovery().get(broker.id()));
+    Optional<BrokerRecovery> known = incident.recovery(broker.id());
     return sources.editor().isPresent()
         && (!sources.editor().get().any()
             || known.filter(node -> !node.start().pending()).isPresent())

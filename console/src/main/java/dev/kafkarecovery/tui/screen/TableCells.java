@@ -182,11 +182,7 @@ final class TableCells {
     if (noLeader || loss.lost().orElse(0) == 0) {
       return loss(noLeader, loss);
     }
-    return new Cell(
-        (loss.upperBound().isPresent() ? "up to " : "")
-            + Words.number(loss.lost().getAsLong())
-            + (loss.unreadBrokers().isEmpty() ? "" : " + unknown"),
-        Role.LOSS);
+    return new Cell(LossText.withoutUnit(loss), Role.LOSS);
   }
 
   private Cells partition(TableRows.Row row, TopicPartition id) {
@@ -259,7 +255,7 @@ final class TableCells {
     return ReplicaCells.of(
         decision.id(),
         replica,
-        Optional.ofNullable(incident.recovery().get(replica.broker())),
+        incident.recovery(replica.broker()),
         ReplicaCells.leaderLog(decision.partition(), leader),
         replica.broker() == leader);
   }
