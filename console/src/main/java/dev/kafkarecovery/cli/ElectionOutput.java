@@ -126,8 +126,8 @@ final class ElectionOutput {
     }
     ProposalText text = new ProposalText(proposal, basis.advice());
     text.cost().forEach(options.dryRun() ? output::line : output::error);
-    warn(text.warnings());
-    text.remarks().forEach(output::error);
+    warn(text.notices().warnings());
+    text.notices().remarks().forEach(output::error);
 
     try {
       var unused = runner.run(operation, new Presenter(proposal, text, wait));

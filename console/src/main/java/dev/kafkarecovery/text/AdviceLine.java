@@ -32,6 +32,14 @@ public record AdviceLine(Kind kind, String text) {
     return new AdviceLine(Kind.TEXT, text);
   }
 
+  static AdviceLine warning(String text) {
+    return new AdviceLine(Kind.WARNING, text);
+  }
+
+  static AdviceLine next(String text) {
+    return new AdviceLine(Kind.NEXT, text);
+  }
+
   static AdviceLine detail(String text) {
     return new AdviceLine(Kind.DETAIL, text);
   }

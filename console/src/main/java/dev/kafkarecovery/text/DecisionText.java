@@ -14,9 +14,7 @@ import dev.kafkarecovery.plan.StartAdvice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.stream.Stream;
 
 /** What a decision means, in a few words for tables and in sentences for details. */
 public final class DecisionText {
@@ -26,15 +24,11 @@ public final class DecisionText {
   /** The same where this leader is designated. What holds only for the recommended one says so. */
   public static List<String> sentences(
       Decision decision, OptionalInt leader, Map<Integer, BrokerRecovery> recovery) {
-    return Stream.concat(
-            Stream.of("The following is about the recommended leader, not yours.")
-                .filter(
-                    any ->
-                        decision.leader().isPresent()
-                            && leader.isPresent()
-                            && !leader.equals(decision.leader())),
-            sentences(decision, recovery).stream())
-        .toList();
+    List<String> sentences = sentences(decision, recovery);
+    if (decision.leader().isPresent() && leader.isPresent() && !leader.equals(decision.leader())) {
+      sentences.add(0, "The following is about the recommended leader, not yours.");
+    }
+    return List.copyOf(sentences);
   }
 
   /** All of it in whole sentences. */
@@ -240,21 +234,18 @@ public final class DecisionText {
       risksOfReturn(decision, sentences);
     }
     for (int broker : decision.brokers()) {
-      Optional.ofNullable(recovery.get(broker))
-          .filter(known -> known.restarts() > 0)
-          .ifPresent(
-              known ->
-                  sentences.add(
-                      "Broker %d restarted %s during its recovery: check the liveness probe or operator that restarts it."
-                          .formatted(broker, Words.times(known.restarts()))));
+      BrokerRecovery known = recovery.get(broker);
+      if (known != null && known.restarts() > 0) {
+        sentences.add(
+            "Broker %d restarted %s during its recovery: check the liveness probe or operator that restarts it."
+                .formatted(broker, Words.times(known.restarts())));
+      }
     }
-    decision
-        .leader()
-        .ifPresent(
-            leader ->
-                sentences.add(
-                    "Data loss if broker %d is elected now: %s."
-                        .formatted(leader, LossText.loss(decision.loss()))));
+    if (decision.leader().isPresent()) {
+      sentences.add(
+          "Data loss if broker %d is elected now: %s."
+              .formatted(decision.leader().getAsInt(), LossText.loss(decision.loss())));
+    }
   }
 
   private static void newest(Decision decision, List<String> sentences) {
@@ -299,16 +290,15 @@ public final class DecisionText {
               .formatted(Words.brokers(guessed)));
     }
     if (!unread.isEmpty()) {
+      Impact impact =
+          Impact.of(
+              decision.partition(), decision.leader().orElseThrow(), loss, AffectedClients.UNKNOWN);
 
       sentences.add(
           "%s cannot be read in full, so an election would lose an unknown number of records%s."
               .formatted(
                   Words.capital(Words.brokers(unread)),
-                  Impact.of(
-                          decision.partition(),
-                          decision.leader().orElseThrow(),
-                          loss,
-                          AffectedClients.UNKNOWN)
+                  impact
                       .writesAfter()
                       .map(last -> ": writes after " + Words.moment(last))
                       .orElse("")));
@@ -349,18 +339,10 @@ public final class DecisionText {
               + " cannot be predicted.");
     }
     for (Replica replica : partition.replicas()) {
-      replica
-          .log()
-          .why()
-          .filter(why -> replica.online())
-          .ifPresent(
-              why ->
-                  sentences.add(
-                      "Broker %d%s %s."
-                          .formatted(
-                              replica.broker(),
-                              partition.inSync(replica.broker()) ? ", which was in sync," : "",
-                              unknown(why))));
+      if (replica.online() && replica.log() instanceof Observed.Unknown<?> why) {
+        String inSync = partition.inSync(replica.broker()) ? ", which was in sync," : "";
+        sentences.add("Broker %d%s %s.".formatted(replica.broker(), inSync, unknown(why)));
+      }
     }
   }
 

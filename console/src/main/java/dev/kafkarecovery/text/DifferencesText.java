@@ -25,8 +25,7 @@ final class DifferencesText {
     List<String> logs =
         ComputedList.of(tails, tail -> "%s on broker %d".formatted(tail.id(), tail.broker()));
     return List.of(
-        new AdviceLine(
-            AdviceLine.Kind.WARNING,
+        AdviceLine.warning(
             "Save first: other replicas lack up to %s%s of %s. If Kafka elects one of those, the records are truncated."
                 .formatted(Words.count(offsets, "record"), size, Words.few(logs))),
         AdviceLine.command(

@@ -3,6 +3,7 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Something that a review tells besides its loss. The console shows the headline, and the rest when
@@ -27,5 +28,17 @@ public record Notice(String headline, List<String> sentences, List<TopicPartitio
       lines.addAll(Words.byTopic(partitions));
     }
     return lines;
+  }
+
+  /** An item of a list in Markdown. */
+  String markdown() {
+    String text =
+        sentences.stream()
+            .map(sentence -> sentence.endsWith(".") ? sentence : sentence + ".")
+            .collect(Collectors.joining(" "));
+    if (!partitions.isEmpty()) {
+      text += " Partitions: %s.".formatted(Words.partitions(partitions));
+    }
+    return "- **%s.** %s".formatted(Markdown.escape(headline), Markdown.escape(text));
   }
 }

@@ -77,8 +77,7 @@ public final class PodText {
     }
     if (all.nodesTo(Action.HOLD_POD).contains(pod.node())) {
       lines.add(
-          new AdviceLine(
-              AdviceLine.Kind.WARNING,
+          AdviceLine.warning(
               "Hold broker %d now, before any other step: %s:".formatted(pod.node(), danger(pod))));
       lines.addAll(hold(pod));
       lines.add(AdviceLine.detail(WHAT_A_HOLD_IS));

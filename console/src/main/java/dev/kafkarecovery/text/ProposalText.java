@@ -1,36 +1,26 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.advice.Advice;
-import dev.kafkarecovery.cluster.AffectedClients;
-import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.ElectionCost;
-import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.text.TextTable.Align;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The review of a proposal, the same in the tools and in the console. */
 public final class ProposalText {
-  private static final int MOST_NAMES = 200;
 
   private final ElectionProposal proposal;
   private final List<PlannedElection> elections;
   private final PlanSummary summary;
   private final Advice advice;
+  private final ProposalNotices notices;
 
   /**
    * @param advice tells which open steps belong before these elections
@@ -40,6 +30,11 @@ public final class ProposalText {
     this.proposal = proposal;
     elections = proposal.plan().elections();
     summary = new PlanSummary(elections);
+    notices = new ProposalNotices(proposal, summary, advice);
+  }
+
+  public ProposalNotices notices() {
+    return notices;
   }
 
   /** {@code Elect 43 leaders}. */
@@ -104,251 +99,6 @@ public final class ProposalText {
     return text.cost().saved() == 0 ? List.of(lost) : List.of(lost, "Saved first: " + saved + ".");
   }
 
-  private List<Notice> earlierSteps() {
-    return NextText.notices(advice, advice.before(proposal));
-  }
-
-  /** What needs attention besides the loss. */
-  public List<String> warnings() {
-    List<Notice> notices = new ArrayList<>(earlierSteps());
-    JournalText.replacedNotice(proposal).ifPresent(notices::add);
-    notices.addAll(risks());
-    return Notice.sentences(notices);
-  }
-
-  /** Overrides and notes, what else is truncated, and what is saved. */
-  public List<String> remarks() {
-    return Notice.sentences(Stream.concat(remarkNotices().stream(), salvage().stream()).toList());
-  }
-
-  /** All that needs attention, the worst first. */
-  public List<Notice> notices() {
-    List<String> suspect =
-        LostBrokerText.warnings(proposal.plan().declaredLost(), proposal.snapshot());
-    return Stream.of(
-            Stream.of(
-                    new Notice(
-                        "A broker that is declared lost is live or unknown", suspect, List.of()))
-                .filter(any -> !suspect.isEmpty())
-                .toList(),
-            JournalText.replacedNotice(proposal).stream().toList(),
-            earlierSteps(),
-            ResultText.causes(proposal.unsent(), "left out"),
-            guessedDisks(),
-            risks())
-        .flatMap(List::stream)
-        .toList();
-  }
-
-  private List<Notice> guessedDisks() {
-    List<Notice> notices = new ArrayList<>();
-    for (MissingEvidence gap : proposal.snapshot().gaps(MissingEvidence.Kind.GUESSED_LOG_DIRS)) {
-      notices.add(
-          new Notice(
-              "The disk of broker %s was guessed: if it moved, more is lost"
-                  .formatted(gap.subject()),
-              MissingEvidenceText.sentence(gap),
-              List.of()));
-    }
-    return notices;
-  }
-
-  private List<Notice> risks() {
-    List<Notice> notices =
-        new ArrayList<>(WarningText.notices(elections, proposal.snapshot(), proposal.copied()));
-    proposal
-        .clients()
-        .ifPresent(
-            known -> {
-              if (summary.lossy() > 0) {
-                clients(known, notices);
-              }
-              afterwards(known, notices);
-            });
-    return notices;
-  }
-
-  /** What the check will find once there are leaders. */
-  private void afterwards(AffectedClients clients, List<Notice> notices) {
-    List<TopicPartition> interpreted = proposal.ofApplications();
-    if (!interpreted.isEmpty()) {
-      List<String> topics = interpreted.stream().map(TopicPartition::topic).distinct().toList();
-      notices.add(
-          new Notice(
-              "Stop applications first",
-              "By their names, these are topics of Kafka Connect, Streams, a mirror or a schema store: %s. Export the connectors and schemas that Connect or a registry holds in memory, which may be the only copy. Then stop the applications: they write as soon as there is a leader, and older records cannot be put before their new ones."
-                  .formatted(Words.few(topics)),
-              interpreted));
-    }
-    List<TopicPartition> emptied = proposal.withoutCommits();
-    if (!emptied.isEmpty()) {
-      notices.add(
-          new Notice(
-              "Groups lose all their commits",
-              "%s will be empty. %s"
-                  .formatted(
-                      Words.few(Words.byTopic(emptied)), ExternalElectionText.COMMITS_DESTROYED),
-              emptied));
-    }
-    List<TopicPartition> blocked = proposal.belowMinIsr();
-    if (!blocked.isEmpty()) {
-      notices.add(
-          new Notice(
-              "%s will reject acks=all writes".formatted(Words.count(blocked.size(), "partition")),
-              List.of(
-                  "Afterwards %s of this election will be below min.insync.replicas: acks=all writes%s fail until brokers return or replicas are moved. Other partitions are not counted here."
-                      .formatted(
-                          Words.count(blocked.size(), "partition"),
-                          blocked.stream().anyMatch(TopicPartition::internal)
-                              ? ", and the groups or transactions stored there,"
-                              : "")),
-              blocked));
-    }
-    List<String> unread =
-        elections.stream()
-            .map(election -> election.id().topic())
-            .distinct()
-            .filter(topic -> !clients.minIsr().containsKey(topic))
-            .toList();
-    if (!unread.isEmpty()) {
-      notices.add(
-          new Notice(
-              "min.insync.replicas of %s is unknown".formatted(Words.count(unread.size(), "topic")),
-              "min.insync.replicas of %s is unknown: acks=all writes may fail afterwards."
-                  .formatted(Words.few(unread, 3)),
-              ids(election -> !clients.minIsr().containsKey(election.id().topic()))));
-    }
-  }
-
-  private List<TopicPartition> ids(Predicate<PlannedElection> wanted) {
-    return elections.stream().filter(wanted).map(PlannedElection::id).toList();
-  }
-
-  private void clients(AffectedClients clients, List<Notice> notices) {
-    Map<String, Long> groups = new TreeMap<>();
-    List<TopicPartition> read = new ArrayList<>();
-    List<TopicPartition> open = new ArrayList<>();
-    long proven = 0;
-    for (PlannedElection election : elections) {
-      if (clients.concerns(election.id())) {
-        Impact impact = proposal.impact(election);
-        impact.groups().forEach((group, offsets) -> groups.merge(group, offsets, Long::sum));
-        proven += impact.atLeast().orElse(0);
-        if (!impact.groups().isEmpty()) {
-          read.add(election.id());
-        }
-        if (impact.openTransactions() > 0) {
-          open.add(election.id());
-        }
-      }
-    }
-    if (!groups.isEmpty()) {
-      notices.add(
-          new Notice(
-              "%s may need rewinding".formatted(Words.count(groups.size(), "group")),
-              "Consumer groups past the truncation offset, to review afterwards: %s.%s"
-                  .formatted(
-                      Words.few(ImpactText.groups(groups), MOST_NAMES),
-                      proven == 0
-                          ? ""
-                          : " Their commits prove a loss of at least %s."
-                              .formatted(Words.count(proven, "offset"))),
-              read));
-    }
-    if (!open.isEmpty()) {
-      notices.add(
-          new Notice(
-              "Open transactions in " + Words.count(open.size(), "partition"),
-              "Open transactions in the new leaders' logs of %s: read_committed consumers may stop there until they are aborted."
-                  .formatted(Words.few(open.stream().map(TopicPartition::toString).toList())),
-              open));
-    }
-    if (!clients.complete()) {
-      notices.add(
-          new Notice(
-              "Some groups or transactions are unchecked",
-              "Some consumer groups or transactions could not be checked, so more may be affected. "
-                  + (!proposal.offsetsFirst().isEmpty()
-                      ? "To see more, elect __consumer_offsets first."
-                      : "They are checked again after the election."),
-              List.of()));
-    }
-  }
-
-  /** Overrides and notes, and what else is truncated or becomes visible. */
-  public List<Notice> remarkNotices() {
-    List<Notice> notices = new ArrayList<>();
-    Map<Outage.Choice, List<TopicPartition>> choices = new LinkedHashMap<>();
-    int overrides = 0;
-    for (PlannedElection election : elections) {
-      OptionalInt recommended = proposal.overrides(election);
-      overrides += recommended.isPresent() ? 1 : 0;
-      if (recommended.isPresent() || !election.note().isEmpty()) {
-        choices
-            .computeIfAbsent(
-                new Outage.Choice(election.leader(), recommended, election.note(), ""),
-                any -> new ArrayList<>())
-            .add(election.id());
-      }
-    }
-    if (!choices.isEmpty()) {
-      notices.add(
-          new Notice(
-              overrides > 0
-                  ? "%s not the recommended %s"
-                      .formatted(
-                          Words.count(overrides, "leader") + " " + Words.are(overrides),
-                          overrides == 1 ? "one" : "ones")
-                  : "Notes on "
-                      + Words.count(
-                          choices.values().stream().mapToInt(List::size).sum(), "partition"),
-              choices.entrySet().stream()
-                  .map(
-                      entry ->
-                          "%s: %s"
-                              .formatted(
-                                  Words.partitions(entry.getValue()),
-                                  ImpactText.choice(entry.getKey())))
-                  .toList(),
-              List.of()));
-    }
-    ImpactText.revived(summary.total())
-        .ifPresent(
-            sentence ->
-                notices.add(
-                    new Notice(
-                        "Abandoned records become visible again",
-                        sentence,
-                        ids(election -> election.loss().revived() > 0))));
-    summary
-        .abandoned()
-        .ifPresent(
-            sentence ->
-                notices.add(
-                    new Notice(
-                        Words.capital(summary.abandonedRecords()) + " truncated too",
-                        sentence,
-                        ids(election -> election.loss().abandoned() > 0))));
-    return notices;
-  }
-
-  /** What is saved first; empty if nothing is truncated. */
-  public Optional<Notice> salvage() {
-    if (proposal.salvageDirectory().isEmpty()) {
-      return Optional.of(
-              new Notice(
-                  "Nothing is saved",
-                  "Nothing is salvaged. --salvage-dir would save the records that can still be read.",
-                  List.of()))
-          .filter(any -> summary.salvageable());
-    }
-    long offloaded = proposal.offloaded();
-    long lastSeen = proposal.onlyLastSeen();
-    return summary
-        .saved(proposal.salvageDirectory().get(), offloaded, lastSeen)
-        .map(sentence -> new Notice("Salvage details", sentence, List.of()));
-  }
-
   /** The whole review, for a second person. */
   public String markdown(String cluster) {
     List<String> lines =
@@ -364,21 +114,8 @@ public final class ProposalText {
     if (!proposal.plan().declaredLost().isEmpty()) {
       lines.add("- Declared lost: %s.".formatted(Words.brokers(proposal.plan().declaredLost())));
     }
-    Stream.concat(notices().stream(), remarkNotices().stream())
-        .forEach(
-            notice ->
-                lines.add(
-                    "- **%s.** %s"
-                        .formatted(
-                            Markdown.escape(notice.headline()),
-                            Markdown.escape(
-                                notice.sentences().stream()
-                                        .map(one -> one.endsWith(".") ? one : one + ".")
-                                        .collect(Collectors.joining(" "))
-                                    + (notice.partitions().isEmpty()
-                                        ? ""
-                                        : " Partitions: %s."
-                                            .formatted(Words.partitions(notice.partitions())))))));
+    notices.warningNotices().forEach(notice -> lines.add(notice.markdown()));
+    notices.remarkNotices().forEach(notice -> lines.add(notice.markdown()));
     Set<TopicPartition> planned = proposal.partitions();
     List<TopicPartition> others =
         proposal.snapshot().partitions().stream()

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.text;
 
 import static dev.kafkarecovery.text.AdviceLine.command;
-import static dev.kafkarecovery.text.QuorumStepText.said;
+import static dev.kafkarecovery.text.QuorumStepText.withDetail;
 
 import dev.kafkarecovery.check.quorum.MetadataCopy;
 import dev.kafkarecovery.check.quorum.QuorumAdvice;
@@ -63,7 +63,7 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
     }
     List<AdviceLine> lines =
         new ArrayList<>(
-            said(
+            withDetail(
                 "Copy the metadata log of node %d to node %d. Do not start node %d yet."
                     .formatted(source.node(), node, node),
                 "The archive stays as a backup, and holds the cluster's secrets."
@@ -130,7 +130,7 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
                     Words.shell(state().config(node).orElseThrow().file().toString()));
     List<AdviceLine> lines =
         new ArrayList<>(
-            said(
+            withDetail(
                 "Make node %d a voter, unless it was removed on purpose: it runs as a controller, and only observes."
                     .formatted(node),
                 "On that node, with Kafka's own tool. If the listener needs a login, use a copy of the file with the client settings added:"));

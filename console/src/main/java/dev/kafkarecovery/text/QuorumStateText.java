@@ -27,9 +27,7 @@ record QuorumStateText(QuorumAdvice advice) {
         .ifPresent(log -> shown.add(log.node()));
     shown.forEach(node -> lines.add(AdviceLine.detail(node(node))));
     state.ifPresent(
-        known ->
-            warnings(known)
-                .forEach(warning -> lines.add(new AdviceLine(AdviceLine.Kind.WARNING, warning))));
+        known -> warnings(known).forEach(warning -> lines.add(AdviceLine.warning(warning))));
     return lines;
   }
 

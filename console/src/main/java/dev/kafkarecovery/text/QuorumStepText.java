@@ -79,8 +79,7 @@ public final class QuorumStepText {
           !step.nodes().isEmpty()
               ? new StaleCopyText(advice, printed).lines()
               : List.of(
-                  new AdviceLine(
-                      AdviceLine.Kind.WARNING, "No step is given: %s.".formatted(step.reason())),
+                  AdviceLine.warning("No step is given: %s.".formatted(step.reason())),
                   AdviceLine.detail("See docs/incident/lost-quorum.md."));
       case READ -> read(step);
       case CHOOSE -> choose();
@@ -91,7 +90,7 @@ public final class QuorumStepText {
               ? saveWholeLogs(step.node())
               : saveDifferences(step);
       case CORRECT_VOTERS ->
-          said(
+          withDetail(
               "Correct controller.quorum.voters on %s: the quorum that wrote its log has the voters %s."
                   .formatted(nodes, Words.ids(state().voters().keySet())),
               "A static quorum cannot be changed by editing that setting. "
@@ -99,11 +98,12 @@ public final class QuorumStepText {
       case PREPARE -> prepare(step.node());
       case COPY -> printed.copy(step.node());
       case FORMAT ->
-          said(
+          withDetail(
               "Give %s its identity as a voter. Its metadata log was verified.".formatted(nodes),
               "It writes quorum-state and meta.properties, in place of kafka-storage.sh format. Do not start it yet.");
       case REMOVE_BROKER_ROLE ->
-          said("Make %s a controller only, for now.".formatted(nodes), whyNoBroker(step.node()));
+          withDetail(
+              "Make %s a controller only, for now.".formatted(nodes), whyNoBroker(step.node()));
       case START -> start(step.nodes());
       case HOLD -> hold(step.node());
       case WAIT -> List.of(AdviceLine.of("Wait: %s.".formatted(step.reason())));
@@ -152,7 +152,7 @@ public final class QuorumStepText {
   private List<AdviceLine> stop(QuorumStep step) {
     List<AdviceLine> lines =
         new ArrayList<>(
-            said(
+            withDetail(
                 "Stop %s: %s.".formatted(QuorumText.nodes(step.nodes()), step.reason()),
                 "Make sure that nothing starts Kafka there again, such as systemd or a Kubernetes operator."));
     step.nodes().forEach(node -> pod(node).ifPresent(pod -> lines.addAll(PodText.hold(pod))));
@@ -194,7 +194,7 @@ public final class QuorumStepText {
     }
     List<AdviceLine> lines =
         new ArrayList<>(
-            said(
+            withDetail(
                 "This has to read %s: %s."
                     .formatted(
                         step.nodes().isEmpty() ? "the nodes" : QuorumText.nodes(step.nodes()),
@@ -221,7 +221,7 @@ public final class QuorumStepText {
   private List<AdviceLine> choose() {
     List<AdviceLine> lines =
         new ArrayList<>(
-            said(
+            withDetail(
                 "Choose the metadata to keep: the nodes have that of different quorums. Start none of them meanwhile.",
                 "That happens when controllers are formatted again or started from a backup, or controller.quorum.voters is changed. Topics that only the others have are saved first, and then lost."));
     lines.addAll(holdStopped(advice.places().keySet()));
@@ -239,19 +239,13 @@ public final class QuorumStepText {
           history.active()
               ? "The running quorum, led by node %d,".formatted(node)
               : "The metadata of " + QuorumText.nodes(history.nodes());
+      if (history.newest().isPresent()) {
+        whose += " ends at offset " + Words.number(history.newest().get().endOffset()) + " and";
+      }
+      String names = topics.isEmpty() ? "" : ": " + Words.few(topics, 10);
       lines.add(
           AdviceLine.of(
-              "%s has %s%s."
-                  .formatted(
-                      whose
-                          + history
-                              .newest()
-                              .map(
-                                  log ->
-                                      " ends at offset " + Words.number(log.endOffset()) + " and")
-                              .orElse(""),
-                      Words.count(topics.size(), "topic"),
-                      topics.isEmpty() ? "" : ": " + Words.few(topics, 10))));
+              "%s has %s%s.".formatted(whose, Words.count(topics.size(), "topic"), names)));
       QuorumChoices chosen =
           new QuorumChoices(
               advice.choices().configs(), advice.choices().lost(), OptionalInt.of(node));
@@ -261,14 +255,11 @@ public final class QuorumStepText {
   }
 
   private List<AdviceLine> declare(QuorumStep step) {
-    List<AdviceLine> lines =
-        new ArrayList<>(
-            List.of(
-                AdviceLine.of(
-                    "Confirm that the metadata on %s is lost for good. It is then replaced by a copy from node %d."
-                        .formatted(
-                            QuorumText.nodes(step.nodes()),
-                            state().source().orElseThrow().node()))));
+    List<AdviceLine> lines = new ArrayList<>();
+    lines.add(
+        AdviceLine.of(
+            "Confirm that the metadata on %s is lost for good. It is then replaced by a copy from node %d."
+                .formatted(QuorumText.nodes(step.nodes()), state().source().orElseThrow().node())));
     for (int node : step.nodes()) {
       if (state().canVote(node)) {
         lines.add(
@@ -276,14 +267,13 @@ public final class QuorumStepText {
                 "Node %d has a log that is older than that one, as a backup would be. A running broker could halt under it."
                     .formatted(node)));
       }
-      state()
-          .config(node)
-          .ifPresent(
-              config ->
-                  lines.add(
-                      AdviceLine.detail(
-                          "Node %d: check that the right volume is mounted at %s, as %s names it."
-                              .formatted(node, config.metadataDirectory(), config.file()))));
+      NodeConfig config = state().config(node).orElse(null);
+      if (config != null) {
+        lines.add(
+            AdviceLine.detail(
+                "Node %d: check that the right volume is mounted at %s, as %s names it."
+                    .formatted(node, config.metadataDirectory(), config.file())));
+      }
     }
     lines.add(
         AdviceLine.detail(
@@ -308,12 +298,11 @@ public final class QuorumStepText {
   }
 
   private List<AdviceLine> prepare(int node) {
-    List<AdviceLine> lines =
-        new ArrayList<>(
-            List.of(
-                AdviceLine.of(
-                    "Prepare node %d for a copy of the metadata log. Nothing is deleted. Do not start it yet."
-                        .formatted(node))));
+    List<AdviceLine> lines = new ArrayList<>();
+    lines.add(
+        AdviceLine.of(
+            "Prepare node %d for a copy of the metadata log. Nothing is deleted. Do not start it yet."
+                .formatted(node)));
     if (advice.remedy().orElseThrow().operations().stream()
         .anyMatch(FileOperation.Rewrite.class::isInstance)) {
       lines.add(AdviceLine.detail(whyNoBroker(node)));
@@ -337,17 +326,16 @@ public final class QuorumStepText {
   }
 
   private List<AdviceLine> start(List<Integer> nodes) {
-    List<AdviceLine> lines =
-        new ArrayList<>(
-            List.of(
-                AdviceLine.of(
-                    "Start %s, %s%s."
-                        .formatted(
-                            QuorumText.nodes(nodes),
-                            nodes.size() > 1 ? "within a minute of each other, " : "",
-                            pod(nodes.get(0)).isPresent()
-                                ? "through Kubernetes"
-                                : "the way you usually do"))));
+    List<AdviceLine> lines = new ArrayList<>();
+    lines.add(
+        AdviceLine.of(
+            "Start %s, %s%s."
+                .formatted(
+                    QuorumText.nodes(nodes),
+                    nodes.size() > 1 ? "within a minute of each other, " : "",
+                    pod(nodes.get(0)).isPresent()
+                        ? "through Kubernetes"
+                        : "the way you usually do")));
     for (int node : nodes) {
       boolean broker = state().config(node).map(NodeConfig::broker).orElse(true);
       if (!broker) {
@@ -365,26 +353,22 @@ public final class QuorumStepText {
       } else {
         lines.add(AdviceLine.detail(VerdictText.sentence(node, verdict(node))));
       }
-      pod(node)
-          .ifPresent(
-              pod ->
-                  lines.addAll(
-                      pod.state() == NodePod.State.HELD
-                          ? PodText.start(pod)
-                          : List.of(AdviceLine.detail(PodText.summary(pod)))));
+      Optional<NodePod> pod = pod(node);
+      if (pod.isPresent() && pod.get().state() == NodePod.State.HELD) {
+        lines.addAll(PodText.start(pod.get()));
+      } else if (pod.isPresent()) {
+        lines.add(AdviceLine.detail(PodText.summary(pod.get())));
+      }
     }
     boolean anyBroker = !Collections.disjoint(nodes, advice.evidence().brokersRead());
     if (!state().active() && anyBroker && !state().uncompared().isEmpty()) {
-      lines.add(
-          new AdviceLine(
-              AdviceLine.Kind.WARNING, DifferencesText.uncompared(state().uncompared())));
+      lines.add(AdviceLine.warning(DifferencesText.uncompared(state().uncompared())));
     }
     List<Integer> unread =
         state().unread().stream().filter(advice.evidence().running()::contains).toList();
     if (!state().active() && !unread.isEmpty()) {
       lines.add(
-          new AdviceLine(
-              AdviceLine.Kind.WARNING,
+          AdviceLine.warning(
               "Not read: %s. If these voters were restored from a backup, do not start them: running brokers with newer metadata halt."
                   .formatted(QuorumText.nodes(unread))));
     }
@@ -400,8 +384,7 @@ public final class QuorumStepText {
     return empty.isEmpty()
         ? List.of()
         : List.of(
-            new AdviceLine(
-                AdviceLine.Kind.WARNING,
+            AdviceLine.warning(
                 "No replica is left of %s, which will begin empty."
                     .formatted(Words.few(ComputedList.of(empty, TopicPartition::toString), 20))));
   }
@@ -432,7 +415,7 @@ public final class QuorumStepText {
     lines.addAll(holdStopped(List.of(node)));
     if (verdict(node).unrepaired()) {
       lines.add(
-          next(
+          AdviceLine.next(
               "Next, for its faults and their remedy: "
                   + Verb.CHECK.command(printed.withComparedDisks(node))));
     }
@@ -474,7 +457,7 @@ public final class QuorumStepText {
         : VerdictText.sentence(node, verdict);
   }
 
-  static List<AdviceLine> said(String step, String detail) {
+  static List<AdviceLine> withDetail(String step, String detail) {
     return List.of(AdviceLine.of(step), AdviceLine.detail(detail));
   }
 
@@ -483,15 +466,11 @@ public final class QuorumStepText {
   }
 
   private AdviceLine action(String purpose, String keys, String commandLine) {
-    return next(purpose + ": " + invocation("press " + keys + ".", commandLine));
+    return AdviceLine.next(purpose + ": " + invocation("press " + keys + ".", commandLine));
   }
 
   /** The only difference between the console and the tool. */
   private String invocation(String keys, String commandLine) {
     return inConsole ? keys : commandLine;
-  }
-
-  private static AdviceLine next(String text) {
-    return new AdviceLine(AdviceLine.Kind.NEXT, text);
   }
 }

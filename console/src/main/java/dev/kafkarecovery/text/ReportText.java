@@ -219,7 +219,7 @@ public record ReportText(IncidentReport report, String cluster) {
     for (boolean internal : new boolean[] {false, true}) {
       for (Topic topic : topics(internal)) {
         lines.addAll(List.of("", "### " + Markdown.escape(topic.topic()), ""));
-        lines.addAll(new TopicText(report).details(topic));
+        lines.addAll(new TopicDetails(report).lines(topic));
       }
     }
     if (!report.repairs().isEmpty()) {

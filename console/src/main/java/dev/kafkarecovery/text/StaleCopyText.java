@@ -18,9 +18,7 @@ record StaleCopyText(QuorumAdvice advice, QuorumCommands printed) {
     QuorumState state = advice.plan().state().orElseThrow();
     List<AdviceLine> lines = new ArrayList<>();
     lines.add(
-        new AdviceLine(
-            AdviceLine.Kind.WARNING,
-            "Do not rebuild or start this quorum: %s.".formatted(step.reason())));
+        AdviceLine.warning("Do not rebuild or start this quorum: %s.".formatted(step.reason())));
     Map<StaleCopy.Kind, List<String>> places = new EnumMap<>(StaleCopy.Kind.class);
     for (StaleCopy.Sign sign : StaleCopy.signs(state)) {
       places.computeIfAbsent(sign.kind(), any -> new ArrayList<>()).add(place(sign));
@@ -52,10 +50,7 @@ record StaleCopyText(QuorumAdvice advice, QuorumCommands printed) {
     lines.add(
         AdviceLine.of(
             "Then set up a new cluster on other disks, create each topic with all its partitions, and restore it:"));
-    lines.add(
-        new AdviceLine(
-            AdviceLine.Kind.NEXT,
-            RestoreText.wholeLog(folder, "--bootstrap-server NEW_HOST:PORT")));
+    lines.add(AdviceLine.next(RestoreText.wholeLog(folder, "--bootstrap-server NEW_HOST:PORT")));
     lines.add(
         AdviceLine.detail(
             "Settings, ACLs and the groups' offsets are not restored. See docs/incident/lost-quorum.md."));

@@ -151,10 +151,7 @@ public record StartText(Advice advice, String connection) {
       lines.add(AdviceLine.of(""));
       Set<String> details = new LinkedHashSet<>();
       for (StartFault fault : faults) {
-        lines.add(
-            new AdviceLine(
-                AdviceLine.Kind.WARNING,
-                "%s will not start: %s.".formatted(subject, fault.clause())));
+        lines.add(AdviceLine.warning("%s will not start: %s.".formatted(subject, fault.clause())));
         if (!fault.finding().isEmpty()) {
           lines.add(AdviceLine.detail(fault.finding()));
         }

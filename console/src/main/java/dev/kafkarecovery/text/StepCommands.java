@@ -138,7 +138,7 @@ public record StepCommands(Advice advice, Step step, String connection) {
           Instruction.remark("If a disk cannot be read, begin with the broker that stopped last."));
     }
     return step.returnWhole() > 0
-        ? List.of(withDisks(checkAgain()), Instruction.remark(VerdictText.WITHOUT_DISKS))
+        ? List.of(withDisks(checkAgain()), Instruction.remark(StartRiskText.WITHOUT_DISKS))
         : List.of(withDisks(checkAgain()));
   }
 

@@ -7,7 +7,6 @@ import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentReport;
 import dev.kafkarecovery.journal.IncidentReport.Topic;
 import dev.kafkarecovery.journal.NetResult;
@@ -20,12 +19,9 @@ import dev.kafkarecovery.plan.ExternalElection;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.ResultCode;
-import dev.kafkarecovery.salvage.RecordSpan;
-import dev.kafkarecovery.text.TextTable.Align;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,10 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.BiConsumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The incident report's part on each topic. */
@@ -63,80 +56,51 @@ record TopicText(IncidentReport report) {
     owners.missingOffsets(named).ifPresent(facts::add);
     facts.addAll(owners.outage(writes.of(topic), named));
 
-    byPartitions(
-        topic,
-        named,
-        outage ->
-            outage
-                .external()
-                .map(
-                    election ->
-                        (election.elected().isPresent()
-                                ? "unclean election by somebody else: "
-                                : "its leader lacks committed records: ")
-                            + ExternalElectionText.election(election, report.begunAt())
-                            + "."),
-        facts);
-    byPartitions(
-        topic,
-        named,
-        outage ->
-            Optional.of(outage)
-                .filter(one -> failed(one) && one.external().isEmpty())
-                .map(one -> outcome(topic.topic(), one) + "."),
-        facts);
-    byPartitions(
-        topic,
-        named,
-        outage ->
-            Optional.of(outage)
-                .filter(one -> one.state() == Outage.State.RECREATED_EMPTY)
-                .map(
-                    one ->
-                        "recreated empty."
-                            + (topic.topic().equals(ClusterHealth.OFFSETS)
-                                ? " " + ExternalElectionText.COMMITS_DESTROYED
-                                : "")),
-        facts);
+    byPartitions(topic, named, outage -> outage.external().map(this::external), facts);
+    byPartitions(topic, named, outage -> failure(topic, outage), facts);
+    byPartitions(topic, named, outage -> recreated(topic, outage), facts);
     otherEffects(topic, net, facts);
     clients(topic, rewound.getOrDefault(topic.topic(), Set.of()), named, facts);
-    byPartitions(
-        topic,
-        named,
-        outage ->
-            outage
-                .choice()
-                .filter(choice -> choice.overrides().isPresent() || !choice.note().isEmpty())
-                .map(ImpactText::choice),
-        facts);
+    byPartitions(topic, named, outage -> openTransactions(topic, outage), facts);
+    byPartitions(topic, named, TopicText::choice, facts);
     return facts;
   }
 
-  /** The totals and tables behind a topic's facts, in Markdown. */
-  List<String> details(Topic topic) {
-    List<String> lines = new ArrayList<>();
-    List<String> counts = new ArrayList<>();
-    otherCounts(topic, counts);
-    foundLater(topic, counts);
-    counts.addAll(BalanceText.untracked(topic.balances()));
+  private String external(ExternalElection election) {
+    String what =
+        election.elected().isPresent()
+            ? "unclean election by somebody else: "
+            : "its leader lacks committed records: ";
+    return what + ExternalElectionText.election(election, report.begunAt()) + ".";
+  }
 
-    counts.forEach(fact -> lines.add("- " + Markdown.escape(fact)));
-    BiConsumer<Boolean, Supplier<TextTable>> table =
-        (wanted, made) -> {
-          if (wanted) {
-            if (!lines.isEmpty()) {
-              lines.add("");
-            }
-            lines.addAll(made.get().markdown());
-          }
-        };
-    table.accept(!topic.outages().isEmpty(), () -> outages(topic));
-    table.accept(!topic.saved().isEmpty() || !copies(topic).isEmpty(), () -> salvage(topic));
-    table.accept(
-        topic.balances().stream()
-            .anyMatch(balance -> !balance.statuses().isEmpty() || !balance.remote().isEmpty()),
-        () -> BalanceText.ranges(topic.balances()));
-    return lines;
+  private static Optional<String> failure(Topic topic, Outage outage) {
+    return failed(outage) && outage.external().isEmpty()
+        ? Optional.of(outcome(topic.topic(), outage) + ".")
+        : Optional.empty();
+  }
+
+  private static Optional<String> recreated(Topic topic, Outage outage) {
+    if (outage.state() != Outage.State.RECREATED_EMPTY) {
+      return Optional.empty();
+    }
+    boolean commits = topic.topic().equals(ClusterHealth.OFFSETS);
+    return Optional.of(
+        "recreated empty." + (commits ? " " + ExternalElectionText.COMMITS_DESTROYED : ""));
+  }
+
+  private Optional<String> openTransactions(Topic topic, Outage outage) {
+    boolean open = outage.impact().isPresent() && outage.impact().get().openTransactions() > 0;
+    return open && !transactionsEnded(topic)
+        ? Optional.of("open transactions at the election may block read_committed consumers.")
+        : Optional.empty();
+  }
+
+  private static Optional<String> choice(Outage outage) {
+    return outage
+        .choice()
+        .filter(choice -> choice.overrides().isPresent() || !choice.note().isEmpty())
+        .map(ImpactText::choice);
   }
 
   static boolean failed(Outage outage) {
@@ -151,49 +115,22 @@ record TopicText(IncidentReport report) {
   private static void byPartitions(
       Topic topic, int named, Function<Outage, Optional<String>> remark, List<String> facts) {
     Map<String, List<String>> partitions = new LinkedHashMap<>();
-    topic
-        .outages()
-        .forEach(
-            outage ->
-                remark
-                    .apply(outage)
-                    .ifPresent(
-                        text ->
-                            partitions
-                                .computeIfAbsent(text, any -> new ArrayList<>())
-                                .add("" + outage.partition())));
-    partitions.forEach(
-        (text, numbers) ->
-            facts.add(
-                "%s %s: %s"
-                    .formatted(
-                        numbers.size() == 1 ? "Partition" : "Partitions",
-                        Words.few(numbers, named),
-                        text)));
-  }
-
-  /** The counts that are not part of the net result, and why they differ from it. */
-  private static void otherCounts(Topic topic, List<String> facts) {
-    NetResult net = NetResult.of(List.of(topic));
-    List<DataLoss> losses = impacts(topic).map(Impact::loss).toList();
-    DataLoss counted = counted(topic);
-    if (losses.stream().anyMatch(loss -> !loss.none())) {
-      String amount = LossText.loss(counted);
-      if (losses.stream().anyMatch(loss -> loss.lost().isEmpty())) {
-        amount = counted.none() ? "unknown" : amount + ", and more that could not be counted";
+    for (Outage outage : topic.outages()) {
+      Optional<String> text = remark.apply(outage);
+      if (text.isPresent()) {
+        partitions
+            .computeIfAbsent(text.get(), any -> new ArrayList<>())
+            .add("" + outage.partition());
       }
-      facts.add(
-          "Counted when the leaders were elected, before any restore: %s.%s"
-              .formatted(amount, new NetText(net).gap().map(gap -> " " + gap).orElse("")));
     }
-    if (net.others() > 0) {
-      facts.add(
-          "Also saved, but not lost: %s (duplicate or still in the log)."
-              .formatted(Words.number(net.others())));
-    }
+    partitions.forEach(
+        (text, numbers) -> {
+          String noun = numbers.size() == 1 ? "Partition" : "Partitions";
+          facts.add("%s %s: %s".formatted(noun, Words.few(numbers, named), text));
+        });
   }
 
-  private static DataLoss counted(Topic topic) {
+  static DataLoss counted(Topic topic) {
     return DataLoss.sum(
         impacts(topic).map(Impact::loss).filter(loss -> loss.lost().isPresent()).toList());
   }
@@ -216,43 +153,11 @@ record TopicText(IncidentReport report) {
     }
   }
 
-  /** What a disk that was unread at the election turned out to hold. */
-  private static void foundLater(Topic topic, List<String> facts) {
-    Map<Integer, List<Integer>> unread = new HashMap<>();
-    topic
-        .latest()
-        .forEach(
-            outage ->
-                outage
-                    .impact()
-                    .ifPresent(
-                        impact -> unread.put(outage.partition(), impact.loss().unreadBrokers())));
-    topic.saved().stream()
-        .map(IncidentEvent.Saved::span)
-        .distinct()
-        .filter(
-            span ->
-                unread
-                    .getOrDefault(span.partition().partition(), List.of())
-                    .contains(span.broker()))
-        .collect(
-            Collectors.groupingBy(
-                RecordSpan::broker, TreeMap::new, Collectors.summingLong(RecordSpan::records)))
-        .forEach(
-            (broker, records) ->
-                facts.add(
-                    "Broker %d was not read at the election, but %s that it would truncate %s saved."
-                        .formatted(broker, Words.count(records, "record"), Words.are(records))));
-  }
-
   private void clients(Topic topic, Set<String> rewound, int named, List<String> facts) {
     Map<String, Long> groups = new TreeMap<>();
-    impacts(topic)
-        .forEach(
-            impact ->
-                impact
-                    .groups()
-                    .forEach((group, offsets) -> groups.merge(group, offsets, Long::sum)));
+    for (Impact impact : impacts(topic).toList()) {
+      impact.groups().forEach((group, offsets) -> groups.merge(group, offsets, Long::sum));
+    }
     List<String> past = new ArrayList<>(ImpactText.groups(groups));
     for (String group : report.groups().pastTruncation(topic.topic())) {
       if (!groups.containsKey(group)) {
@@ -278,16 +183,6 @@ record TopicText(IncidentReport report) {
           "Groups that may have lost recent commits, and so may read records again: %s. One without any commit starts where auto.offset.reset says."
               .formatted(Words.few(lost, named)));
     }
-    byPartitions(
-        topic,
-        named,
-        outage ->
-            outage
-                .impact()
-                .filter(impact -> impact.openTransactions() > 0 && !transactionsEnded(topic))
-                .map(
-                    any -> "open transactions at the election may block read_committed consumers."),
-        facts);
   }
 
   private boolean transactionsEnded(Topic topic) {
@@ -336,24 +231,6 @@ record TopicText(IncidentReport report) {
         .formatted(String.join("; ", parts));
   }
 
-  private TextTable outages(Topic topic) {
-    TextTable table = new TextTable().column("partition", Align.RIGHT);
-    Stream.of("seen offline", "leader back", "outcome", "truncated", "original offsets", "written")
-        .forEach(title -> table.column(title, Align.LEFT));
-    for (Outage outage : topic.outages()) {
-      Optional<Impact> impact = outage.impact();
-      table.row(
-          "" + outage.partition(),
-          time(outage.offlineSince()),
-          outage.backOnlineAt().map(this::time).orElse("-"),
-          outcome(topic.topic(), outage),
-          impact.map(ImpactText::truncated).orElse("-"),
-          impact.map(ImpactText::offsets).orElse("-"),
-          impact.map(one -> ImpactText.written(one, report.begunAt())).orElse("-"));
-    }
-    return table;
-  }
-
   static String outcome(String topic, Outage outage) {
     String leader =
         outage.leader().isPresent() ? "broker " + outage.leader().getAsInt() : "another broker";
@@ -375,63 +252,26 @@ record TopicText(IncidentReport report) {
       case DELETED -> "topic deleted, or no longer visible";
       case UNVERIFIED -> "election sent, leader not verified";
       case OFFLINE ->
-          outage
-              .result()
-              .map(
-                  code ->
-                      "still offline; at the last attempt, "
-                          + (code == ResultCode.LOSS_GREW
-                              ? "not elected: it would have lost more than was approved"
-                              : code == ResultCode.IN_SYNC_ONLINE
-                                  ? "not elected: an in-sync replica was up"
-                                  : designated < 0
-                                      ? "not elected"
-                                      : ResultText.clause(
-                                          ElectionResult.unsent(
-                                              new PlannedElection(
-                                                  new TopicPartition(topic, outage.partition()),
-                                                  designated,
-                                                  Optional.empty(),
-                                                  ""),
-                                              code,
-                                              Optional.empty(),
-                                              outage.detail()))))
-              .orElse("still offline");
+          outage.result().isPresent()
+              ? "still offline; at the last attempt, " + lastAttempt(topic, outage, designated)
+              : "still offline";
     };
   }
 
-  private TextTable salvage(Topic topic) {
-    TextTable table =
-        new TextTable()
-            .column("partition", Align.RIGHT)
-            .column("from broker", Align.RIGHT)
-            .column("records", Align.RIGHT);
-    Stream.of("offsets", "written", "salvage").forEach(title -> table.column(title, Align.LEFT));
-    BiConsumer<RecordSpan, String> row =
-        (span, what) ->
-            table.row(
-                "" + span.partition().partition(),
-                "" + span.broker(),
-                Words.number(span.records()),
-                span.fromOffset() + "-" + (span.toOffset() - 1),
-                span.firstWrite()
-                    .flatMap(
-                        first -> span.lastWrite().map(last -> time(first) + " to " + time(last)))
-                    .orElse("unknown"),
-                what);
-    topic.saved().forEach(saved -> row.accept(saved.span(), "saved in " + saved.directory()));
-    copies(topic)
-        .forEach(restored -> row.accept(restored.span(), "restored to " + restored.topic()));
-    return table;
-  }
-
-  private static List<IncidentEvent.Restored> copies(Topic topic) {
-    return topic.restored().stream()
-        .filter(restored -> !restored.topic().equals(topic.topic()))
-        .toList();
-  }
-
-  private String time(Instant moment) {
-    return Words.time(moment, report.begunAt());
+  private static String lastAttempt(String topic, Outage outage, int designated) {
+    ResultCode code = outage.result().orElseThrow();
+    if (code == ResultCode.LOSS_GREW) {
+      return "not elected: it would have lost more than was approved";
+    }
+    if (code == ResultCode.IN_SYNC_ONLINE) {
+      return "not elected: an in-sync replica was up";
+    }
+    if (designated < 0) {
+      return "not elected";
+    }
+    TopicPartition id = new TopicPartition(topic, outage.partition());
+    PlannedElection election = new PlannedElection(id, designated, Optional.empty(), "");
+    return ResultText.clause(
+        ElectionResult.unsent(election, code, Optional.empty(), outage.detail()));
   }
 }

@@ -18,14 +18,6 @@ import java.util.stream.Collectors;
 public final class VerdictText {
   private static final int ELECTIONS_NAMED = 5;
 
-  private static final String COST =
-      "A start truncates records that an unclean election left only there, and with an empty disk it can make other replicas truncate.";
-  static final String WITHOUT_DISKS =
-      "If no disk can be read, start only the last leader of offline partitions, on its own volumes, and keep the others down until their own verdict.";
-
-  private static final String SUPPLY_DISK =
-      "--broker-shell or --log-dirs does that. " + COST + " " + WITHOUT_DISKS;
-
   static final String START_UNSAVED =
       "If you cannot save them, or cannot wait, you can start without: those records may then be lost for good.";
 
@@ -82,7 +74,7 @@ public final class VerdictText {
             Words.brokers(brokers),
             Words.are(brokers.size()),
             one ? "its disk was" : "their disks were",
-            SUPPLY_DISK);
+            StartRiskText.SUPPLY_DISK);
   }
 
   /** The verdict and its reasons. The advisor's steps have the commands. */
@@ -112,10 +104,7 @@ public final class VerdictText {
       int node, StartVerdict verdict, UnsavedRecords unsaved, String connection) {
     List<AdviceLine> lines = lines(new Subject(node, verdict), unsaved);
     if (!verdict.unsaved().isEmpty() && unsaved.directory().isPresent()) {
-      lines.add(
-          new AdviceLine(
-              AdviceLine.Kind.NEXT,
-              "Next: " + collect(unsaved.directory().get()) + " " + connection));
+      lines.add(AdviceLine.next("Next: " + collect(unsaved.directory().get()) + " " + connection));
     }
     if (verdict.has(StartRisk.Kind.NOT_REPAIRED)) {
       // The repair may bring back the very logs whose absence calls for an election.
@@ -129,9 +118,12 @@ public final class VerdictText {
                 "The console groups them under \"keep %d down\": select those rows, and press c."
                     .formatted(node)));
       } else if (risk.kind() == StartRisk.Kind.TRUNCATES_OTHERS) {
-        elections(risk.partitions(), connection)
-            .forEach(
-                command -> lines.add(new AdviceLine(AdviceLine.Kind.NEXT, "Next: " + command)));
+        for (TopicPartition id : risk.partitions()) {
+          String options =
+              "--topic=%s --partition %d %s"
+                  .formatted(Words.shell(id.topic()), id.partition(), connection);
+          lines.add(AdviceLine.next("Next: " + Verb.ELECT.command(options)));
+        }
       }
     }
     return lines;
@@ -190,18 +182,6 @@ public final class VerdictText {
     return Verb.SAVE.command(Words.path(directory));
   }
 
-  private static List<String> elections(List<TopicPartition> partitions, String connection) {
-
-    List<String> commands = new ArrayList<>();
-    for (TopicPartition id : partitions) {
-      commands.add(
-          Verb.ELECT.command(
-              "--topic=%s --partition %d %s"
-                  .formatted(Words.shell(id.topic()), id.partition(), connection)));
-    }
-    return commands;
-  }
-
   private static String headline(Subject subject) {
     int node = subject.node();
     String start = (subject.faulty() ? "Then start broker " : "Start broker ") + node;
@@ -219,6 +199,7 @@ public final class VerdictText {
   /** At least one. The first goes on from the headline. */
   private static List<String> reasons(Subject subject) {
     StartVerdict verdict = subject.outcome();
+    boolean noBlindStart = subject.inPod() || verdict.harmful();
     List<String> reasons = new ArrayList<>();
     for (StartRisk risk : verdict.risks()) {
       // The limits of a safe start do not matter beside a reason to keep it down.
@@ -229,12 +210,12 @@ public final class VerdictText {
           risk.equals(StartRisk.of(StartRisk.Kind.DISK_NOT_READ, ""))
               && verdict.has(StartRisk.Kind.SAVED_EARLIER);
       if (risk.kind() == StartRisk.Kind.NOT_REPAIRED) {
-        reasons.add(0, reason(risk, subject.inPod() || verdict.harmful()));
+        reasons.add(0, StartRiskText.reason(risk, noBlindStart));
       } else if (!outweighed && !saidAlready) {
         boolean asItIs = verdict.has(StartRisk.Kind.NOT_REPAIRED);
         reasons.add(
             (asItIs ? "Unless the repair changes it: " : "")
-                + reason(risk, subject.inPod() || verdict.harmful()));
+                + StartRiskText.reason(risk, noBlindStart));
       }
     }
     if (verdict.kind() == StartVerdict.Kind.SAVE_FIRST) {
@@ -272,117 +253,6 @@ public final class VerdictText {
             ? "could cost up to %s of %s when it starts: Kafka may choose a log that lacks them, and they are not saved."
             : "would truncate up to %s of %s when it starts, and they are not saved.")
         .formatted(Words.count(offsets, "record"), Words.few(logs));
-  }
-
-  /**
-   * @param noBlindStart whether a start without reading the disk must not be offered
-   */
-  private static String reason(StartRisk risk, boolean noBlindStart) {
-    String partitions = Words.few(ComputedList.of(risk.partitions(), TopicPartition::toString));
-    String brokers = Words.brokers(risk.brokers());
-    return switch (risk.kind()) {
-      case TRUNCATES_OTHERS ->
-          "Kafka could elect it for %s without all the records, and the other replicas would truncate to its log. Elect another replica of these partitions first."
-              .formatted(partitions);
-      case TRUNCATES_STOPPED ->
-          "Kafka could elect it for %s without all the records, and the other replicas would truncate to its log. Bring %s back first, and let it lead. If that is impossible, elect another replica, or create empty ones."
-              .formatted(partitions, risk.brokers().isEmpty() ? "another replica" : brokers);
-      case INCOMPLETE_FOLLOWER ->
-          "its logs of %s lack records that their leaders have (%s), and it could lead with them later. Move those folders out of the log directory, so that they are copied again."
-              .formatted(partitions, risk.detail());
-      case TIERED_EPOCHS_MISSING ->
-          "its logs of %s have no leader-epoch-checkpoint. If they begin in tiered storage, Kafka deletes the remote segments once it leads. Restore the file, or let another replica lead and move these folders out of the log directory."
-              .formatted(partitions);
-      case TRUNCATES_UNLISTED ->
-          "it lost records of offline partitions that are not listed here, %s. Bring those online first."
-              .formatted(risk.detail());
-      case LEADS_EMPTY ->
-          "it would lead %s without its log, which no other replica has. Check that all its volumes are mounted. If that data is gone for good, a start loses nothing more, and the partitions begin empty; elect --create-empty-replicas does the same on a live broker."
-              .formatted(partitions);
-      case STALE_LEADER ->
-          "it is not in sync, and Kafka would elect it by itself, since unclean.leader.election.enable is true (%s). Bring the last in-sync broker back first, or set that to false."
-              .formatted(risk.detail());
-      case ELECTS_EMPTY_BROKER ->
-          "%s restarted without its records of %s, and Kafka may elect it when another replica returns. Stop %s first."
-              .formatted(brokers, partitions, brokers);
-      case REMOVES_FORMER_REPLICA ->
-          "it would remove its logs of %s, which were moved away from it and have no leader now. Bring those online first."
-              .formatted(partitions);
-      case TOPICS_UNKNOWN ->
-          "this cluster has none of the topics in %s, so Kafka would remove or misuse those logs. Check that the right volume is mounted. %s %s compares the nodes, and %s saves these logs."
-              .formatted(
-                  risk.detail(),
-                  QuorumText.NEW_QUORUM,
-                  Verb.QUORUM.command(),
-                  Verb.SAVE.command("--whole-logs"));
-      case DATA_MISSING ->
-          "%s, so it could lead with empty logs. Check that the right volumes are mounted, and name all its directories. If a volume is lost for good, format its replacement, and run this again."
-              .formatted(
-                  risk.partitions().isEmpty()
-                      ? risk.detail()
-                      : "its logs of %s are missing".formatted(partitions));
-      case CLAIMS_EMPTY ->
-          "its volume seems empty. Its pod would format it, and the other replicas could then truncate to it. Check that the right volumes are bound; --log-dirs names an unusual path. If its data is lost for good, declare it lost, and bring its partitions online first.";
-      case HARMS_QUORUM ->
-          "%s. Name its metadata.log.dir in --log-dirs, and check that the right volume is mounted. If the log is lost, %s gives the steps."
-              .formatted(risk.detail(), Verb.QUORUM.command());
-      case SETS_RECORDS_ASIDE ->
-          "%s holds records that no other log is known to have. Compare them with kafka-dump-log.sh, and keep a copy before you move it."
-              .formatted(risk.detail());
-      case NOT_REPAIRED ->
-          "its disk is not repaired, and no command is known to be right. Repair it, then run this again.";
-      case ELECTED_UNREAD ->
-          "another replica was elected without its log. Unless it has served or was compared since, its disk may have the only copy of acknowledged records.";
-      case SAVED_EARLIER ->
-          "records were saved from its disk earlier in this incident, and none that were seen there are left unsaved. The disk or the leaders may have changed since: give the disk again to confirm that.";
-      case JOURNAL_UNREAD ->
-          "a journal could not be read, and may tell of records that this disk no longer shows.";
-      case BEING_READ -> "its disk is still being compared with the cluster.";
-      case DISK_NOT_READ ->
-          risk.detail().isEmpty()
-              ? "its disk was not compared with the cluster. " + (noBlindStart ? COST : SUPPLY_DISK)
-              : "its disk was not read in full (%s). %s".formatted(risk.detail(), COST);
-      case RUNNING -> "a process already runs on its disk.";
-      case DIRECTORIES_UNCONFIRMED ->
-          "the directories that were read may not be those that it uses: %s. Name exactly its log.dirs and metadata.log.dir, as in --log-dirs ID=DIR,ID=DIR."
-              .formatted(risk.detail());
-      case LOGS_NOT_FOUND ->
-          "its logs of %s are in none of the directories that were read. Name its other directories. If it has none, those logs are gone: add a --broker-log with a start in it, which shows that. Where those partitions have leaders, a start copies them again."
-              .formatted(partitions);
-      case NOT_COMPARED ->
-          risk.partitions().isEmpty()
-              ? risk.detail() + ", so a start could truncate records unseen."
-              : "its logs of %s are damaged or could not be compared%s, so a start could truncate records. Run this again. If it stays so, copy those folders on each of the brokers, and then start it."
-                  .formatted(
-                      partitions, risk.brokers().isEmpty() ? "" : " with those on " + brokers);
-      case REPAIR_NOT_VISIBLE ->
-          "its last start failed because %s, and the directories that were read do not show whether that is repaired. Once it is, run this again without its log, or name that directory too."
-              .formatted(risk.detail());
-      case NO_CLUSTER ->
-          "%s, so its logs were not compared with the leaders'. A start truncates records that an unclean election left only on its disk. If the cluster needs this broker to come back, copy its disk first if there may have been one."
-              .formatted(risk.detail());
-      case REPLICAS_UNREAD ->
-          "the logs of %s on %s were not read, and may have records that the next leader lacks. Keep %s down until its own verdict. To rule this out, add its disk, or declare it lost (b in the console)."
-              .formatted(partitions, brokers, brokers);
-      case HOLE_BESIDE_UNREAD ->
-          "records are missing within its logs of %s, and %s, which was not read, may have them. Add that disk, or declare it lost (b in the console). If you start this broker without, consumers skip those records, and no later check can tell."
-              .formatted(partitions, brokers);
-      case UNUSUAL_LOG ->
-          "its logs of %s are unusual (%s), so records may be missing from them."
-              .formatted(partitions, risk.detail());
-      case OTHERS_ARE_NEWER ->
-          "%s was the last leader of %s, and has all their records. Start it before this one if you can: nothing has to be saved or restored for them then."
-              .formatted(brokers, partitions);
-      case NOT_IN_SYNC -> "it is not in sync for %s, which may stay offline.".formatted(partitions);
-      case TRUNCATES_IN_FLIGHT ->
-          "as after any controlled shutdown, it truncates only the writes to %s that were under way and never committed. Producers with acks=1 may have taken them for written."
-              .formatted(partitions);
-      case TRUNCATES_DISMISSED ->
-          "it truncates records of %s that were dismissed and never saved. Until it starts, kafka-recovery save can still save them."
-              .formatted(partitions);
-      case SEGMENTS_NOT_VERIFIED ->
-          "the segments that it will recover are too large to be verified here. That matters only after a power failure or disk errors. Then copy its disk first: Kafka truncates a log at the first damage.";
-    };
   }
 
   /**

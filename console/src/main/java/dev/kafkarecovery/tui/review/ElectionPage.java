@@ -7,6 +7,7 @@ import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.text.KafkaTools;
 import dev.kafkarecovery.text.LossText;
 import dev.kafkarecovery.text.Notice;
+import dev.kafkarecovery.text.ProposalNotices;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.Words;
@@ -19,10 +20,10 @@ import dev.kafkarecovery.tui.widget.Binding;
 import dev.kafkarecovery.tui.widget.Frame;
 import dev.kafkarecovery.tui.widget.TextScreen;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** What electing these leaders costs: the decision, a line for each notice, and the partitions. */
 public final class ElectionPage implements Page {
@@ -143,14 +144,15 @@ public final class ElectionPage implements Page {
   }
 
   private List<Item> items(ProposalText said) {
-    Optional<Notice> salvage = salvages ? said.salvage() : Optional.empty();
-    return Stream.of(
-            Stream.concat(leading.stream(), said.notices().stream())
-                .map(notice -> new Item("▲", Role.WAITING, notice)),
-            Stream.concat(said.remarkNotices().stream(), salvage.stream())
-                .map(notice -> new Item("•", Role.TEXT, notice)))
-        .flatMap(some -> some)
-        .toList();
+    ProposalNotices notices = said.notices();
+    List<Item> all = new ArrayList<>();
+    leading.forEach(notice -> all.add(new Item("▲", Role.WAITING, notice)));
+    notices.warningNotices().forEach(notice -> all.add(new Item("▲", Role.WAITING, notice)));
+    notices.remarkNotices().forEach(notice -> all.add(new Item("•", Role.TEXT, notice)));
+    if (salvages) {
+      notices.salvage().ifPresent(notice -> all.add(new Item("•", Role.TEXT, notice)));
+    }
+    return List.copyOf(all);
   }
 
   @Override
