@@ -19,11 +19,11 @@ import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.plan.RecoveryPlan;
+import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.StartBenefit;
 import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.OverrideText;
-import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.StatusText;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,7 +34,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -58,16 +57,7 @@ public final class ConsoleState {
   private @Nullable Map<Integer, StartBenefit> benefits;
 
   private final Choices choices = new Choices(this::decision, this::chosen);
-  private final Map<TopicPartition, ElectionResult> results = new HashMap<>();
-
-  /** Those with a result that is newer than the snapshot. */
-  private final Set<TopicPartition> unseenSince = new HashSet<>();
-
-  /** As they were before the elections that are under way. */
-  private final Map<TopicPartition, PartitionState> electing = new HashMap<>();
-
-  private final Map<TopicPartition, RecoveredPartition> recovered = new TreeMap<>();
-
+  private final ElectionTracker elections = new ElectionTracker();
   private final List<String> events = new ArrayList<>();
 
   private @Nullable ClusterSnapshot snapshot;
@@ -101,8 +91,7 @@ public final class ConsoleState {
     }
     Advice earlier = advice;
     OperatorChoices chosen =
-        new OperatorChoices(
-            Set.copyOf(lostBrokers()), choices.leaders(), new HashSet<>(electing.keySet()));
+        new OperatorChoices(Set.copyOf(lostBrokers()), choices.leaders(), elections.underWay());
     advice = Advisor.advise(collector.evidence(), chosen, earlier);
     if (!advice.partitions().unchangedSince(earlier.partitions())) {
       benefits = null;
@@ -118,18 +107,20 @@ public final class ConsoleState {
   /** Takes a new snapshot of all offline partitions; gives those that came back by themselves. */
   public List<ElectionResult> see(
       ClusterSnapshot next, Map<TopicPartition, PartitionState> nowLed) {
-    List<ElectionResult> returned = new ArrayList<>();
+
     Map<TopicPartition, Decision> before = new HashMap<>();
     nowLed.keySet().forEach(id -> decision(id).ifPresent(last -> before.put(id, last)));
     // A failure is shown as past once the gap that caused it is gone.
-    changes +=
-        results.isEmpty() || snapshot().map(ClusterSnapshot::gaps).equals(Optional.of(next.gaps()))
-            ? 0
-            : 1;
-    changes += unseenSince.isEmpty() ? 0 : 1;
-    unseenSince.clear();
+    if (elections.anyResult()
+        && !snapshot().map(ClusterSnapshot::gaps).equals(Optional.of(next.gaps()))) {
+      changes++;
+    }
+    if (elections.markSeen()) {
+      changes++;
+    }
     snapshot = next;
-    offline = next.partitions().stream().filter(partition -> !outdated(partition)).toList();
+    offline =
+        next.partitions().stream().filter(partition -> !elections.outdated(partition)).toList();
     elected.clear();
     collector.take(next.with(offline));
     stale = true;
@@ -138,34 +129,9 @@ public final class ConsoleState {
       changes++;
       event(StatusText.backOnline(next.takenAt(), nowLed.size()));
     }
-    nowLed.forEach(
-        (id, state) -> {
-          recovered.computeIfPresent(id, (same, known) -> known.with(state));
-          Decision last = before.get(id);
-          if (last == null || decisions.containsKey(id)) {
-            return;
-          }
-          if (electing.containsKey(id)) {
-            recovered.put(id, RecoveredPartition.unverified(state));
-          } else {
-            ElectionResult result = ElectionResult.returned(last.partition(), state);
-            returned.add(result);
-            recovered.put(id, RecoveredPartition.of(state, result, ResultText.clause(result)));
-          }
-        });
-    recovered.keySet().removeAll(decisions.keySet());
-    results.keySet().removeIf(id -> !decisions.containsKey(id) && !recovered.containsKey(id));
+    List<ElectionResult> returned = elections.see(nowLed, before, decisions);
     choices.retainOffline();
     return returned;
-  }
-
-  /** Read before the partition got the leader that was seen since. */
-  private boolean outdated(PartitionState partition) {
-    return recovered(partition.id())
-        .map(led -> led.decision().partition())
-        .filter(led -> led.topicId().equals(partition.topicId()))
-        .filter(led -> led.leaderEpoch() > partition.leaderEpoch())
-        .isPresent();
   }
 
   public void event(String sentence) {
@@ -225,17 +191,11 @@ public final class ConsoleState {
 
   /** A partition of the table: offline, or led again. */
   public Optional<Decision> shown(TopicPartition id) {
-    return decision(id).or(() -> recovered(id).map(RecoveredPartition::decision));
+    return decision(id).or(() -> elections.recovered(id).map(RecoveredPartition::decision));
   }
 
-  /** Partitions that got a leader while the console was open. */
-  public Collection<RecoveredPartition> recovered() {
-    return recovered.values();
-  }
-
-  /** How a partition got its leader while the console was open; empty if it did not. */
-  public Optional<RecoveredPartition> recovered(TopicPartition id) {
-    return Optional.ofNullable(recovered.get(id));
+  public ElectionTracker elections() {
+    return elections;
   }
 
   /** What the operator has decided. */
@@ -267,24 +227,23 @@ public final class ConsoleState {
 
   /** Why the designated leader cannot lead now. The partition is then left out of elections. */
   public Optional<ElectionResult> blocker(Decision decision) {
-    return override(decision)
-        .flatMap(
-            named ->
-                Preconditions.notElectable(named.leader(), decision.partition())
-                    .map(
-                        code ->
-                            ElectionResult.unsent(
-                                new PlannedElection(
-                                    decision.id(), named.leader(), Optional.empty(), ""),
-                                code,
-                                Optional.of(decision.partition()),
-                                "")));
+    return override(decision).flatMap(named -> blocker(decision.partition(), named.leader()));
+  }
+
+  /** Why this broker cannot lead the partition now. */
+  public static Optional<ElectionResult> blocker(PartitionState partition, int broker) {
+    Optional<ResultCode> code = Preconditions.notElectable(broker, partition);
+    if (code.isEmpty()) {
+      return Optional.empty();
+    }
+    PlannedElection election = new PlannedElection(partition.id(), broker, Optional.empty(), "");
+    return Optional.of(ElectionResult.unsent(election, code.get(), Optional.of(partition), ""));
   }
 
   /** Whether a review would include its election. */
   public boolean electable(Decision decision) {
     return leader(decision).isPresent()
-        && !isBeingElected(decision.id())
+        && !elections.isBeingElected(decision.id())
         && blocker(decision).isEmpty();
   }
 
@@ -321,16 +280,10 @@ public final class ConsoleState {
         (id, outage) -> {
           PartitionState state = led.get(id);
           if (state != null) {
-            recovered.put(id, RecoveredPartition.earlier(state, outage));
+            elections.resumeRecovered(id, RecoveredPartition.earlier(state, outage));
           } else {
             decision(id)
-                .filter(
-                    decision ->
-                        outage.state().open()
-                            && PartitionState.sameOutage(
-                                outage.leaderEpoch(), decision.partition().leaderEpoch()))
-                .flatMap(decision -> outage.asResult(id))
-                .ifPresent(result -> results.put(id, result));
+                .ifPresent(decision -> elections.resumeOffline(decision.partition(), outage));
           }
         });
   }
@@ -338,69 +291,31 @@ public final class ConsoleState {
   /** Leaders of these partitions are being elected from here. */
   void electing(RecoveryPlan plan) {
     changes++;
-    plan.elections()
-        .forEach(
-            election ->
-                decision(election.id())
-                    .ifPresent(decision -> electing.put(election.id(), decision.partition())));
+    for (PlannedElection election : plan.elections()) {
+      decision(election.id()).ifPresent(decision -> elections.begin(decision.partition()));
+    }
     stale = true;
-  }
-
-  public boolean isBeingElected(TopicPartition id) {
-    return electing.containsKey(id);
   }
 
   /** The elections of these partitions ended without a result. */
   void ended(Collection<TopicPartition> ids) {
     changes++;
-    ids.forEach(id -> notElected(id, electing.remove(id)));
+    ids.forEach(elections::endWithoutResult);
     stale = true;
-  }
-
-  /** Whoever leads the partition was not elected from here. */
-  private void notElected(TopicPartition id, @Nullable PartitionState before) {
-    if (before != null) {
-      recovered.computeIfPresent(
-          id, (same, led) -> RecoveredPartition.byItself(before, led.decision().partition()));
-    }
   }
 
   void result(ElectionResult result, ElectionProposal proposal) {
     changes++;
     stale = true;
-    results.put(result.id(), result);
-    unseenSince.add(result.id());
-    PartitionState before = electing.remove(result.id());
-    if (result.leader().isEmpty() && result.code().sent()) {
-      recovered.computeIfPresent(
-          result.id(), (same, led) -> RecoveredPartition.notVerified(led.decision().partition()));
-    } else if (result.leader().isEmpty()) {
-      notElected(result.id(), before);
-    } else if (before != null) {
+    if (elections.end(result, proposal)) {
       elected.add(result.id());
-      recovered.put(
-          result.id(),
-          RecoveredPartition.of(
-              before.ledBy(result.leader().getAsInt()),
-              result,
-              ResultText.clause(result, proposal)));
     }
-  }
-
-  /** The last result of a partition's election, if there was one. */
-  Optional<ElectionResult> result(TopicPartition id) {
-    return results.isEmpty() ? Optional.empty() : Optional.ofNullable(results.get(id));
   }
 
   /** Whether the cause of a partition's failure is gone. */
   public boolean isPast(ElectionResult failure, Decision now) {
-    return !unseenSince.contains(now.id())
+    return !elections.newerThanSnapshot(now.id())
         && failure.causeGone(now.partition(), snapshot().orElseThrow(), lostBrokers());
-  }
-
-  /** The last election from here, if it failed. */
-  public Optional<ElectionResult> failure(TopicPartition id) {
-    return result(id).filter(result -> !result.code().outcome().success());
   }
 
   /** Elections of these partitions, but for those without a candidate or already under way. */
@@ -418,7 +333,7 @@ public final class ConsoleState {
     List<Decision> idle = new ArrayList<>(ids.size());
     for (TopicPartition id : ids) {
       Decision decision = advice().partitions().decisions().get(id);
-      if (decision != null && !isBeingElected(id)) {
+      if (decision != null && !elections.isBeingElected(id)) {
         idle.add(decision);
       }
     }

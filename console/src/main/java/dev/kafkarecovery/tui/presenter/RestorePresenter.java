@@ -16,9 +16,6 @@ import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.Unrestored;
 import dev.kafkarecovery.salvage.restore.RestoreOptions;
-import dev.kafkarecovery.salvage.topics.Recognition;
-import dev.kafkarecovery.salvage.topics.TopicKind;
-import dev.kafkarecovery.text.ApplicationText;
 import dev.kafkarecovery.text.FindingText;
 import dev.kafkarecovery.text.RestoreReview;
 import dev.kafkarecovery.text.RestoreText;
@@ -26,17 +23,13 @@ import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.StepText;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.tui.widget.App;
 import dev.kafkarecovery.tui.widget.Binding;
-import dev.kafkarecovery.tui.widget.ChecklistScreen;
-import dev.kafkarecovery.tui.widget.PromptScreen;
 import dev.kafkarecovery.tui.widget.Screen;
 import dev.kafkarecovery.tui.widget.TextScreen;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,14 +38,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** The step that writes the incident's salvaged records back. */
 public final class RestorePresenter {
   private static final String KEY = UnfinishedCheck.NOT_RESTORED.code();
-
-  /** The topics with salvaged records, and those of them that a review leaves out. */
-  private record Topics(Set<String> all, Set<String> leftOut) {}
 
   private final ConsoleContext console;
   private final CheckPresenter checks;
@@ -120,12 +109,9 @@ public final class RestorePresenter {
     details.add(
         "Topics: %s. The review compares the records with them, and shows a preview."
             .formatted(Words.few(topics, 20)));
-    pending.forEach(
-        saved ->
-            details.add(
-                "%s in %s"
-                    .formatted(
-                        Words.count(saved.records(), "record"), Words.place(saved.directory()))));
+    for (Unrestored saved : pending) {
+      details.add(Words.count(saved.records(), "record") + " in " + Words.place(saved.directory()));
+    }
     Finding<?> finding = step.get().finding();
     String cost =
         finding.step().waits()
@@ -178,44 +164,48 @@ public final class RestorePresenter {
     }
     operations.review(
         "Comparing the salvaged records with their topics ...",
-        stop ->
-            () -> {
-              RestorePlanner planner = new RestorePlanner(context);
-              Optional<Salvage> salvage =
-                  planner.incidentSalvage(why -> warnings.add("Not included: " + why + "."));
-              if (salvage.isEmpty()) {
-                return () -> TextScreen.of(console.app(), RunText.NOTHING_TO_SEND, warnings);
-              }
-              List<SavedRange> ranges = salvage.get().ranges();
-              Topics topics =
-                  new Topics(
-                      ranges.stream()
-                          .map(range -> range.range().partition())
-                          .filter(id -> !id.internal())
-                          .map(TopicPartition::topic)
-                          .collect(Collectors.toCollection(TreeSet::new)),
-                      leftOut);
-              if (!leftOut.isEmpty()) {
-                warnings.add(RestoreReview.topicsLeftOut(leftOut));
-              }
-              RestoreProposal proposal =
-                  planner.propose(
-                      salvage
-                          .get()
-                          .with(
-                              ranges.stream()
-                                  .filter(
-                                      range -> !leftOut.contains(range.range().partition().topic()))
-                                  .toList()),
-                      options,
-                      stop);
-              return () ->
-                  screen(new RestoreOperation(context, proposal), proposal, warnings, topics);
-            });
+        stop -> () -> propose(context, options, leftOut, warnings, stop));
+  }
+
+  /** Reads the salvage and its topics, so it runs in the background. */
+  private Supplier<Screen> propose(
+      RecoveryContext context,
+      RestoreOptions options,
+      Set<String> leftOut,
+      List<String> warnings,
+      BooleanSupplier stop)
+      throws InterruptedException {
+    RestorePlanner planner = new RestorePlanner(context);
+    Optional<Salvage> salvage =
+        planner.incidentSalvage(why -> warnings.add("Not included: " + why + "."));
+    if (salvage.isEmpty()) {
+      return () -> TextScreen.of(console.app(), RunText.NOTHING_TO_SEND, warnings);
+    }
+    Set<String> topics = new TreeSet<>();
+    List<SavedRange> included = new ArrayList<>();
+    for (SavedRange range : salvage.get().ranges()) {
+      TopicPartition id = range.range().partition();
+      if (!id.internal()) {
+        topics.add(id.topic());
+      }
+      if (!leftOut.contains(id.topic())) {
+        included.add(range);
+      }
+    }
+    if (!leftOut.isEmpty()) {
+      warnings.add(RestoreReview.topicsLeftOut(leftOut));
+    }
+    RestoreProposal proposal =
+        planner.propose(salvage.get().with(List.copyOf(included)), options, stop);
+    RestoreKeys keys = new RestoreKeys(console.app(), proposal, topics, leftOut, this::review);
+    return () -> screen(new RestoreOperation(context, proposal), proposal, warnings, keys);
   }
 
   private Screen screen(
-      RestoreOperation operation, RestoreProposal proposal, List<String> warnings, Topics topics) {
+      RestoreOperation operation,
+      RestoreProposal proposal,
+      List<String> warnings,
+      RestoreKeys keys) {
     Review review =
         new RestoreReview(proposal).withKeys(console.app().clock().instant(), movesGroups);
     long saved = step().map(open -> open.finding().count()).orElse(0L);
@@ -225,7 +215,7 @@ public final class RestorePresenter {
               "Restore %s of %s"
                   .formatted(Words.number(proposal.records()), Words.count(saved, "saved record")));
     }
-    List<Binding> choices = choices(proposal, topics);
+    List<Binding> choices = keys.bindings(operations.failure(KEY).isPresent());
     if (!proposal.repeatingGroups().isEmpty()) {
       choices.add(
           0,
@@ -234,7 +224,7 @@ public final class RestorePresenter {
               () -> {
                 movesGroups = !movesGroups;
                 console.app().close(console.app().top());
-                console.app().open(screen(operation, proposal, warnings, topics));
+                console.app().open(screen(operation, proposal, warnings, keys));
               }));
     }
     return operations.consent(
@@ -248,124 +238,6 @@ public final class RestorePresenter {
   private static StepRow row(
       StepRow.State state, String title, String cost, List<String> details, Runnable action) {
     return StepRow.of(KEY, state, title, cost, details).reviewedBy(action);
-  }
-
-  private List<Binding> choices(RestoreProposal proposal, Topics topics) {
-    RestoreOptions options = proposal.options();
-    List<Binding> choices = new ArrayList<>();
-    for (RecordStatus status : RestoreReview.KEYS.keySet()) {
-      Set<RecordStatus> other = new HashSet<>(options.included());
-      if (other.remove(status) || (proposal.skipped().containsKey(status) && other.add(status))) {
-        choices.add(
-            choice(
-                ReviewKey.of(status),
-                RestoreReview.label(status),
-                options.including(other),
-                topics));
-      }
-    }
-    if (options.timestamps() == RestoreOptions.Timestamps.RENEW) {
-      choices.add(
-          choice(
-              ReviewKey.TIMESTAMPS,
-              "original timestamps",
-              options.withTimestamps(RestoreOptions.Timestamps.CHECK),
-              topics));
-    } else if (proposal.needsNewTimestamps() || operations.failure(KEY).isPresent()) {
-      choices.add(
-          choice(
-              ReviewKey.TIMESTAMPS,
-              "new timestamps",
-              options.withTimestamps(RestoreOptions.Timestamps.RENEW),
-              topics));
-    }
-    if (topics.all().size() > 1) {
-      choices.add(ReviewKey.TOPICS.bind("pick topics", () -> pick(options, topics)));
-    }
-    List<String> withheld =
-        proposal.recognized().stream()
-            .filter(recognition -> recognition.kind().policy() == TopicKind.Policy.WITHHOLD)
-            .map(Recognition::topic)
-            .toList();
-    if (!withheld.isEmpty()) {
-      choices.add(ReviewKey.WITHHELD.bind("restore state", () -> name(options, topics, withheld)));
-    }
-    // The footer offers it only where something was guessed.
-    choices.add(
-        ReviewKey.GUESS.bind(
-            proposal.recognized().isEmpty() ? "" : "correct guess",
-            () -> correct(options, topics)));
-    return choices;
-  }
-
-  private void name(RestoreOptions options, Topics topics, List<String> withheld) {
-    App app = console.app();
-    Screen review = app.top();
-    Set<String> unnamed = new TreeSet<>(withheld);
-    unnamed.removeAll(options.choices().named());
-    app.open(
-        new ChecklistScreen(
-            app,
-            "Positions and state to restore too",
-            withheld,
-            unnamed,
-            leftOut -> {
-              Set<String> named = new TreeSet<>(withheld);
-              named.removeAll(leftOut);
-              app.close(review);
-              review(options.withChoices(options.choices().naming(named)), topics.leftOut());
-            }));
-  }
-
-  private void correct(RestoreOptions options, Topics topics) {
-    App app = console.app();
-    Screen review = app.top();
-    app.open(
-        new PromptScreen(
-            app,
-            "What a topic is for",
-            "TOPIC=KIND, with one of: " + ApplicationText.kinds(),
-            "",
-            typed -> {
-              String[] parts = typed.split("=", 2);
-              Optional<TopicKind> kind =
-                  parts.length < 2 ? Optional.empty() : TopicKind.parse(parts[1].strip());
-              if (kind.isEmpty()) {
-                return Optional.of("Type a topic, = and one of these kinds.");
-              }
-              if (!topics.all().contains(parts[0].strip())) {
-                return Optional.of("No records of that topic are salvaged.");
-              }
-              app.close(review);
-              review(
-                  options.withChoices(options.choices().correcting(parts[0].strip(), kind.get())),
-                  topics.leftOut());
-              return Optional.empty();
-            }));
-  }
-
-  private void pick(RestoreOptions options, Topics topics) {
-    App app = console.app();
-    Screen review = app.top();
-    app.open(
-        new ChecklistScreen(
-            app,
-            "Topics to restore",
-            List.copyOf(topics.all()),
-            topics.leftOut(),
-            leftOut -> {
-              app.close(review);
-              review(options, leftOut);
-            }));
-  }
-
-  private Binding choice(ReviewKey key, String label, RestoreOptions other, Topics topics) {
-    return key.bind(
-        label,
-        () -> {
-          console.app().close(console.app().top());
-          review(other, topics.leftOut());
-        });
   }
 
   private void apply(RestoreOperation operation, RestoreProposal proposal) {
@@ -393,13 +265,11 @@ public final class RestorePresenter {
             () -> {
               RestoreProgress progress = run.progress().orElse(RestoreProgress.NONE);
               long done = Math.min(total, progress.acknowledged());
-              String left =
-                  done == 0 || done == total
-                      ? ""
-                      : Words.about(
-                          Duration.between(begun, clock.instant())
-                              .multipliedBy(total - done)
-                              .dividedBy(done));
+              String left = "";
+              if (done != 0 && done != total) {
+                Duration taken = Duration.between(begun, clock.instant());
+                left = Words.about(taken.multipliedBy(total - done).dividedBy(done));
+              }
               return row.showing(
                   StepRow.State.RUNNING,
                   left,

@@ -50,6 +50,10 @@ final class Cursor {
     return pane == wanted;
   }
 
+  boolean onTable() {
+    return on(Pane.PARTITIONS);
+  }
+
   void toCurrentStep() {
     pane = Pane.STEPS;
     steps.follow();
@@ -77,7 +81,7 @@ final class Cursor {
   }
 
   void down() {
-    if (on(Pane.PARTITIONS)) {
+    if (onTable()) {
       table.move(1);
     } else if (on(Pane.BROKERS)) {
       toCurrentStep();
@@ -87,9 +91,9 @@ final class Cursor {
   }
 
   void up() {
-    if (on(Pane.PARTITIONS) && table.position() > 0) {
+    if (onTable() && table.position() > 0) {
       table.move(-1);
-    } else if (on(Pane.PARTITIONS)) {
+    } else if (onTable()) {
       toCurrentStep();
     } else if (on(Pane.STEPS) && !steps.move(-1) && anyFault()) {
       pane = Pane.BROKERS;

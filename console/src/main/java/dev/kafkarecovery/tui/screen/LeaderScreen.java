@@ -4,8 +4,6 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.ElectionResult;
-import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.text.LossText;
 import dev.kafkarecovery.text.OverrideText;
@@ -25,7 +23,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeSet;
 
 /** Chooses another leader, for one partition or for many at once. */
@@ -86,16 +83,7 @@ final class LeaderScreen extends Screen {
 
   /** Why a broker cannot lead a partition now; empty if it can. */
   private static String blocker(PartitionState partition, int broker) {
-    return Preconditions.notElectable(broker, partition)
-        .map(
-            code ->
-                ResultText.clause(
-                    ElectionResult.unsent(
-                        new PlannedElection(partition.id(), broker, Optional.empty(), ""),
-                        code,
-                        Optional.of(partition),
-                        "")))
-        .orElse("");
+    return ConsoleState.blocker(partition, broker).map(ResultText::clause).orElse("");
   }
 
   private void choose() {

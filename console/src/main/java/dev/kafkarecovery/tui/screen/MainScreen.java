@@ -3,12 +3,9 @@ package dev.kafkarecovery.tui.screen;
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.text.MissingEvidenceText;
 import dev.kafkarecovery.text.StatusText;
-import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.presenter.ReviewKey;
 import dev.kafkarecovery.tui.presenter.StepRow;
@@ -19,14 +16,11 @@ import dev.kafkarecovery.tui.widget.Binding;
 import dev.kafkarecovery.tui.widget.Copying;
 import dev.kafkarecovery.tui.widget.HelpScreen;
 import dev.kafkarecovery.tui.widget.LineInput;
-import dev.kafkarecovery.tui.widget.PromptScreen;
 import dev.kafkarecovery.tui.widget.Screen;
 import dev.kafkarecovery.tui.widget.TextScreen;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /** The brokers that do not serve, the steps to take, and the offline partitions. */
 final class MainScreen extends Screen {
@@ -43,6 +37,7 @@ final class MainScreen extends Screen {
   private final StepsPane steps;
   private final DownBrokersPane down;
   private final Cursor cursor;
+  private final PartitionActions actions;
 
   MainScreen(App app, Session session) {
     this.app = app;
@@ -53,6 +48,7 @@ final class MainScreen extends Screen {
     this.partitions = new TablePane(incident, table);
     this.steps = new StepsPane(session);
     this.cursor = new Cursor(session, steps, table);
+    this.actions = new PartitionActions(app, session, table, steps, cursor);
   }
 
   @Override
@@ -70,7 +66,7 @@ final class MainScreen extends Screen {
           Binding.move(Key.Kind.UP, () -> table.move(-1)));
     }
     Optional<StepRow> step = Optional.of(steps.cursor().row());
-    List<Binding> bindings = partitionKeys();
+    List<Binding> bindings = new ArrayList<>(partitionKeys());
     bindings.add(0, table.selection().count() > 0 ? electSelected() : takeStep(steps.cursor()));
     bindings.add(1, enter());
     bindings.add(session.repairs().lowerMinIsr(step).ifRoom());
@@ -122,83 +118,69 @@ final class MainScreen extends Screen {
   /** In the order in which the footer keeps them. */
   private List<Binding> partitionKeys() {
     boolean offline = !incident.decisions().isEmpty();
-    boolean aboutBrokers = !onTable() && !incident.advice().nodesTo(Action.DECLARE_LOST).isEmpty();
-    return new ArrayList<>(
-        List.of(
-            Binding.of(
-                    Key.Kind.TAB,
-                    !offline ? "" : onTable() || !steps.following() ? "steps" : "table",
-                    "go to the current step, and from there to the partitions",
-                    cursor::tab)
-                .unless(
-                    () ->
-                        table.rows().isEmpty() && steps.following() && cursor.on(Cursor.Pane.STEPS)
-                            ? Optional.of("The table has no rows.")
-                            : Optional.empty())
-                .ifRoom(),
-            Binding.of(
-                    ' ',
-                    onTable() ? "select" : "",
-                    "select the partition, or those of the group or the step",
-                    this::select)
-                .unless(this::nothingHere)
-                .ifRoom(),
-            Binding.of(
-                    'b',
-                    aboutBrokers ? "lost" : "",
-                    "declare that a broker will not return with its data",
-                    this::lostBrokers)
-                .unless(this::noSnapshot)
-                .ifRoom(),
-            Binding.of(
-                    'o',
-                    onTable() ? "other leader" : "",
-                    "choose another leader",
-                    () -> app.open(new LeaderScreen(app, incident, targets())))
-                .unless(this::nothingHere)
-                .ifRoom(),
-            Binding.of(
-                    'e',
-                    "export",
-                    "export a plan of the advised and the selected elections",
-                    () ->
-                        session
-                            .files()
-                            .exportPlan(table.selection().count() == 0 ? List.of() : targets()))
-                .unless(this::noneOffline)
-                .ifRoom(),
-            Binding.of('/', onTable() ? "filter" : "", "filter the partitions", this::beginFilter)
-                .ifRoom(),
-            down.binding()
-                .labelled(
-                    offline || incident.advice().shownNodes().isEmpty() ? "" : "down brokers"),
-            Binding.of(
-                    'a',
-                    "",
-                    "select all partitions that the filter leaves, or none",
-                    table::toggleAll)
-                .unless(this::noneOffline),
-            Binding.of(
-                    'n',
-                    "",
-                    "add a note or a reason to the election, for the plan and the journal",
-                    this::note)
-                .unless(this::nothingHere),
-            Binding.of(
-                    'i',
-                    "",
-                    "import leaders and notes from a plan file",
-                    () -> session.files().importPlan(table::select))
-                .unless(this::noneOffline),
-            Binding.of('v', "", "group by cause, by topic, or not at all", table::nextView)
-                .unless(this::noneOffline),
-            Binding.of('t', "", "sort by name, loss or size", table::nextOrder)
-                .unless(this::noneOffline),
-            session.disks().binding('r').labelled("")));
-  }
-
-  private boolean onTable() {
-    return cursor.on(Cursor.Pane.PARTITIONS);
+    boolean aboutBrokers =
+        !cursor.onTable() && !incident.advice().nodesTo(Action.DECLARE_LOST).isEmpty();
+    return List.of(
+        Binding.of(
+                Key.Kind.TAB,
+                !offline ? "" : cursor.onTable() || !steps.following() ? "steps" : "table",
+                "go to the current step, and from there to the partitions",
+                cursor::tab)
+            .unless(this::nowhereToTab)
+            .ifRoom(),
+        Binding.of(
+                ' ',
+                cursor.onTable() ? "select" : "",
+                "select the partition, or those of the group or the step",
+                actions::select)
+            .unless(actions::nothingHere)
+            .ifRoom(),
+        Binding.of(
+                'b',
+                aboutBrokers ? "lost" : "",
+                "declare that a broker will not return with its data",
+                actions::lostBrokers)
+            .unless(this::noSnapshot)
+            .ifRoom(),
+        Binding.of(
+                'o',
+                cursor.onTable() ? "other leader" : "",
+                "choose another leader",
+                actions::chooseLeader)
+            .unless(actions::nothingHere)
+            .ifRoom(),
+        Binding.of(
+                'e',
+                "export",
+                "export a plan of the advised and the selected elections",
+                actions::exportPlan)
+            .unless(this::noneOffline)
+            .ifRoom(),
+        Binding.of(
+                '/', cursor.onTable() ? "filter" : "", "filter the partitions", this::beginFilter)
+            .ifRoom(),
+        down.binding()
+            .labelled(offline || incident.advice().shownNodes().isEmpty() ? "" : "down brokers"),
+        Binding.of(
+                'a', "", "select all partitions that the filter leaves, or none", table::toggleAll)
+            .unless(this::noneOffline),
+        Binding.of(
+                'n',
+                "",
+                "add a note or a reason to the election, for the plan and the journal",
+                actions::note)
+            .unless(actions::nothingHere),
+        Binding.of(
+                'i',
+                "",
+                "import leaders and notes from a plan file",
+                () -> session.files().importPlan(table::select))
+            .unless(this::noneOffline),
+        Binding.of('v', "", "group by cause, by topic, or not at all", table::nextView)
+            .unless(this::noneOffline),
+        Binding.of('t', "", "sort by name, loss or size", table::nextOrder)
+            .unless(this::noneOffline),
+        session.disks().binding('r').labelled(""));
   }
 
   private void beginFilter() {
@@ -271,53 +253,24 @@ final class MainScreen extends Screen {
     if (onBrokers || (incident.snapshot().isEmpty() && !incident.recovery().isEmpty())) {
       return down.enter(onBrokers);
     }
-    boolean onGroup = onTable() && table.cursor().flatMap(TableRows.Row::partition).isEmpty();
+    boolean onGroup =
+        cursor.onTable() && table.cursor().flatMap(TableRows.Row::partition).isEmpty();
     return Binding.of(
             Key.Kind.ENTER,
             onGroup ? "open" : "details",
             "show the details of the step or the partition, or open or close the group",
-            onTable() ? this::openRow : this::showStep)
+            cursor.onTable() ? this::openRow : this::showStep)
         .unless(this::noRow)
         .ifRoom();
   }
 
   private Binding electSelected() {
-    return Binding.of('c', electLabel(), TAKE_STEP, this::review).unless(this::notElectable);
-  }
-
-  /** {@code elect (82 of 84)}, where some of the partitions have nobody to elect. */
-  private String electLabel() {
-    int electable = table.count(PartitionIndex.Profile::electable);
-    int all = table.count(PartitionIndex.Profile::offline);
-    if (electable == 0) {
-      return anyAllLost() ? "create empty replicas" : "elect";
-    }
-    List<Integer> beingRead = incident.advice().nodesTo(Action.AWAIT_VERDICT);
-    Predicate<OfflineCase> early =
-        cause -> !cause.allowsElection() || !Collections.disjoint(cause.actOn(), beingRead);
-    boolean advised =
-        table.count(profile -> profile.electable() && early.test(profile.cause())) == 0;
-    return (app.readOnly() ? "review (" : advised ? "elect (" : "elect anyway (")
-        + Words.number(electable)
-        + (electable == all ? "" : " of " + Words.number(all))
-        + ")";
-  }
-
-  private boolean anyAllLost() {
-    return table.count(profile -> profile.cause().step() == OfflineCase.Recommendation.RECREATE)
-        > 0;
-  }
-
-  /** The selected partitions, else those of the row or the step under the cursor. */
-  private List<TopicPartition> targets() {
-    if (onTable() || table.selection().count() > 0) {
-      return table.targets().map(Decision::id).toList();
-    }
-    return steps.cursor().step().map(Step::partitions).orElse(List.of());
+    return Binding.of('c', actions.electLabel(), TAKE_STEP, actions::review)
+        .unless(actions::notElectable);
   }
 
   private List<Copying.Paragraph> copied() {
-    if (onTable()) {
+    if (cursor.onTable()) {
       return prose(new TableCells(incident, table).text(table.cursor().orElseThrow()));
     }
     Optional<List<String>> advice =
@@ -332,17 +285,6 @@ final class MainScreen extends Screen {
 
   private static List<Copying.Paragraph> prose(List<String> lines) {
     return lines.stream().map(Copying.Paragraph::prose).toList();
-  }
-
-  private void select() {
-    if (!onTable()) {
-      table.select(table.selection().count() > 0 ? List.of() : targets());
-      return;
-    }
-    table.toggleSelected();
-    if (table.cursor().flatMap(TableRows.Row::partition).isPresent()) {
-      table.move(1);
-    }
   }
 
   private void openRow() {
@@ -367,7 +309,7 @@ final class MainScreen extends Screen {
   }
 
   private Optional<String> noRow() {
-    return onTable() && table.cursor().isEmpty()
+    return cursor.onTable() && table.cursor().isEmpty()
         ? Optional.of("There is nothing to open.")
         : connecting();
   }
@@ -376,73 +318,16 @@ final class MainScreen extends Screen {
     return session.connecting() ? Optional.of(StatusText.NO_METADATA) : Optional.empty();
   }
 
-  private Optional<String> nothingHere() {
-    boolean ofTable = onTable() || table.selection().count() > 0;
-    boolean any =
-        ofTable
-            ? table.hasTargets()
-            : steps.cursor().step().filter(step -> !step.groups().isEmpty()).isPresent();
-    return any ? Optional.empty() : Optional.of("No offline partition is selected.");
-  }
-
   private Optional<String> noneOffline() {
-    return noSnapshot()
-        .or(
-            () ->
-                Optional.of("No partition is offline.")
-                    .filter(any -> incident.decisions().isEmpty()));
+    return incident.snapshot().isPresent() && incident.decisions().isEmpty()
+        ? Optional.of("No partition is offline.")
+        : noSnapshot();
   }
 
-  private Optional<String> notElectable() {
-    if (nothingHere().isPresent()
-        || table.count(PartitionIndex.Profile::electable) > 0
-        || anyAllLost()) {
-      return nothingHere();
-    }
-    if (table.count(PartitionIndex.Profile::stuck) > 0) {
-      return Optional.of("The designated leader cannot lead: wait, or press o to choose another.");
-    }
-    return Optional.of(
-        table.count(profile -> profile.leader().isPresent()) > 0
-            ? "A leader is being elected: wait for the result."
-            : "No replica can be elected here yet: see the next step.");
-  }
-
-  private void review() {
-    if (table.count(PartitionIndex.Profile::electable) == 0) {
-      session.elections().reviewEmptyReplicas(targets());
-    } else {
-      session.elections().review(targets());
-    }
-  }
-
-  private void lostBrokers() {
-    List<Integer> awaited = steps.cursor().step().map(Step::nodes).orElse(List.of());
-    if (onTable() || awaited.isEmpty()) {
-      awaited =
-          targets().stream()
-              .findFirst()
-              .flatMap(incident::decision)
-              .map(Decision::brokers)
-              .orElse(List.of());
-    }
-    app.open(new LostBrokersScreen(app, session, awaited));
-  }
-
-  private void note() {
-    List<TopicPartition> ids = targets();
-
-    String first = incident.note(ids.get(0));
-    app.open(
-        new PromptScreen(
-            app,
-            "Note for " + Words.count(ids.size(), "partition"),
-            "Why this election? It is written to the plan and the journal.",
-            first,
-            text -> {
-              incident.choices().note(ids, text);
-              return Optional.empty();
-            }));
+  private Optional<String> nowhereToTab() {
+    return table.rows().isEmpty() && steps.following() && cursor.on(Cursor.Pane.STEPS)
+        ? Optional.of("The table has no rows.")
+        : Optional.empty();
   }
 
   private void report() {
@@ -521,12 +406,12 @@ final class MainScreen extends Screen {
         Math.min(
             room,
             partitions.draw(
-                canvas.part(0, y, canvas.width(), room), filter, session.live(), onTable()));
+                canvas.part(0, y, canvas.width(), room), filter, session.live(), cursor.onTable()));
     if (reserved > 0) {
       DetailsPane details = new DetailsPane(incident, session.now());
       Optional<Decision> partition =
           table.cursor().flatMap(TableRows.Row::partition).flatMap(incident::shown);
-      if (onTable() && partition.isPresent()) {
+      if (cursor.onTable() && partition.isPresent()) {
         details.draw(below(canvas, y), partition.get());
       } else {
         details.draw(below(canvas, y), steps.cursor().row());

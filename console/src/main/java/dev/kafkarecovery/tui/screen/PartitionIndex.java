@@ -104,7 +104,7 @@ final class PartitionIndex {
     byName =
         Stream.concat(
                 incident.decisions().stream(),
-                incident.recovered().stream().map(RecoveredPartition::decision))
+                incident.elections().recovered().stream().map(RecoveredPartition::decision))
             .map(
                 decision -> {
                   DataLoss loss = incident.loss(decision);
@@ -139,11 +139,17 @@ final class PartitionIndex {
         led
             ? Failure.NONE
             : incident
+                .elections()
                 .failure(decision.id())
                 .map(result -> incident.isPast(result, decision) ? Failure.PAST : Failure.PRESENT)
                 .orElse(Failure.NONE);
     boolean alarm =
-        led && incident.recovered(decision.id()).filter(RecoveredPartition::alarm).isPresent();
+        led
+            && incident
+                .elections()
+                .recovered(decision.id())
+                .filter(RecoveredPartition::alarm)
+                .isPresent();
 
     // A list is hashed much faster than a record.
     return ids.computeIfAbsent(

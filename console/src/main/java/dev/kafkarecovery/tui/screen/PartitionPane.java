@@ -55,7 +55,7 @@ final class PartitionPane {
     PartitionState partition = decision.partition();
     int y = drawTable(canvas, rows(decision, canvas));
     TopicPartition id = decision.id();
-    Optional<RecoveredPartition> led = incident.recovered(id);
+    Optional<RecoveredPartition> led = incident.elections().recovered(id);
     if (led.isPresent()) {
       return draw(
           canvas,
@@ -63,7 +63,7 @@ final class PartitionPane {
           Words.capital(led.get().how()) + ".",
           led.get().alarm() ? Role.LOSS : Role.DONE);
     }
-    Optional<ElectionResult> failure = incident.failure(id);
+    Optional<ElectionResult> failure = incident.elections().failure(id);
     if (failure.isPresent()) {
       boolean past = incident.isPast(failure.get(), decision);
       y = draw(canvas, y, RunText.lastElection(failure.get(), past), past ? Role.DIM : Role.LOSS);

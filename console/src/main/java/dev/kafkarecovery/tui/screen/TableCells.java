@@ -193,6 +193,7 @@ final class TableCells {
     }
     Optional<Cell> outcome =
         incident
+            .elections()
             .recovered(id)
             .map(
                 led ->
@@ -205,12 +206,12 @@ final class TableCells {
   private Cells offline(TableRows.Row row, Cell name, Decision decision) {
     OptionalInt chosen = incident.leader(decision);
     Optional<LeaderChoice.Named> named = incident.override(decision);
-    Optional<ElectionResult> failure = incident.failure(decision.id());
+    Optional<ElectionResult> failure = incident.elections().failure(decision.id());
     boolean past = failure.filter(result -> incident.isPast(result, decision)).isPresent();
     Optional<ElectionResult> blocker = incident.blocker(decision);
     Cell mark = named.isPresent() ? new Cell("✎", Role.OVERRIDE) : Cell.EMPTY;
     List<Cell> phrases = new ArrayList<>();
-    if (incident.isBeingElected(decision.id())) {
+    if (incident.elections().isBeingElected(decision.id())) {
       phrases.add(new Cell(RunText.BEING_ELECTED, Role.WAITING));
     } else if (failure.isPresent() && !past) {
       mark = FAILED;

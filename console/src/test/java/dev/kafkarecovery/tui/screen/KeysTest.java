@@ -308,7 +308,7 @@ class KeysTest {
     Files.delete(console.journal);
     Files.createDirectory(console.journal);
     assertThat(console.press("empty 1", "enter").text()).contains("Nothing was sent: the journal");
-    assertThat(console.session.incident().recovered()).isEmpty();
+    assertThat(console.session.incident().elections().recovered()).isEmpty();
     assertThat(console.cluster.orders()).isEmpty();
   }
 
