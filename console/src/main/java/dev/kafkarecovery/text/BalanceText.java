@@ -70,18 +70,15 @@ public final class BalanceText {
       facts.add(
           "A restore was cut short or is still running. Repeat kafka-recovery restore to finish and count it.");
     }
-    balances.stream()
-        .flatMap(
-            balance ->
-                balance
-                    .stoppedBy()
-                    .map(
-                        why ->
-                            "Partition %d: the restore stopped: %s."
-                                .formatted(balance.partition(), why))
-                    .stream())
-        .limit(named)
-        .forEach(facts::add);
+    List<String> stopped = new ArrayList<>();
+    for (SalvageBalance balance : balances) {
+      if (balance.stoppedBy().isPresent() && stopped.size() < named) {
+        stopped.add(
+            "Partition %d: the restore stopped: %s."
+                .formatted(balance.partition(), balance.stoppedBy().get()));
+      }
+    }
+    facts.addAll(stopped);
     return facts;
   }
 

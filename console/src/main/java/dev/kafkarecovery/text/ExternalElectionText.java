@@ -22,33 +22,18 @@ public final class ExternalElectionText {
 
   /** Who was elected and when, what that dropped, and what shows it. */
   static String election(ExternalElection election, Instant day) {
-    String elected = "";
-    if (election.elected().isPresent()) {
-      Elected record = election.elected().get();
-      elected =
-          "broker %d was elected%s%s"
-              .formatted(
-                  record.leader(),
-                  record.at().map(at -> " at " + time(at, day)).orElse(""),
-                  record.lastInSync().isEmpty()
-                      ? ""
-                      : " while %s %s last in sync"
-                          .formatted(
-                              Words.brokers(record.lastInSync()),
-                              record.lastInSync().size() == 1 ? "was" : "were"));
+    if (election.elected().isEmpty()) {
+      return loss(election);
     }
-    String source =
-        election
-            .elected()
-            .map(
-                record ->
-                    " (by the %s)"
-                        .formatted(
-                            record.source() == Source.LOG
-                                ? "controller's log"
-                                : name(record.source())))
-            .orElse("");
-    return (elected.isEmpty() ? "" : elected + source + "; ") + loss(election);
+    Elected record = election.elected().get();
+    String when = record.at().map(at -> " at " + time(at, day)).orElse("");
+    if (!record.lastInSync().isEmpty()) {
+      String were = record.lastInSync().size() == 1 ? "was" : "were";
+      when += " while %s %s last in sync".formatted(Words.brokers(record.lastInSync()), were);
+    }
+    String source = record.source() == Source.LOG ? "controller's log" : name(record.source());
+    return "broker %d was elected%s (by the %s); %s"
+        .formatted(record.leader(), when, source, loss(election));
   }
 
   private static String loss(ExternalElection election) {

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.LastSeen;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
@@ -91,8 +92,9 @@ public final class JournalText {
     if (notes > 0) {
       parts.add(Words.count(notes, "note"));
     }
-    return Optional.of("Resumed: %s.".formatted(String.join(", ", parts)))
-        .filter(any -> !parts.isEmpty());
+    return parts.isEmpty()
+        ? Optional.empty()
+        : Optional.of("Resumed: %s.".formatted(String.join(", ", parts)));
   }
 
   public static String diskNotResumed(Declarations.Disk disk, String why) {
@@ -121,48 +123,45 @@ public final class JournalText {
     record Swap(LeaderChoice.Named earlier, int leader) {}
     Map<Swap, List<TopicPartition>> swaps = new LinkedHashMap<>();
     for (PlannedElection election : proposal.plan().elections()) {
-      Optional.ofNullable(proposal.replaced().get(election.id()))
-          .ifPresent(
-              earlier ->
-                  swaps
-                      .computeIfAbsent(
-                          new Swap(earlier, election.leader()), any -> new ArrayList<>())
-                      .add(election.id()));
+      LeaderChoice.Named earlier = proposal.replaced().get(election.id());
+      if (earlier != null) {
+        Swap swap = new Swap(earlier, election.leader());
+        swaps.computeIfAbsent(swap, any -> new ArrayList<>()).add(election.id());
+      }
     }
-    return swaps.entrySet().stream()
-        .map(
-            entry ->
-                "%s %s from %s, broker %d instead of %d: %s."
-                    .formatted(
-                        Words.count(entry.getValue().size(), "leader"),
-                        entry.getValue().size() == 1 ? "differs" : "differ",
-                        source(entry.getKey().earlier().source()),
-                        entry.getKey().leader(),
-                        entry.getKey().earlier().leader(),
-                        Words.partitions(entry.getValue())))
-        .toList();
+    List<String> sentences = new ArrayList<>();
+    swaps.forEach(
+        (swap, ids) -> {
+          String differ = differ(ids.size(), source(swap.earlier().source()));
+          sentences.add(
+              "%s, broker %d instead of %d: %s."
+                  .formatted(
+                      differ, swap.leader(), swap.earlier().leader(), Words.partitions(ids)));
+        });
+    return List.copyOf(sentences);
+  }
+
+  private static String differ(int leaders, String from) {
+    return Words.count(leaders, "leader")
+        + (leaders == 1 ? " differs" : " differ")
+        + " from "
+        + from;
   }
 
   /** The same as one notice; empty if no leader differs. */
   static Optional<Notice> replacedNotice(ElectionProposal proposal) {
     int count = proposal.replaced().size();
-    return Optional.of(proposal)
-        .filter(any -> count > 0)
-        .map(
-            any ->
-                new Notice(
-                    "%s %s from %s"
-                        .formatted(
-                            Words.count(count, "leader"),
-                            count == 1 ? "differs" : "differ",
-                            proposal.replaced().values().stream()
-                                .map(LeaderChoice.Named::source)
-                                .distinct()
-                                .sorted()
-                                .map(JournalText::source)
-                                .collect(Collectors.joining(" or "))),
-                    replaced(proposal),
-                    List.of()));
+    if (count == 0) {
+      return Optional.empty();
+    }
+    String sources =
+        proposal.replaced().values().stream()
+            .map(LeaderChoice.Named::source)
+            .distinct()
+            .sorted()
+            .map(JournalText::source)
+            .collect(Collectors.joining(" or "));
+    return Optional.of(new Notice(differ(count, sources), replaced(proposal), List.of()));
   }
 
   /** {@code down twice in 30 min}. */
@@ -174,17 +173,16 @@ public final class JournalText {
   static List<String> lastSeen(Decision decision) {
     List<String> sentences = new ArrayList<>();
     for (Replica replica : decision.partition().replicas()) {
-      replica
-          .lastSeen()
-          .ifPresent(
-              seen ->
-                  sentences.add(
-                      "Broker %d was last seen at %s with log end %s, epoch %s."
-                          .formatted(
-                              replica.broker(),
-                              Words.moment(seen.at()),
-                              Words.number(seen.log().endOffset()),
-                              ReplicaText.epoch(seen.log()))));
+      if (replica.lastSeen().isPresent()) {
+        LastSeen seen = replica.lastSeen().get();
+        sentences.add(
+            "Broker %d was last seen at %s with log end %s, epoch %s."
+                .formatted(
+                    replica.broker(),
+                    Words.moment(seen.at()),
+                    Words.number(seen.log().endOffset()),
+                    ReplicaText.epoch(seen.log())));
+      }
     }
     return sentences;
   }

@@ -16,13 +16,7 @@ public final class MetadataLogText {
       String content =
           log.content()
               .asOptional()
-              .map(
-                  one ->
-                      "epoch %d, end offset %s, %s"
-                          .formatted(
-                              one.epoch(),
-                              Words.number(one.endOffset()),
-                              Words.count(one.topics(), "topic")))
+              .map(MetadataLogText::content)
               .orElseGet(() -> "unknown, " + log.content().why().orElseThrow().detail());
       lines.add("- node %d: %s (%s)".formatted(log.node(), content, log.directory()));
     }
@@ -63,5 +57,10 @@ public final class MetadataLogText {
             (id, directory) ->
                 lines.add("Dynamic quorum: voter %d has directory.id=%s".formatted(id, directory)));
     return lines;
+  }
+
+  private static String content(MetadataLog.Content log) {
+    return "epoch %d, end offset %s, %s"
+        .formatted(log.epoch(), Words.number(log.endOffset()), Words.count(log.topics(), "topic"));
   }
 }

@@ -81,18 +81,14 @@ public final class MissingEvidenceText {
   static List<String> unreachableLeaders(List<Broker> brokers, int named) {
     List<String> lines = new ArrayList<>();
     for (Broker broker : brokers) {
-      broker
-          .unreachable()
-          .map(Broker.Unreachable::leads)
-          .filter(leads -> !leads.isEmpty())
-          .ifPresent(
-              leads ->
-                  lines.add(
-                      "Broker %d does not answer but is still the leader of %s: %s."
-                          .formatted(
-                              broker.id(),
-                              Words.count(leads.size(), "partition"),
-                              Words.few(ComputedList.of(leads, TopicPartition::toString), named))));
+      List<TopicPartition> leads =
+          broker.unreachable().map(Broker.Unreachable::leads).orElse(List.of());
+      if (!leads.isEmpty()) {
+        String names = Words.few(ComputedList.of(leads, TopicPartition::toString), named);
+        lines.add(
+            "Broker %d does not answer but is still the leader of %s: %s."
+                .formatted(broker.id(), Words.count(leads.size(), "partition"), names));
+      }
     }
     return lines;
   }

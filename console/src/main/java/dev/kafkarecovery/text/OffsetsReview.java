@@ -56,16 +56,12 @@ final class OffsetsReview {
           warnings,
           remarks);
     }
-    if (rewinds.stream().anyMatch(rewind -> !rewind.certain())) {
+    List<Rewind> uncertain = rewinds.stream().filter(rewind -> !rewind.certain()).toList();
+    if (!uncertain.isEmpty()) {
+      long twice = uncertain.stream().mapToLong(Rewind::again).sum();
       warnings.add(
           "Uncertain commits may be valid. If so, their groups process up to %s twice."
-              .formatted(
-                  Words.count(
-                      rewinds.stream()
-                          .filter(rewind -> !rewind.certain())
-                          .mapToLong(Rewind::again)
-                          .sum(),
-                      "record")));
+              .formatted(Words.count(twice, "record")));
     }
     partitions(rewinds, Rewind::estimated)
         .ifPresent(

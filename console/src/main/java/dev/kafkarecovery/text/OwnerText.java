@@ -23,18 +23,10 @@ import java.util.Optional;
 record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
   /** When the topic could not be read and written. Nothing if it had no outage. */
   List<String> outage(WriteAccess.Seen writes, int named) {
-    // An election by others can come without an outage, or with one that nobody has timed.
+
     Optional<Instant> since =
         topic.outages().stream()
-            .filter(
-                outage ->
-                    outage.external().stream()
-                        .allMatch(
-                            found ->
-                                found
-                                    .elected()
-                                    .flatMap(ElectionTraces.Elected::offlineSince)
-                                    .isPresent()))
+            .filter(OwnerText::timed)
             .map(Outage::offlineSince)
             .min(Comparator.naturalOrder());
     if (since.isEmpty()) {
@@ -74,14 +66,10 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
     for (SalvageBalance balance : topic.balances()) {
       List<String> ranges = new ArrayList<>();
       if (balance.untracked().isEmpty()) {
-        balance
-            .gone()
-            .forEach(
-                gone ->
-                    ranges.add(
-                        gone.fromOffset().isPresent() && gone.toOffset().isEmpty()
-                            ? "perhaps any " + BalanceText.offsets(gone)
-                            : BalanceText.offsets(gone)));
+        for (SalvageBalance.Gone gone : balance.gone()) {
+          boolean openEnded = gone.fromOffset().isPresent() && gone.toOffset().isEmpty();
+          ranges.add((openEnded ? "perhaps any " : "") + BalanceText.offsets(gone));
+        }
       }
       for (StatusRange range : balance.statuses()) {
         if (range.status() == RecordStatus.PENDING && net.restorable() > 0) {
@@ -163,5 +151,18 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
 
   private String time(Instant moment) {
     return Words.time(moment, day);
+  }
+
+  /** An election by others can come without an outage, or with one that nobody has timed. */
+  private static boolean timed(Outage outage) {
+    if (outage.external().isEmpty()) {
+      return true;
+    }
+    return outage
+        .external()
+        .get()
+        .elected()
+        .flatMap(ElectionTraces.Elected::offlineSince)
+        .isPresent();
   }
 }

@@ -71,15 +71,11 @@ public final class PlanFileText {
 
   /** Empty if an import replaces no override. */
   public static Optional<Notice> overruled(List<TopicPartition> ids) {
-    return Optional.of(ids)
-        .filter(any -> !ids.isEmpty())
-        .map(
-            any ->
-                new Notice(
-                    "The plan replaced your override of "
-                        + Words.few(ComputedList.of(ids, TopicPartition::toString), 2),
-                    "",
-                    ids));
+    if (ids.isEmpty()) {
+      return Optional.empty();
+    }
+    String names = Words.few(ComputedList.of(ids, TopicPartition::toString), 2);
+    return Optional.of(new Notice("The plan replaced your override of " + names, "", ids));
   }
 
   /** With the causes for which elections no longer fit their basis. */
@@ -98,14 +94,14 @@ public final class PlanFileText {
 
   /** For elections whose plan rests on logs that are not read here; empty if there are none. */
   public static Optional<Notice> betterKnown(List<PlannedElection> planned) {
-    return Optional.of(planned)
-        .filter(any -> !planned.isEmpty())
-        .map(
-            any ->
-                new Notice(
-                    "By the plan, which read more logs: " + new PlanSummary(planned).decision(),
-                    "The plan's figures for %s cannot be confirmed here: it read logs that are unread now. For a broker that is down, r in the table reads its disk, and p takes a shell."
-                        .formatted(Words.count(planned.size(), "partition")),
-                    planned.stream().map(PlannedElection::id).toList()));
+    if (planned.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Notice(
+            "By the plan, which read more logs: " + new PlanSummary(planned).decision(),
+            "The plan's figures for %s cannot be confirmed here: it read logs that are unread now. For a broker that is down, r in the table reads its disk, and p takes a shell."
+                .formatted(Words.count(planned.size(), "partition")),
+            planned.stream().map(PlannedElection::id).toList()));
   }
 }

@@ -3,6 +3,7 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Quorum;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.QuorumLedger;
@@ -65,19 +66,19 @@ public final class QuorumText {
       return "No controller is responding, and the KRaft quorum is probably lost: as seen from here, %s, so at least %d more must return. The metadata may be stale, and nothing can be elected."
           .formatted(count, quorum.majority() - quorum.up());
     }
-    String voters =
-        quorum
-            .voters()
-            .why()
-            .map(why -> "The voters are unknown (%s).".formatted(why.detail()))
-            .orElseGet(
-                () ->
-                    !quorum.identified()
-                        ? "The quorum may be lost: it needs a majority of the voters, of which only the bootstrap addresses are known."
-                        : quorum.up() == 0
-                            ? "No voter answers from here: they are down or behind a firewall. The quorum needs %d of %d."
-                                .formatted(quorum.majority(), quorum.known().size())
-                            : count + whyNoLeader(quorum));
+    String voters;
+    if (quorum.voters() instanceof Observed.Unknown<?> why) {
+      voters = "The voters are unknown (%s).".formatted(why.detail());
+    } else if (!quorum.identified()) {
+      voters =
+          "The quorum may be lost: it needs a majority of the voters, of which only the bootstrap addresses are known.";
+    } else if (quorum.up() == 0) {
+      voters =
+          "No voter answers from here: they are down or behind a firewall. The quorum needs %d of %d."
+              .formatted(quorum.majority(), quorum.known().size());
+    } else {
+      voters = count + whyNoLeader(quorum);
+    }
     return "No controller is responding. The metadata may be stale, and nothing can be elected. "
         + voters;
   }
@@ -110,21 +111,19 @@ public final class QuorumText {
       return Optional.of(
           "A silent broker is still registered: if it is dead, check ZooKeeper (d).");
     }
-    return snapshot
-        .controllers()
-        .filter(quorum -> !quorum.missing().isEmpty())
-        .map(
-            quorum ->
-                "Controllers: %d leads; %s can vote, %s cannot; %s (Q)."
-                    .formatted(
-                        quorum.leader(),
-                        Words.ids(
-                            quorum.members().stream()
-                                .filter(Controllers.Member::following)
-                                .map(Controllers.Member::id)
-                                .toList()),
-                        Words.ids(quorum.missing().stream().map(Controllers.Member::id).toList()),
-                        spare(quorum)));
+    Controllers quorum = snapshot.controllers().orElse(null);
+    if (quorum == null || quorum.missing().isEmpty()) {
+      return Optional.empty();
+    }
+    List<Integer> voting =
+        quorum.members().stream()
+            .filter(Controllers.Member::following)
+            .map(Controllers.Member::id)
+            .toList();
+    List<Integer> missing = quorum.missing().stream().map(Controllers.Member::id).toList();
+    return Optional.of(
+        "Controllers: %d leads; %s can vote, %s cannot; %s (Q)."
+            .formatted(quorum.leader(), Words.ids(voting), Words.ids(missing), spare(quorum)));
   }
 
   static String spare(Controllers controllers) {

@@ -36,23 +36,19 @@ public final class RepairText {
   public static List<String> problems(List<RepairResult> results) {
     record Cause(Status status, String detail) {}
     Map<Cause, List<String>> subjects = new LinkedHashMap<>();
-    results.stream()
-        .filter(result -> !result.success() && result.status() != Status.PLANNED)
-        .forEach(
-            result ->
-                subjects
-                    .computeIfAbsent(
-                        new Cause(result.status(), result.detail()), any -> new ArrayList<>())
-                    .add(result.subject()));
+    for (RepairResult result : results) {
+      if (!result.success() && result.status() != Status.PLANNED) {
+        Cause cause = new Cause(result.status(), result.detail());
+        subjects.computeIfAbsent(cause, any -> new ArrayList<>()).add(result.subject());
+      }
+    }
     List<String> lines = new ArrayList<>();
     subjects.forEach(
-        (cause, names) ->
-            lines.add(
-                "%s: %s: %s"
-                    .formatted(
-                        Words.capital(word(cause.status())),
-                        Words.few(names, 3),
-                        cause.detail().endsWith(".") ? cause.detail() : cause.detail() + ".")));
+        (cause, names) -> {
+          String status = Words.capital(word(cause.status()));
+          String detail = cause.detail().endsWith(".") ? cause.detail() : cause.detail() + ".";
+          lines.add("%s: %s: %s".formatted(status, Words.few(names, 3), detail));
+        });
     return lines;
   }
 
@@ -136,10 +132,11 @@ public final class RepairText {
             .map(RepairChange.Move::id)
             .distinct()
             .count();
-    return Optional.of(
+    return lowered == 0
+        ? Optional.empty()
+        : Optional.of(
             "raise the replication factor of %s when there are enough brokers."
-                .formatted(Words.count(lowered, "partition")))
-        .filter(any -> lowered > 0);
+                .formatted(Words.count(lowered, "partition")));
   }
 
   private static List<String> lastCheck(

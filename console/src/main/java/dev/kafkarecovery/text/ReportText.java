@@ -25,7 +25,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * The incident report for people: the sum, what is left to do, each topic, and the notes.
@@ -346,26 +345,19 @@ public record ReportText(IncidentReport report, String cluster) {
                   Words.brokers(lost),
                   holding.isEmpty() ? "" : " For later runs: " + JournalText.lostOption(holding)));
     }
-    report.brokers().stream()
-        .collect(
-            Collectors.groupingBy(
-                Uptimes.Change::broker,
-                TreeMap::new,
-                Collectors.mapping(
-                    change ->
-                        (change.serving() ? "serving at " : "not serving at ")
-                            + Words.time(change.at(), report.begunAt()),
-                    Collectors.toList())))
-        .forEach(
-            (broker, changes) ->
-                notes.add("Broker %d was seen %s.".formatted(broker, Words.few(changes, 10))));
-    report
-        .notes()
-        .forEach(
-            note ->
-                notes.add(
-                    (note.kind() == RecoveryReport.Note.Kind.DISMISSED ? "" : "During a run: ")
-                        + ResultText.note(note)));
+    Map<Integer, List<String>> seen = new TreeMap<>();
+    for (Uptimes.Change change : report.brokers()) {
+      String state = change.serving() ? "serving at " : "not serving at ";
+      seen.computeIfAbsent(change.broker(), any -> new ArrayList<>())
+          .add(state + Words.time(change.at(), report.begunAt()));
+    }
+    seen.forEach(
+        (broker, changes) ->
+            notes.add("Broker %d was seen %s.".formatted(broker, Words.few(changes, 10))));
+    for (RecoveryReport.Note note : report.notes()) {
+      boolean dismissed = note.kind() == RecoveryReport.Note.Kind.DISMISSED;
+      notes.add((dismissed ? "" : "During a run: ") + ResultText.note(note));
+    }
     ExternalElectionText.searched(report.searched(), report.begunAt()).ifPresent(notes::add);
     report.orders().forEach(order -> notes.add("When a run ended: " + ResultText.order(order)));
     report.topics().stream()

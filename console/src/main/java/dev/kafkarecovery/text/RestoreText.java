@@ -7,6 +7,7 @@ import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.restore.PartitionReview;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
+import dev.kafkarecovery.salvage.restore.RestoreTask;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -65,17 +66,15 @@ public final class RestoreText {
           "%s: the topic was recreated since these records were saved. They keep their partition numbers, which may no longer match their keys."
               .formatted(Words.few(recreated)));
     }
-    List<String> renumbered =
-        proposal.partitions().stream()
-            .filter(partition -> partition.records() > 0)
-            .flatMap(
-                partition ->
-                    partition.task().sources().stream()
-                        .filter(
-                            source ->
-                                source.id().partition() != partition.task().target().partition())
-                        .map(source -> source.id() + " to " + partition.task().target()))
-            .toList();
+    List<String> renumbered = new ArrayList<>();
+    for (PartitionReview partition : proposal.partitions()) {
+      TopicPartition target = partition.task().target();
+      for (RestoreTask.Source source : partition.task().sources()) {
+        if (partition.records() > 0 && source.id().partition() != target.partition()) {
+          renumbered.add(source.id() + " to " + target);
+        }
+      }
+    }
     if (!renumbered.isEmpty()) {
       lines.add(
           "The target has fewer partitions, so records go from %s."
@@ -101,17 +100,13 @@ public final class RestoreText {
     }
     boolean counted =
         proposal.partitions().stream().allMatch(partition -> partition.blocked().isPresent());
+    long records =
+        proposal.partitions().stream().mapToLong(partition -> partition.blocked().orElse(0)).sum();
     List<String> lines = new ArrayList<>();
     lines.add(
         "Cannot be restored now: %s of %s."
             .formatted(
-                counted
-                    ? Words.count(
-                        proposal.partitions().stream()
-                            .mapToLong(partition -> partition.blocked().orElseThrow())
-                            .sum(),
-                        "record")
-                    : "records",
+                counted ? Words.count(records, "record") : "records",
                 Words.count(proposal.blockers().size(), "partition")));
     lines.addAll(blockers(proposal.blockers(), advice));
     return lines;

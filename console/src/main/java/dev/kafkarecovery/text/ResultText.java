@@ -68,19 +68,7 @@ public final class ResultText {
       case REPLICAS_CHANGED -> "its replicas differ from the plan; review it again";
       case LEADER_EPOCH_CHANGED -> "may have had a leader since the plan; review it again";
       case NOT_A_REPLICA -> "broker %d is not one of its replicas".formatted(designated);
-      case NOT_ONLINE ->
-          "broker %d %s"
-              .formatted(
-                  designated,
-                  result
-                      .seen()
-                      .flatMap(seen -> seen.replica(designated))
-                      .map(
-                          replica ->
-                              replica.state() == Replica.State.LOG_DIR_OFFLINE
-                                  ? "has an offline log directory"
-                                  : "is not serving")
-                      .orElse("was not serving this partition"));
+      case NOT_ONLINE -> "broker %d %s".formatted(designated, notOnline(result, designated));
       case LOG_UNKNOWN -> logUnknown(result);
       case LOG_SHORTER ->
           "the log of broker %d has fewer records than in the plan; review it again"
@@ -132,20 +120,26 @@ public final class ResultText {
 
   /** How an outage ended, by the journal alone. */
   public static String clause(TopicPartition id, Outage outage) {
-    return outage
-        .asResult(id)
-        .filter(
-            result -> outage.state() == Outage.State.ELECTED && result.code() == ResultCode.ELECTED)
-        .map(result -> clause(result, "truncated"))
-        .orElseGet(
-            () ->
-                outage.state().open()
-                    ? "has a leader again"
-                    : TopicText.outcome(id.topic(), outage)
-                        + outage
-                            .impact()
-                            .map(impact -> "; truncated: " + ImpactText.truncated(impact))
-                            .orElse(""));
+    Optional<ElectionResult> elected =
+        outage.asResult(id).filter(result -> result.code() == ResultCode.ELECTED);
+    if (elected.isPresent() && outage.state() == Outage.State.ELECTED) {
+      return clause(elected.get(), "truncated");
+    }
+    if (outage.state().open()) {
+      return "has a leader again";
+    }
+    return TopicText.outcome(id.topic(), outage)
+        + outage.impact().map(impact -> "; truncated: " + ImpactText.truncated(impact)).orElse("");
+  }
+
+  private static String notOnline(ElectionResult result, int broker) {
+    Optional<Replica> replica = result.seen().flatMap(seen -> seen.replica(broker));
+    if (replica.isEmpty()) {
+      return "was not serving this partition";
+    }
+    return replica.get().state() == Replica.State.LOG_DIR_OFFLINE
+        ? "has an offline log directory"
+        : "is not serving";
   }
 
   /**
@@ -154,30 +148,24 @@ public final class ResultText {
    */
   public static List<Notice> causes(List<ElectionResult> results, String outcome) {
     Map<String, List<ElectionResult>> causes = new TreeMap<>();
-    results.stream()
-        .filter(result -> !result.code().outcome().success())
-        .forEach(
-            result ->
-                causes
-                    .computeIfAbsent(
-                        (result.code().sent() || result.leader().isPresent() ? "to check" : outcome)
-                            + ": "
-                            + cause(result),
-                        any -> new ArrayList<>())
-                    .add(result));
+    for (ElectionResult result : results) {
+      if (!result.code().outcome().success()) {
+        String what = result.code().sent() || result.leader().isPresent() ? "to check" : outcome;
+        causes.computeIfAbsent(what + ": " + cause(result), any -> new ArrayList<>()).add(result);
+      }
+    }
     return causes.entrySet().stream()
         .sorted(Comparator.comparing(entry -> -entry.getValue().size()))
-        .map(
-            entry ->
-                new Notice(
-                    Words.number(entry.getValue().size()) + " " + entry.getKey(),
-                    "%s: %s."
-                        .formatted(
-                            (entry.getValue().size() == 1 ? "" : "For example ")
-                                + entry.getValue().get(0).id(),
-                            clause(entry.getValue().get(0))),
-                    entry.getValue().stream().map(ElectionResult::id).toList()))
+        .map(entry -> notice(entry.getKey(), entry.getValue()))
         .toList();
+  }
+
+  private static Notice notice(String cause, List<ElectionResult> results) {
+    ElectionResult first = results.get(0);
+    return new Notice(
+        Words.number(results.size()) + " " + cause,
+        "%s%s: %s.".formatted(results.size() == 1 ? "" : "For example ", first.id(), clause(first)),
+        results.stream().map(ElectionResult::id).toList());
   }
 
   /** For a partition's row: {@code not elected: broker 2 is not responding}. */
@@ -294,21 +282,16 @@ public final class ResultText {
   }
 
   private static String cordoned(ElectionResult result) {
+    List<Integer> cordoned =
+        result
+            .seen()
+            .map(seen -> seen.brokers(replica -> replica.is(Replica.Restriction.CORDONED)))
+            .orElse(List.of());
     int broker =
         new Answer(Answer.Status.REFUSED, "", result.detail())
             .refusedBroker()
             .map(Map.Entry::getKey)
-            .or(
-                () ->
-                    result
-                        .seen()
-                        .flatMap(
-                            seen ->
-                                seen
-                                    .brokers(replica -> replica.is(Replica.Restriction.CORDONED))
-                                    .stream()
-                                    .findFirst()))
-            .orElse(result.election().leader());
+            .orElse(cordoned.isEmpty() ? result.election().leader() : cordoned.get(0));
     boolean live =
         result.seen().flatMap(seen -> seen.replica(broker)).map(Replica::online).orElse(true);
     return "its replicas cannot be reordered while broker %d is cordoned; %s"

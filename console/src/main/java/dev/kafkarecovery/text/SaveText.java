@@ -138,10 +138,11 @@ public final class SaveText {
   /** Why a start would truncate fewer logs now; empty if it would not. */
   public static Optional<String> afterElections(SaveProposal proposal) {
     long offline = proposal.offlineLogs();
-    return Optional.of(
+    return offline == 0
+        ? Optional.empty()
+        : Optional.of(
             "This count includes %s of offline partitions, which are truncated if another replica is elected."
-                .formatted(Words.count(offline, "log")))
-        .filter(any -> offline > 0);
+                .formatted(Words.count(offline, "log")));
   }
 
   public static Review review(SaveProposal proposal, Path directory) {

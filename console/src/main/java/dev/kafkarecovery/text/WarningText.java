@@ -39,45 +39,36 @@ public final class WarningText {
     List<Notice> notices = new ArrayList<>();
     List<String> remote = new ArrayList<>();
     Set<TopicPartition> tiered = new TreeSet<>();
-    ElectionWarning.of(elections, snapshot)
-        .forEach(
-            (warning, ids) -> {
-              Optional<String> headline = headline(warning, ids.size());
-              String sentence =
-                  sentence(warning, ids)
-                      + snapshot
-                          .broker(warning.broker())
-                          .flatMap(Broker::uptime)
-                          .filter(any -> warning.kind() == ElectionWarning.Kind.LEADER_UNSTABLE)
-                          .map(
-                              uptime ->
-                                  " It was %s, and is back since %s."
-                                      .formatted(
-                                          JournalText.drops(uptime), Words.moment(uptime.since())))
-                          .orElse("");
-              if (headline.isPresent()) {
-                notices.add(new Notice(headline.get(), sentence, ids));
-              } else if (!copied.containsAll(ids)) {
-                List<TopicPartition> left =
-                    ids.stream().filter(id -> !copied.contains(id)).toList();
-                remote.add(sentence(warning, left));
-                tiered.addAll(left);
-              }
-            });
+    for (var entry : ElectionWarning.of(elections, snapshot).entrySet()) {
+      ElectionWarning warning = entry.getKey();
+      List<TopicPartition> ids = entry.getValue();
+      Optional<String> headline = headline(warning, ids.size());
+      String sentence = sentence(warning, ids);
+      Broker.Uptime uptime = snapshot.broker(warning.broker()).flatMap(Broker::uptime).orElse(null);
+      if (uptime != null && warning.kind() == ElectionWarning.Kind.LEADER_UNSTABLE) {
+        sentence +=
+            " It was %s, and is back since %s."
+                .formatted(JournalText.drops(uptime), Words.moment(uptime.since()));
+      }
+      if (headline.isPresent()) {
+        notices.add(new Notice(headline.get(), sentence, ids));
+      } else if (!copied.containsAll(ids)) {
+        List<TopicPartition> left = ids.stream().filter(id -> !copied.contains(id)).toList();
+        remote.add(sentence(warning, left));
+        tiered.addAll(left);
+      }
+    }
     if (!tiered.isEmpty()) {
       Map<TopicPartition, Integer> leaders =
           elections.stream()
               .collect(Collectors.toMap(PlannedElection::id, PlannedElection::leader));
-      copy(
-              snapshot.partitions().stream()
-                  .filter(partition -> tiered.contains(partition.id()))
-                  .flatMap(
-                      partition ->
-                          RemoteRange.of(partition, leaders.getOrDefault(partition.id(), -1))
-                              .stream())
-                  .toList(),
-              "first")
-          .ifPresent(remote::add);
+      List<RemoteRange> ranges = new ArrayList<>();
+      for (PartitionState partition : snapshot.partitions()) {
+        if (tiered.contains(partition.id())) {
+          ranges.addAll(RemoteRange.of(partition, leaders.getOrDefault(partition.id(), -1)));
+        }
+      }
+      copy(ranges, "first").ifPresent(remote::add);
       notices.add(
           0,
           new Notice(
@@ -181,18 +172,16 @@ public final class WarningText {
 
   /** Names every range, because none can be copied once Kafka has deleted it. */
   static Optional<String> copy(List<RemoteRange> ranges, String when) {
-    return Optional.of(ranges)
-        .filter(any -> !ranges.isEmpty())
-        .map(
-            all ->
-                "Copy remote segments %s. kafka-recovery save segments lists those that are needed, among these offsets: %s."
-                    .formatted(
-                        when,
-                        RemoteRange.joined(all).stream()
-                            .map(
-                                range ->
-                                    "%s %d-%d".formatted(range.id(), range.from(), range.to() - 1))
-                            .collect(Collectors.joining(", "))));
+    if (ranges.isEmpty()) {
+      return Optional.empty();
+    }
+    String offsets =
+        RemoteRange.joined(ranges).stream()
+            .map(range -> "%s %d-%d".formatted(range.id(), range.from(), range.to() - 1))
+            .collect(Collectors.joining(", "));
+    return Optional.of(
+        "Copy remote segments %s. kafka-recovery save segments lists those that are needed, among these offsets: %s."
+            .formatted(when, offsets));
   }
 
   /** How to make the controller accept assignments that name a cordoned broker. */

@@ -21,7 +21,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * What the operator has decided: lost brokers, leaders and notes. A leader from an override, a plan
@@ -146,17 +145,16 @@ public final class Choices {
 
   /** The partitions whose override this plan contradicts. */
   List<TopicPartition> overruledBy(RecoveryPlan plan) {
-    return plan.elections().stream()
-        .filter(
-            election ->
-                designated(election.id())
-                    .filter(
-                        named ->
-                            named.source() == LeaderChoice.Source.OVERRIDE
-                                && named.leader() != election.leader())
-                    .isPresent())
-        .map(PlannedElection::id)
-        .toList();
+    List<TopicPartition> ids = new ArrayList<>();
+    for (PlannedElection election : plan.elections()) {
+      LeaderChoice.Named named = designated(election.id()).orElse(null);
+      if (named != null
+          && named.source() == LeaderChoice.Source.OVERRIDE
+          && named.leader() != election.leader()) {
+        ids.add(election.id());
+      }
+    }
+    return List.copyOf(ids);
   }
 
   /** Compares a review with the plan and the last review. */
@@ -210,17 +208,16 @@ public final class Choices {
     if (planned.isEmpty()) {
       return List.of();
     }
-    return now.stream()
-        .flatMap(
-            election ->
-                Stream.ofNullable(planned.get(election.id()))
-                    .filter(
-                        then ->
-                            then.leader() == election.leader()
-                                && then.loss().lost().isPresent()
-                                && !then.loss()
-                                    .unreadBrokers()
-                                    .containsAll(election.loss().unreadBrokers())))
-        .toList();
+    List<PlannedElection> better = new ArrayList<>();
+    for (PlannedElection election : now) {
+      PlannedElection then = planned.get(election.id());
+      if (then != null
+          && then.leader() == election.leader()
+          && then.loss().lost().isPresent()
+          && !then.loss().unreadBrokers().containsAll(election.loss().unreadBrokers())) {
+        better.add(then);
+      }
+    }
+    return List.copyOf(better);
   }
 }

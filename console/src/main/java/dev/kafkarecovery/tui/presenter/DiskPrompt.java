@@ -26,14 +26,17 @@ public record DiskPrompt(ConsoleContext console, BrokerDisks disks, ResumePresen
             "read disk",
             "read a stopped broker's log directories, here or behind its shell",
             () -> ask("", HINT))
-        .unless(
-            () ->
-                console.incident().snapshot().isEmpty()
-                    ? Optional.of(
-                        "No broker has answered yet. To read a disk now, start with --log-dirs ID=DIR, or press p for a shell.")
-                    : console.connection().live().isEmpty()
-                        ? Optional.of("Disks cannot be added to a saved snapshot.")
-                        : Optional.empty());
+        .unless(this::unavailable);
+  }
+
+  private Optional<String> unavailable() {
+    if (console.incident().snapshot().isEmpty()) {
+      return Optional.of(
+          "No broker has answered yet. To read a disk now, start with --log-dirs ID=DIR, or press p for a shell.");
+    }
+    return console.connection().live().isEmpty()
+        ? Optional.of("Disks cannot be added to a saved snapshot.")
+        : Optional.empty();
   }
 
   private void ask(String start, String hint) {

@@ -3,6 +3,7 @@ package dev.kafkarecovery.tui.presenter;
 import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.election.BrokerWait;
 import dev.kafkarecovery.operation.election.ElectionOperation;
 import dev.kafkarecovery.operation.election.ElectionProposal;
@@ -40,42 +41,28 @@ record Draft(ElectionProposal proposal, Optional<LeaderOperation> operation) {
   static Draft elections(
       ConsoleContext console, RecoveryPlan plan, Collection<Decision> decisions) {
     ClusterSnapshot snapshot = console.incident().snapshot().orElseThrow();
-    return console
-        .connection()
-        .live()
-        .map(
-            context ->
-                of(
-                    ElectionOperation.propose(
-                        context, plan, snapshot, decisions, OptionalLong.empty(), BrokerWait.NONE)))
-        .orElseGet(
-            () ->
-                saved(
-                    ElectionOperation.proposal(
-                        plan,
-                        snapshot,
-                        decisions,
-                        OptionalLong.empty(),
-                        BrokerWait.NONE,
-                        Optional.empty(),
-                        Set.of())));
+    Optional<RecoveryContext> live = console.connection().live();
+    OptionalLong noLimit = OptionalLong.empty();
+    if (live.isPresent()) {
+      return of(
+          ElectionOperation.propose(
+              live.get(), plan, snapshot, decisions, noLimit, BrokerWait.NONE));
+    }
+    return saved(
+        ElectionOperation.proposal(
+            plan, snapshot, decisions, noLimit, BrokerWait.NONE, Optional.empty(), Set.of()));
   }
 
   static Draft emptyReplicas(ConsoleContext console, List<Decision> decisions) {
     ClusterSnapshot snapshot = console.incident().snapshot().orElseThrow();
     Set<Integer> lost = Set.copyOf(console.incident().lostBrokers());
     Map<TopicPartition, String> notes = console.incident().choices().notes();
-    return console
-        .connection()
-        .live()
-        .map(
-            context ->
-                of(EmptyReplicasOperation.propose(context, snapshot, decisions, lost, notes)))
-        .orElseGet(
-            () ->
-                saved(
-                    EmptyReplicasOperation.proposal(
-                        snapshot, decisions, lost, notes, Optional.empty())));
+    Optional<RecoveryContext> live = console.connection().live();
+    if (live.isPresent()) {
+      return of(EmptyReplicasOperation.propose(live.get(), snapshot, decisions, lost, notes));
+    }
+    return saved(
+        EmptyReplicasOperation.proposal(snapshot, decisions, lost, notes, Optional.empty()));
   }
 
   /** See {@link ElectionProposal#reviewed}. */

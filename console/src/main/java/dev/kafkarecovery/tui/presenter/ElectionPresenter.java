@@ -131,17 +131,8 @@ public final class ElectionPresenter {
             options(proposal),
             () -> apply(draft.operation().orElseThrow()));
     app.open(screen);
-    Runnable addClients =
-        () ->
-            draft
-                .operation()
-                .ifPresent(
-                    operation ->
-                        console
-                            .jobs()
-                            .start(() -> page.worded(operation.withClients()), Runnable::run));
     if (page.incomplete().isEmpty()) {
-      addClients.run();
+      addClients(draft, page);
       return;
     }
     console
@@ -151,9 +142,15 @@ public final class ElectionPresenter {
             show -> {
               if (app.isOpen(screen)) {
                 show.run();
-                addClients.run();
+                addClients(draft, page);
               }
             });
+  }
+
+  private void addClients(Draft draft, ElectionPage page) {
+    if (draft.operation().isPresent()) {
+      console.jobs().start(() -> page.worded(draft.withClients()), Runnable::run);
+    }
   }
 
   private List<Binding> options(ElectionProposal proposal) {

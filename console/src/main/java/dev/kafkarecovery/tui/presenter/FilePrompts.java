@@ -7,6 +7,7 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.OfflineCase;
+import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.store.FileException;
@@ -29,11 +30,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** Exports and imports plans, and saves snapshots. */
 public final class FilePrompts {
@@ -201,46 +200,47 @@ public final class FilePrompts {
         "Import leaders and notes from a plan",
         "File name.",
         PLAN,
-        file -> {
-          if (Files.exists(file) && !Files.isRegularFile(file)) {
-            throw new FileException(file + " is not a regular file.");
-          }
-          RecoveryPlan plan = PlanFile.read(file);
-          String here = incident.snapshot().orElseThrow().clusterId();
-          if (plan.clusterId().filter(id -> !id.equals(here)).isPresent()) {
-            throw new FileException("The plan is for another cluster.");
-          }
-          plan.declaredLost().stream()
-              .filter(broker -> !incident.lostBrokers().contains(broker))
-              .forEach(incident.choices()::toggleLost);
-          console.connection().live().ifPresent(context -> context.log().lastSeen().learn(plan));
-          List<TopicPartition> overruled = incident.choices().overruledBy(plan);
-          List<TopicPartition> taken = incident.choices().agree(plan, LeaderChoice.Source.PLAN);
-          select.accept(taken);
-          List<Notice> stale = new ArrayList<>(PlanFileText.overruled(overruled).stream().toList());
-          Map<Boolean, List<ElectionResult>> byUnread =
-              Draft.elections(console, plan).proposal().unsent().stream()
-                  .filter(result -> result.seen().isPresent())
-                  .collect(
-                      Collectors.partitioningBy(
-                          result ->
-                              result.code() == ResultCode.LOSS_GREW
-                                  && result.newlyUnread().stream()
-                                      .anyMatch(replica -> !replica.online())));
-          stale.addAll(
-              ResultText.causes(byUnread.getOrDefault(false, List.of()), "no longer as planned"));
-          PlanFileText.betterKnown(
-                  byUnread.getOrDefault(true, List.of()).stream()
-                      .map(ElectionResult::election)
-                      .toList())
-              .ifPresent(stale::add);
-          stale.forEach(
-              notice ->
-                  console.event(
-                      "%s. Partitions: %s."
-                          .formatted(notice.headline(), Words.partitions(notice.partitions()))));
-          return PlanFileText.imported(taken.size(), plan, file, stale);
-        });
+        file -> importPlan(file, select));
+  }
+
+  private String importPlan(Path file, Consumer<List<TopicPartition>> select) {
+    if (Files.exists(file) && !Files.isRegularFile(file)) {
+      throw new FileException(file + " is not a regular file.");
+    }
+    RecoveryPlan plan = PlanFile.read(file);
+    String here = incident.snapshot().orElseThrow().clusterId();
+    if (plan.clusterId().filter(id -> !id.equals(here)).isPresent()) {
+      throw new FileException("The plan is for another cluster.");
+    }
+    plan.declaredLost().stream()
+        .filter(broker -> !incident.lostBrokers().contains(broker))
+        .forEach(incident.choices()::toggleLost);
+    console.connection().live().ifPresent(context -> context.log().lastSeen().learn(plan));
+    List<TopicPartition> overruled = incident.choices().overruledBy(plan);
+    List<TopicPartition> taken = incident.choices().agree(plan, LeaderChoice.Source.PLAN);
+    select.accept(taken);
+    List<Notice> stale = new ArrayList<>(PlanFileText.overruled(overruled).stream().toList());
+    List<ElectionResult> changed = new ArrayList<>();
+    List<PlannedElection> betterKnown = new ArrayList<>();
+    for (ElectionResult result : Draft.elections(console, plan).proposal().unsent()) {
+      if (result.seen().isEmpty()) {
+        continue;
+      }
+      if (result.code() == ResultCode.LOSS_GREW
+          && result.newlyUnread().stream().anyMatch(replica -> !replica.online())) {
+        betterKnown.add(result.election());
+      } else {
+        changed.add(result);
+      }
+    }
+    stale.addAll(ResultText.causes(changed, "no longer as planned"));
+    PlanFileText.betterKnown(betterKnown).ifPresent(stale::add);
+    for (Notice notice : stale) {
+      console.event(
+          "%s. Partitions: %s."
+              .formatted(notice.headline(), Words.partitions(notice.partitions())));
+    }
+    return PlanFileText.imported(taken.size(), plan, file, stale);
   }
 
   private void askFile(String title, String hint, String start, Function<Path, String> action) {

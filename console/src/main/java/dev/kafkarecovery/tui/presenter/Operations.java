@@ -114,14 +114,11 @@ public final class Operations {
         .start(
             proposer.apply(() -> cancelled.get() || stopped),
             replace,
-            failure ->
-                replace.accept(
-                    () ->
-                        app.open(
-                            TextScreen.of(
-                                app,
-                                RunText.NOTHING_TO_SEND,
-                                List.of(RunText.nothingSent(failure))))));
+            failure -> replace.accept(() -> nothingSent(RunText.nothingSent(failure))));
+  }
+
+  private void nothingSent(String why) {
+    console.app().open(TextScreen.of(console.app(), RunText.NOTHING_TO_SEND, List.of(why)));
   }
 
   /** The screen with a review and its question. See {@link ConsentScreen}. */
@@ -228,17 +225,16 @@ public final class Operations {
 
   private <P, R extends Outcome> Ending apply(
       Run<P> run, Operation<P, R> operation, Presenter<P, R> presenter) {
+    Jobs jobs = console.jobs();
+    Consumer<P> show =
+        progress -> {
+          run.progress(progress);
+          presenter.progress(progress);
+        };
     try {
       return presenter.ending(
           operation.applyAndLog(
-              progress ->
-                  console
-                      .jobs()
-                      .post(
-                          () -> {
-                            run.progress(progress);
-                            presenter.progress(progress);
-                          }),
+              progress -> jobs.post(() -> show.accept(progress)),
               () -> stopped || run.cancelled()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -248,7 +244,7 @@ public final class Operations {
       return Ending.failed(RunText.brokenOff(e));
     } catch (Error e) {
       // The console ends, and must not wait for this run.
-      console.jobs().post(() -> running.remove(run));
+      jobs.post(() -> running.remove(run));
       throw e;
     }
   }

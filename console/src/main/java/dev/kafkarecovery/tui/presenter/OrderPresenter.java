@@ -9,7 +9,9 @@ import dev.kafkarecovery.operation.election.OrderRestoreOperation;
 import dev.kafkarecovery.plan.OrderChange;
 import dev.kafkarecovery.plan.OrderResult;
 import dev.kafkarecovery.text.OrderText;
+import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.tui.widget.Screen;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,26 +76,24 @@ public final class OrderPresenter {
               OrderRestoreOperation operation =
                   new OrderRestoreOperation(context, journal, changes);
               OrderRestoreOperation.Orders preview = operation.dryRun();
-              boolean leaderless =
-                  preview.results().stream()
-                      .anyMatch(result -> result.code() == OrderResult.Code.NO_LEADER);
-              Optional<String> blocker =
-                  preview.restored() == 0 && leaderless
-                      ? Optional.of("Nothing can be restored now: elect their leaders first.")
-                      : Optional.empty();
-              return () ->
-                  operations.consent(
-                      OrderText.review(preview, journal)
-                          .on(console.connection().name())
-                          .warning(
-                              console
-                                  .incident()
-                                  .warnings(advice -> advice.before(Stage.ASSIGNMENTS))),
-                      operation,
-                      () -> blocker,
-                      List.of(),
-                      () -> apply(journal, operation));
+              return () -> screen(journal, operation, preview);
             });
+  }
+
+  private Screen screen(
+      Path journal, OrderRestoreOperation operation, OrderRestoreOperation.Orders preview) {
+    boolean leaderless =
+        preview.results().stream().anyMatch(result -> result.code() == OrderResult.Code.NO_LEADER);
+    Optional<String> blocker =
+        preview.restored() == 0 && leaderless
+            ? Optional.of("Nothing can be restored now: elect their leaders first.")
+            : Optional.empty();
+    Review review =
+        OrderText.review(preview, journal)
+            .on(console.connection().name())
+            .warning(console.incident().warnings(advice -> advice.before(Stage.ASSIGNMENTS)));
+    return operations.consent(
+        review, operation, () -> blocker, List.of(), () -> apply(journal, operation));
   }
 
   private void apply(Path journal, OrderRestoreOperation operation) {

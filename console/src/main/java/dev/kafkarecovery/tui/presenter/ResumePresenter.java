@@ -150,19 +150,15 @@ public final class ResumePresenter {
               }
             });
     unwritten.add(new Batch(console.context(), decisions, choices.takeLeaders()));
-    console
-        .jobs()
-        .start(
-            this::flush,
-            problem ->
-                problem
-                    .filter(any -> !failed)
-                    .ifPresent(
-                        sentence -> {
-                          failed = true;
-                          console.event(sentence);
-                          console.app().say(sentence);
-                        }));
+    console.jobs().start(this::flush, problem -> problem.ifPresent(this::warnOnce));
+  }
+
+  private void warnOnce(String problem) {
+    if (!failed) {
+      failed = true;
+      console.event(problem);
+      console.app().say(problem);
+    }
   }
 
   /** Writes what waits for it; gives why it could not. From any thread. */

@@ -89,14 +89,12 @@ public final class SavePresenter {
         !console.incident().decisions().isEmpty()
             && console.incident().advice().nodesTo(Action.SAVE).isEmpty()
             && checks.findings().filter(found -> found.history().anyElection()).isEmpty();
-    basis =
-        Optional.of(
-                new Basis(
-                    stopped,
-                    snapshot.partitions().size(),
-                    Set.copyOf(console.incident().lostBrokers())))
-            .filter(
-                any -> !stopped.isEmpty() && !early && !operations.running(LeaderOperation.class));
+    if (stopped.isEmpty() || early || operations.running(LeaderOperation.class)) {
+      basis = Optional.empty();
+    } else {
+      Set<Integer> lost = Set.copyOf(console.incident().lostBrokers());
+      basis = Optional.of(new Basis(stopped, snapshot.partitions().size(), lost));
+    }
     // A move saves the disks too.
     boolean settled =
         console.app().clock().instant().isBefore(due)
@@ -166,19 +164,12 @@ public final class SavePresenter {
 
   /** What a broker's row says about its disk. */
   public Optional<String> note(int broker) {
+    boolean lost = console.incident().lostBrokers().contains(broker);
+    StartAdvice.Need need =
+        console.incident().verdict(broker).map(StartAdvice::step).orElse(StartAdvice.Need.CHECK);
     return current()
         .map(comparison -> comparison.notes().get(broker))
-        .map(
-            note ->
-                SaveText.note(
-                    note.volume(),
-                    note.saved(),
-                    console.incident().lostBrokers().contains(broker),
-                    console
-                        .incident()
-                        .verdict(broker)
-                        .map(StartAdvice::step)
-                        .orElse(StartAdvice.Need.CHECK)));
+        .map(note -> SaveText.note(note.volume(), note.saved(), lost, need));
   }
 
   /** Whether its row stands for the finding about unsaved records, as it can save them. */
@@ -248,10 +239,8 @@ public final class SavePresenter {
   private void review(Compared comparison) {
     App app = console.app();
     SaveProposal proposal = comparison.proposal();
-    Optional<Path> folder =
-        lastFolder
-            .filter(any -> operations.failure(KEY).isPresent())
-            .or(console.context()::collectFolder);
+    boolean retry = lastFolder.isPresent() && operations.failure(KEY).isPresent();
+    Optional<Path> folder = retry ? lastFolder : console.context().collectFolder();
     if (folder.isEmpty()) {
       app.open(
           TextScreen.of(

@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The step that names the remote segments to copy, and saves the records of the copies. */
@@ -85,16 +84,15 @@ final class SegmentPresenter {
                 .findings()
                 .flatMap(found -> found.health().partition(metadata))
                 .isPresent();
-    Set<TopicPartition> offline =
-        console.incident().decisions().stream()
-            .filter(
-                decision ->
-                    decision.risksRemote()
-                        || (tiered
-                            && decision.leader().isPresent()
-                            && !decision.loss().unreadBrokers().isEmpty()))
-            .map(Decision::id)
-            .collect(Collectors.toSet());
+    Set<TopicPartition> offline = new HashSet<>();
+    for (Decision decision : console.incident().decisions()) {
+      if (decision.risksRemote()
+          || (tiered
+              && decision.leader().isPresent()
+              && !decision.loss().unreadBrokers().isEmpty())) {
+        offline.add(decision.id());
+      }
+    }
     boolean needed =
         offloaded
             || advised()

@@ -189,17 +189,15 @@ public final class ConsoleProgram {
       session.incident().collector().take(setup.snapshot().get());
       see(new Watcher.Refresh(setup.snapshot().get().cluster(), Map.of()), display);
     }
-    setup
-        .cluster()
-        .ifPresent(
-            live ->
-                background.execute(
-                    new Watcher(
-                        live,
-                        setup,
-                        session::context,
-                        look -> app.post(() -> see(look, display)),
-                        trouble -> app.post(() -> session.trouble(Optional.of(trouble))))));
+    if (setup.cluster().isPresent()) {
+      background.execute(
+          new Watcher(
+              setup.cluster().get(),
+              setup,
+              session::context,
+              look -> app.post(() -> see(look, display)),
+              trouble -> app.post(() -> session.trouble(Optional.of(trouble)))));
+    }
   }
 
   private void see(Watcher.Refresh look, LanternaDisplay display) {

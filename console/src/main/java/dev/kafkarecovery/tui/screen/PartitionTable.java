@@ -92,10 +92,6 @@ final class PartitionTable {
     return TableColumns.of(order, extent);
   }
 
-  View view() {
-    return view;
-  }
-
   PartitionIndex.Order order() {
     return order;
   }
@@ -335,15 +331,10 @@ final class PartitionTable {
 
   /** Selects what is under the cursor, or takes it out if all of it is selected. */
   void toggleSelected() {
-    cursor
-        .filter(row -> !row.group().key().online())
-        .ifPresent(
-            row ->
-                row.group()
-                    .selected(
-                        selection.set(
-                            underCursor(),
-                            !underCursor().stream().allMatch(entry -> entry.selected))));
+    if (cursor.isPresent() && !cursor.get().group().key().online()) {
+      boolean all = underCursor().stream().allMatch(entry -> entry.selected);
+      cursor.get().group().selected(selection.set(underCursor(), !all));
+    }
   }
 
   /** Selects all that the filter leaves, or takes it out if all of it is selected. */

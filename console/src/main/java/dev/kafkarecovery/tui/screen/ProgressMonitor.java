@@ -42,17 +42,7 @@ final class ProgressMonitor {
   void seeNoCluster() {
     Optional<ClusterSnapshot> last = incident.snapshot();
     if (last.isPresent()) {
-      absent =
-          last.get().brokers().stream()
-              .map(
-                  broker ->
-                      new Broker(
-                          broker.id(),
-                          broker.host(),
-                          broker.port(),
-                          broker.rack(),
-                          Broker.State.FENCED))
-              .toList();
+      absent = last.get().brokers().stream().map(ProgressMonitor::fenced).toList();
       watch.ifPresent(current -> current.watch(absent));
     } else if (!searching) {
       searching = true;
@@ -170,22 +160,7 @@ final class ProgressMonitor {
 
   Binding binding() {
     return Binding.of(
-            'p',
-            "",
-            "set a source: a shell, a broker's log, JMX or an exporter",
-            () ->
-                app.open(
-                    new ProgressSourceScreen(
-                        app,
-                        brokers(),
-                        sources.editor().orElseThrow(),
-                        jobs,
-                        () -> {
-                          restart();
-                          if (incident.snapshot().isEmpty()) {
-                            seeNoCluster();
-                          }
-                        })))
+            'p', "", "set a source: a shell, a broker's log, JMX or an exporter", this::editSources)
         .unless(
             () ->
                 sources.editor().isEmpty()
@@ -195,5 +170,23 @@ final class ProgressMonitor {
 
   void close() {
     watch.ifPresent(RecoveryWatch::close);
+  }
+
+  private void editSources() {
+    app.open(
+        new ProgressSourceScreen(
+            app, brokers(), sources.editor().orElseThrow(), jobs, this::sourcesChanged));
+  }
+
+  private void sourcesChanged() {
+    restart();
+    if (incident.snapshot().isEmpty()) {
+      seeNoCluster();
+    }
+  }
+
+  private static Broker fenced(Broker broker) {
+    return new Broker(
+        broker.id(), broker.host(), broker.port(), broker.rack(), Broker.State.FENCED);
   }
 }

@@ -4,6 +4,7 @@ import dev.kafkarecovery.check.controller.ControllerCheck;
 import dev.kafkarecovery.check.quorum.QuorumAdvice;
 import dev.kafkarecovery.check.quorum.QuorumChoices;
 import dev.kafkarecovery.check.quorum.QuorumStep;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.host.PerBroker;
 import dev.kafkarecovery.text.AdviceLine;
 import dev.kafkarecovery.text.QuorumStepText;
@@ -57,17 +58,11 @@ public final class QuorumSteps {
   }
 
   Binding binding() {
+    ClusterSnapshot seen = session.incident().snapshot().orElse(null);
     boolean inTrouble =
-        session
-            .incident()
-            .snapshot()
-            .filter(
-                seen ->
-                    seen.quorum().isPresent()
-                        || seen.controllers()
-                            .filter(quorum -> !quorum.missing().isEmpty())
-                            .isPresent())
-            .isPresent();
+        seen != null
+            && (seen.quorum().isPresent()
+                || seen.controllers().filter(quorum -> !quorum.missing().isEmpty()).isPresent());
     return Binding.of(
             'Q',
             inTrouble || unfinished() ? "quorum" : "",

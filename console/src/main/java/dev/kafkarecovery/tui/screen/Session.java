@@ -340,20 +340,7 @@ final class Session {
   }
 
   private void leave(int status) {
-    Optional<String> question =
-        elections.running()
-            ? Optional.of(
-                "Elections are running. If you quit, no new ones start, and those"
-                    + " already sent are verified first. Quit?")
-            : operations.running()
-                ? Optional.of(
-                    operations.running(Repair.class)
-                            || operations.running(OrderRestoreOperation.class)
-                        ? "A repair is running. If you quit, nothing new is sent. Kafka continues the copies under way. The remaining moves and temporary settings wait until you come back. Quit?"
-                        : "Records are being saved or restored. If you quit, that stops, and you can continue later. Quit?")
-                : incident.choices().unsaved() && !memory.keeps()
-                    ? Optional.of("Quit without saving your overrides and notes?")
-                    : Optional.empty();
+    Optional<String> question = quitQuestion();
     // Who presses Ctrl-C again at the question means it.
     if (question.isEmpty() || leaving.filter(app::isOpen).isPresent()) {
       app.end(status);
@@ -361,5 +348,22 @@ final class Session {
       leaving = Optional.of(new QuestionScreen(app, question.get(), () -> app.end(status)));
       leaving.ifPresent(app::open);
     }
+  }
+
+  private Optional<String> quitQuestion() {
+    if (elections.running()) {
+      return Optional.of(
+          "Elections are running. If you quit, no new ones start, and those"
+              + " already sent are verified first. Quit?");
+    }
+    if (operations.running()) {
+      return Optional.of(
+          operations.running(Repair.class) || operations.running(OrderRestoreOperation.class)
+              ? "A repair is running. If you quit, nothing new is sent. Kafka continues the copies under way. The remaining moves and temporary settings wait until you come back. Quit?"
+              : "Records are being saved or restored. If you quit, that stops, and you can continue later. Quit?");
+    }
+    return incident.choices().unsaved() && !memory.keeps()
+        ? Optional.of("Quit without saving your overrides and notes?")
+        : Optional.empty();
   }
 }

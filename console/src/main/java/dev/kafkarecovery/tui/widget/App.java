@@ -78,7 +78,8 @@ public final class App {
 
   /** Why a key does nothing now; empty if it does. */
   public Optional<String> disabled(Binding binding) {
-    return owner.readOnly().get().filter(any -> binding.changes()).or(binding.disabled());
+    Optional<String> readOnly = owner.readOnly().get();
+    return readOnly.isPresent() && binding.changes() ? readOnly : binding.disabled().get();
   }
 
   public Clock clock() {

@@ -7,6 +7,7 @@ import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Text;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -109,24 +110,24 @@ public final class Copying {
     @Override
     public List<Binding> bindings() {
       List<Binding> bindings = new ArrayList<>(reading());
-      bindings.add(
-          Binding.of(
-              'w',
-              "write to a file" + shown,
-              "write it to a file",
-              () ->
-                  app.open(
-                      PromptScreen.forFile(
-                          app,
-                          "Write to a file",
-                          () -> PromptScreen.NEW_FILE,
-                          "copied.txt",
-                          List.of(),
-                          file -> {
-                            TextFile.write(file, joined(text) + "\n", /* overwrite= */ false);
-                            return "Written: " + file.toAbsolutePath();
-                          }))));
+      bindings.add(Binding.of('w', "write to a file" + shown, "write it to a file", this::askFile));
       return bindings;
+    }
+
+    private void askFile() {
+      app.open(
+          PromptScreen.forFile(
+              app,
+              "Write to a file",
+              () -> PromptScreen.NEW_FILE,
+              "copied.txt",
+              List.of(),
+              this::write));
+    }
+
+    private String write(Path file) {
+      TextFile.write(file, joined(text) + "\n", /* overwrite= */ false);
+      return "Written: " + file.toAbsolutePath();
     }
   }
 }
