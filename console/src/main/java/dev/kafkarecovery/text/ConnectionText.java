@@ -37,13 +37,13 @@ public final class ConnectionText {
     return String.join(", ", parts);
   }
 
-  private static String verb(Result result, boolean one) {
+  private static String verb(Result result, boolean single) {
     return switch (result) {
-      case REFUSED -> (one ? "refuses" : "refuse") + " connections";
+      case REFUSED -> (single ? "refuses" : "refuse") + " connections";
       case NO_CONNECTION -> "cannot be reached";
-      case NO_RESPONSE -> (one ? "does" : "do") + " not respond";
-      case LOGIN_REJECTED -> (one ? "rejects" : "reject") + " the login";
-      case FAILED -> (one ? "fails" : "fail") + " with an error";
+      case NO_RESPONSE -> (single ? "does" : "do") + " not respond";
+      case LOGIN_REJECTED -> (single ? "rejects" : "reject") + " the login";
+      case FAILED -> (single ? "fails" : "fail") + " with an error";
     };
   }
 

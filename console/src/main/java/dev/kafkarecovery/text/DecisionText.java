@@ -125,9 +125,9 @@ public final class DecisionText {
   /** What the return of the brokers that were in sync last gains, and what it risks. */
   private static void comesBack(Decision decision, List<String> sentences) {
     String brokers = Words.brokers(decision.brokers());
-    boolean one = decision.brokers().size() == 1;
-    String returns = brokers + (one ? " returns" : " return");
-    String its = one ? "its" : "their";
+    boolean single = decision.brokers().size() == 1;
+    String returns = brokers + (single ? " returns" : " return");
+    String its = single ? "its" : "their";
     risksOfReturn(decision, sentences);
     if (decision.start() == StartAdvice.Need.SAVE) {
       sentences.add(
@@ -141,7 +141,7 @@ public final class DecisionText {
                     .formatted(returns);
             case START ->
                 "If %s %s back with %s data, this partition loses nothing."
-                    .formatted(brokers, one ? "comes" : "come", its);
+                    .formatted(brokers, single ? "comes" : "come", its);
             default ->
                 "This outage loses nothing if %s, but only with %s data intact: an empty or replaced disk truncates the other replicas."
                     .formatted(returns, its);
@@ -215,13 +215,13 @@ public final class DecisionText {
 
   private static void awaited(
       Decision decision, Map<Integer, BrokerRecovery> recovery, List<String> sentences) {
-    boolean one = decision.brokers().size() == 1;
+    boolean single = decision.brokers().size() == 1;
     sentences.add(
         "%s %s last in sync and %s starting%s."
             .formatted(
                 Words.capital(Words.brokers(decision.brokers())),
-                one ? "was" : "were",
-                one ? "is" : "are",
+                single ? "was" : "were",
+                single ? "is" : "are",
                 decision
                     .timeLeft()
                     .asOptional()

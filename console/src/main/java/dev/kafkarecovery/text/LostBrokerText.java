@@ -35,7 +35,7 @@ public final class LostBrokerText {
     List<String> warnings = new ArrayList<>();
     for (int id : new TreeSet<>(lost)) {
       Optional<Broker> broker = snapshot.broker(id);
-      if (broker.filter(one -> one.live() && !one.serving()).isPresent()) {
+      if (broker.filter(known -> known.live() && !known.serving()).isPresent()) {
         warnings.add(
             "WARNING: broker %d is declared lost and does not answer from here, but the metadata still lists it as live."
                 .formatted(id));

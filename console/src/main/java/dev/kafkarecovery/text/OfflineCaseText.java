@@ -13,14 +13,14 @@ public final class OfflineCaseText {
   /** A statement, as the heading of the group. */
   public static String cause(OfflineCase offlineCase) {
     String brokers = Words.capital(Words.brokers(offlineCase.about()));
-    boolean one = offlineCase.about().size() == 1;
-    String are = one ? "is" : "are";
+    boolean single = offlineCase.about().size() == 1;
+    String are = single ? "is" : "are";
     String cause =
         switch (offlineCase.cause()) {
           case IN_SYNC_UP -> "An in-sync replica is up";
           case IN_SYNC_WITH_LESS -> "The in-sync replica may lack records";
-          case LAST_IN_SYNC -> "%s %s last in sync".formatted(brokers, one ? "was" : "were");
-          case NEWER_ON_DISK -> "%s %s newer records".formatted(brokers, one ? "has" : "have");
+          case LAST_IN_SYNC -> "%s %s last in sync".formatted(brokers, single ? "was" : "were");
+          case NEWER_ON_DISK -> "%s %s newer records".formatted(brokers, single ? "has" : "have");
           case LAST_LEADER_RESTARTED -> "The last leader is back, and may lack records";
           case DIVERGED -> "%s and the live replicas have different records".formatted(brokers);
           case SEEN_WITH_MORE -> brokers + " had newer records when last seen";

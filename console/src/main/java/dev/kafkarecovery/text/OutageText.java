@@ -138,7 +138,7 @@ public final class OutageText {
     if (behind > 0) {
       return "behind in " + Words.count(behind, "partition");
     }
-    boolean allCompared = stopped.brokers().stream().allMatch(one -> ranked(one.id()));
+    boolean allCompared = stopped.brokers().stream().allMatch(other -> ranked(other.id()));
     return allCompared ? "no log is behind" : "no disk that was read is newer";
   }
 }

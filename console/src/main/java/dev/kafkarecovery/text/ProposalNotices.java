@@ -70,12 +70,13 @@ public final class ProposalNotices {
 
   private List<Notice> guessedDisks() {
     List<Notice> notices = new ArrayList<>();
-    for (MissingEvidence gap : proposal.snapshot().gaps(MissingEvidence.Kind.GUESSED_LOG_DIRS)) {
+    for (MissingEvidence guessed :
+        proposal.snapshot().gaps(MissingEvidence.Kind.GUESSED_LOG_DIRS)) {
       notices.add(
           new Notice(
               "The disk of broker %s was guessed: if it moved, more is lost"
-                  .formatted(gap.subject()),
-              MissingEvidenceText.sentence(gap),
+                  .formatted(guessed.subject()),
+              MissingEvidenceText.sentence(guessed),
               List.of()));
     }
     return notices;

@@ -177,7 +177,7 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
     nodes.removeIf(other -> unlocked(other).isEmpty());
     nodes.add(node);
     return withLogDirs(
-        nodes, one -> unlocked(one).isEmpty() ? advice.place(one).directories() : unlocked(one));
+        nodes, id -> unlocked(id).isEmpty() ? advice.place(id).directories() : unlocked(id));
   }
 
   /** The options for a command that asks no cluster, and takes locked directories too. */

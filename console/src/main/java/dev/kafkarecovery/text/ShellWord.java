@@ -42,11 +42,12 @@ public final class ShellWord {
     }
     // Not $'...', which the sh of Debian and Ubuntu lacks.
     StringBuilder format = new StringBuilder();
-    for (byte one :
+    for (byte octet :
         marked.getBytes(
             charset.newEncoder().canEncode(marked) ? charset : StandardCharsets.UTF_8)) {
-      boolean literal = one > 0 && (Character.isLetterOrDigit(one) || "_./-".indexOf(one) >= 0);
-      format.append(literal ? Character.toString(one) : "\\%03o".formatted(one & 0xff));
+      boolean literal =
+          octet > 0 && (Character.isLetterOrDigit(octet) || "_./-".indexOf(octet) >= 0);
+      format.append(literal ? Character.toString(octet) : "\\%03o".formatted(octet & 0xff));
     }
     return "\"$(printf '" + format + "')\"";
   }

@@ -68,12 +68,12 @@ public final class VerdictText {
 
   /** One line for all brokers of which nothing is known. */
   static String notCompared(List<Integer> brokers) {
-    boolean one = brokers.size() == 1;
+    boolean single = brokers.size() == 1;
     return "It is unknown whether %s %s safe to start: %s not compared with the cluster. %s"
         .formatted(
             Words.brokers(brokers),
             Words.are(brokers.size()),
-            one ? "its disk was" : "their disks were",
+            single ? "its disk was" : "their disks were",
             StartRiskText.SUPPLY_DISK);
   }
 

@@ -87,7 +87,7 @@ final class IncidentReportTest {
         losing30(2));
     HeadlessConsole console = rig.console();
     rig.cluster.put(partition("t", 0).alive(3, "0:96").alive(1, "0:100").isr(3).leader(3));
-    console.look();
+    console.refresh();
     console.press("escape");
     rig.cluster.lead(new TopicPartition("t", 1), OptionalInt.of(3));
     rig.recover();
@@ -134,7 +134,7 @@ final class IncidentReportTest {
     HeadlessConsole console = rig.console();
     console.press("b");
     rig.cluster.put(partition("t", 0).onDisk(3, "0:100").alive(1, "0:100").isr(3), losing30(1));
-    console.look();
+    console.refresh();
 
     assertThat(console.press()).doesNotContain("have all records", "30 records");
     assertThat(console.press("escape")).contains("have all records", "30 records");

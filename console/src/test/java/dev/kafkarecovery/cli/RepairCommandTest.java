@@ -215,7 +215,7 @@ final class RepairCommandTest {
     HeadlessConsole screen = rig.console();
     rig.cluster.put(partition("__consumer_offsets", 0).onDisk(3, "0:9").alive(2, "0:9").isr(3));
     assertThat(rig.recover().status()).isZero();
-    screen.look();
+    screen.refresh();
     assertThat(repair("check").out())
         .contains("past the truncation offset")
         .doesNotContain("rolled back");

@@ -120,7 +120,7 @@ final class ResumeTest {
     HeadlessConsole console = rig.console("--salvage-dir", "none");
     console.press("i", "^u", planFile(), "enter");
     rig.cluster.freeze(2);
-    console.look();
+    console.refresh();
     console.press("c", "elect 1", "enter");
     assertThat(rig.cluster.elections()).containsExactly(Set.of(new TopicPartition("orders", 1)));
   }
@@ -131,7 +131,7 @@ final class ResumeTest {
     assertThat(console.press("ac")).doesNotContain("(was");
     console.press("escape", "escape");
     rig.cluster.freeze(2);
-    console.look();
+    console.refresh();
     assertThat(console.press("/", "orders-0", "enter", "end", " c"))
         .containsPattern("orders-0 +1 \\(was 2\\) +80 records");
   }
@@ -224,7 +224,7 @@ final class ResumeTest {
             .leader(3),
         partition("orders", 1).alive(1, "0:70").alive(3, "0:70").isr(3).leader(3));
     if (watched) {
-      console.look();
+      console.refresh();
     } else {
       rig.tools.run(RepairCommand::new, "check");
     }

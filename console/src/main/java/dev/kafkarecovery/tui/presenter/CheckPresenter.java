@@ -125,7 +125,7 @@ public final class CheckPresenter {
   private synchronized Duration run() throws InterruptedException {
     long begun = Ticker.SYSTEM.nanoTime();
     try {
-      Checked checked = worded(console.incident().collector().check(Collector.Scope.CONFIRMED));
+      Checked checked = worded(console.state().collector().check(Collector.Scope.CONFIRMED));
       console
           .jobs()
           .post(
@@ -135,13 +135,13 @@ public final class CheckPresenter {
                 }
                 last = Optional.of(checked);
                 trouble = Optional.empty();
-                console.incident().evidenceChanged();
+                console.state().evidenceChanged();
                 listeners.forEach(Runnable::run);
               });
     } catch (RuntimeException e) {
       DebugLog.failure("a check", e);
       console.jobs().post(() -> trouble = Optional.of(RunText.cause(e)));
-      console.jobs().post(console.incident()::evidenceChanged);
+      console.jobs().post(console.state()::evidenceChanged);
     }
     return Ticker.SYSTEM.since(begun);
   }
@@ -187,14 +187,14 @@ public final class CheckPresenter {
   /** The account of the records on one line; empty if there is nothing to count. */
   public String sum(RecordsAtRisk offline) {
     boolean firstCheckRuns = last.isEmpty() && checking;
-    if (!firstCheckRuns && result().isEmpty() && console.incident().decisions().isEmpty()) {
+    if (!firstCheckRuns && result().isEmpty() && console.state().decisions().isEmpty()) {
       return "";
     }
     // Records that have just left the table are in no term until the next check.
     if (console.connection().live().isPresent()
         && last.filter(
                 checked ->
-                    checked.count(ReplicaCheck.OFFLINE) <= console.incident().decisions().size())
+                    checked.count(ReplicaCheck.OFFLINE) <= console.state().decisions().size())
             .isEmpty()) {
       return "counting ...";
     }

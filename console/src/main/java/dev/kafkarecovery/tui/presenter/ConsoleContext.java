@@ -8,13 +8,13 @@ import dev.kafkarecovery.tui.widget.Jobs;
 
 /** What every presenter works with. */
 public record ConsoleContext(
-    App app, Jobs jobs, ConsoleState incident, Connection connection, KafkaTools kafkaTools) {
+    App app, Jobs jobs, ConsoleState state, Connection connection, KafkaTools kafkaTools) {
   RecoveryContext context() {
     return connection.context();
   }
 
   /** Adds to the events, with the time. */
   void event(String sentence) {
-    incident.event(Words.moment(app.clock().instant()) + "  " + sentence);
+    state.event(Words.moment(app.clock().instant()) + "  " + sentence);
   }
 }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Asks for log directories of stopped brokers, and reads them from then on. */
-public record DiskPrompt(ConsoleContext console, BrokerDisks disks, ResumePresenter memory) {
+public record DiskPrompt(ConsoleContext console, BrokerDisks disks, ResumePresenter resume) {
   private static final String HINT =
       "Its log directories, mounted here or as ID=DIR behind its shell, separated by commas: those with meta.properties. They are never modified. Records that exist only on this disk can then be counted and salvaged.";
 
@@ -30,7 +30,7 @@ public record DiskPrompt(ConsoleContext console, BrokerDisks disks, ResumePresen
   }
 
   private Optional<String> unavailable() {
-    if (console.incident().snapshot().isEmpty()) {
+    if (console.state().snapshot().isEmpty()) {
       return Optional.of(
           "No broker has answered yet. To read a disk now, start with --log-dirs ID=DIR, or press p for a shell.");
     }
@@ -52,7 +52,7 @@ public record DiskPrompt(ConsoleContext console, BrokerDisks disks, ResumePresen
                   if (typed.isEmpty()) {
                     return Optional.of("Type a directory, or press esc.");
                   }
-                  String clusterId = console.incident().snapshot().orElseThrow().clusterId();
+                  String clusterId = console.state().snapshot().orElseThrow().clusterId();
                   console.jobs().start(() -> add(typed, clusterId), this::added);
                   return Optional.empty();
                 }));
@@ -83,7 +83,7 @@ public record DiskPrompt(ConsoleContext console, BrokerDisks disks, ResumePresen
   }
 
   private void added(Added added) {
-    memory.record();
+    resume.record();
     if (!added.counted().isEmpty()) {
       console.app().say("Now counted: %s.".formatted(String.join(", ", added.counted())));
     }

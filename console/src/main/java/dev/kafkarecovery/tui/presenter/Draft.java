@@ -34,13 +34,13 @@ record Draft(ElectionProposal proposal, Optional<LeaderOperation> operation) {
   }
 
   static Draft elections(ConsoleContext console, RecoveryPlan plan) {
-    return elections(console, plan, console.incident().decisions());
+    return elections(console, plan, console.state().decisions());
   }
 
   /** The same where the decisions about the plan's partitions are at hand. */
   static Draft elections(
       ConsoleContext console, RecoveryPlan plan, Collection<Decision> decisions) {
-    ClusterSnapshot snapshot = console.incident().snapshot().orElseThrow();
+    ClusterSnapshot snapshot = console.state().snapshot().orElseThrow();
     Optional<RecoveryContext> live = console.connection().live();
     OptionalLong noLimit = OptionalLong.empty();
     if (live.isPresent()) {
@@ -54,9 +54,9 @@ record Draft(ElectionProposal proposal, Optional<LeaderOperation> operation) {
   }
 
   static Draft emptyReplicas(ConsoleContext console, List<Decision> decisions) {
-    ClusterSnapshot snapshot = console.incident().snapshot().orElseThrow();
-    Set<Integer> lost = Set.copyOf(console.incident().lostBrokers());
-    Map<TopicPartition, String> notes = console.incident().choices().notes();
+    ClusterSnapshot snapshot = console.state().snapshot().orElseThrow();
+    Set<Integer> lost = Set.copyOf(console.state().lostBrokers());
+    Map<TopicPartition, String> notes = console.state().choices().notes();
     Optional<RecoveryContext> live = console.connection().live();
     if (live.isPresent()) {
       return of(EmptyReplicasOperation.propose(live.get(), snapshot, decisions, lost, notes));

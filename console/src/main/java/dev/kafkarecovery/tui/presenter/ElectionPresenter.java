@@ -42,7 +42,7 @@ import java.util.stream.Stream;
 public final class ElectionPresenter {
   private final ConsoleContext console;
   private final App app;
-  private final ConsoleState incident;
+  private final ConsoleState state;
   private final Operations operations;
   private final ReportKeeper reports;
   private final FilePrompts files;
@@ -60,7 +60,7 @@ public final class ElectionPresenter {
       ConsoleContext console, Operations operations, ReportKeeper reports, FilePrompts files) {
     this.console = console;
     app = console.app();
-    incident = console.incident();
+    state = console.state();
     this.operations = operations;
     this.reports = reports;
     this.files = files;
@@ -68,8 +68,8 @@ public final class ElectionPresenter {
 
   /** Opens the review of these partitions' elections. */
   public void review(Collection<TopicPartition> partitions) {
-    List<Decision> idle = incident.idle(partitions);
-    Draft draft = incident.choices().review(Draft.elections(console, incident.planFor(idle), idle));
+    List<Decision> idle = state.idle(partitions);
+    Draft draft = state.choices().review(Draft.elections(console, state.planFor(idle), idle));
     Set<TopicPartition> planned = draft.proposal().partitions();
     List<TopicPartition> without =
         planned.size() == partitions.size()
@@ -79,7 +79,7 @@ public final class ElectionPresenter {
     if (!without.isEmpty()) {
       notices.add(RunText.withoutCandidate(without));
     }
-    PlanFileText.betterKnown(incident.choices().betterKnown(draft.proposal().plan().elections()))
+    PlanFileText.betterKnown(state.choices().betterKnown(draft.proposal().plan().elections()))
         .ifPresent(notice -> notices.add(0, notice));
     if (console
             .connection()
@@ -95,7 +95,7 @@ public final class ElectionPresenter {
 
   /** Opens the review of empty replicas for those of these partitions that have lost all. */
   public void reviewEmptyReplicas(Collection<TopicPartition> partitions) {
-    review(Draft.emptyReplicas(console, incident.idle(partitions)), List.of());
+    review(Draft.emptyReplicas(console, state.idle(partitions)), List.of());
   }
 
   private void review(Draft draft, List<Notice> notices) {
@@ -108,11 +108,11 @@ public final class ElectionPresenter {
                 RunText.NOTHING_TO_SEND,
                 console
                     .kafkaTools()
-                    .complete(new ProposalText(proposal, incident.advice()).rejected())));
+                    .complete(new ProposalText(proposal, state.advice()).rejected())));
       }
       return;
     }
-    Advice advice = incident.advice();
+    Advice advice = state.advice();
     ElectionPage page =
         new ElectionPage(
             app,
@@ -171,7 +171,7 @@ public final class ElectionPresenter {
                       .toList()));
     }
     List<TopicPartition> offsets =
-        electable(proposal.offsetsFirst().stream().flatMap(id -> incident.decision(id).stream()));
+        electable(proposal.offsetsFirst().stream().flatMap(id -> state.decision(id).stream()));
     if (!offsets.isEmpty()) {
       options.add(
           instead(
@@ -199,16 +199,15 @@ public final class ElectionPresenter {
   }
 
   private List<TopicPartition> electable(Stream<Decision> decisions) {
-    return decisions.filter(incident::electable).map(Decision::id).toList();
+    return decisions.filter(state::electable).map(Decision::id).toList();
   }
 
   private void apply(LeaderOperation operation) {
 
     if (operation.proposal().newReplicas().isEmpty()) {
-      var unused =
-          incident.choices().agree(operation.proposal().plan(), LeaderChoice.Source.APPROVAL);
+      var unused = state.choices().agree(operation.proposal().plan(), LeaderChoice.Source.APPROVAL);
     }
-    incident.electing(operation.proposal().plan());
+    state.electing(operation.proposal().plan());
     Attempt attempt = new Attempt(operation);
     last = Optional.of(attempt);
     running.add(attempt);
@@ -267,7 +266,7 @@ public final class ElectionPresenter {
 
     Attempt(LeaderOperation operation) {
       this.operation = operation;
-      title = new ProposalText(operation.proposal(), incident.advice()).action();
+      title = new ProposalText(operation.proposal(), state.advice()).action();
       run = operations.start(key, operation, this);
     }
 
@@ -281,7 +280,7 @@ public final class ElectionPresenter {
           outcomes.merge(result.code().outcome(), 1, Integer::sum);
         }
         elected += result.code() == ResultCode.ELECTED ? 1 : 0;
-        incident.result(result, operation.proposal());
+        state.result(result, operation.proposal());
         if (result.code().outcome().success()) {
           failed.remove(result.id());
         } else {
@@ -315,7 +314,7 @@ public final class ElectionPresenter {
 
     @Override
     public void ended(Run.Ending ending) {
-      incident.ended(
+      state.ended(
           operation.proposal().partitions().stream().filter(id -> !settled.contains(id)).toList());
       running.remove(this);
       List<String> details =
@@ -332,7 +331,7 @@ public final class ElectionPresenter {
     }
 
     StepRow row() {
-      String state =
+      String status =
           run.ending().isPresent()
               ? RunText.outcomes(outcomes) + "; checking ..."
               : RunText.step(step);
@@ -340,7 +339,7 @@ public final class ElectionPresenter {
           key,
           StepRow.State.RUNNING,
           title,
-          state,
+          status,
           List.of("So far: " + RunText.outcomes(outcomes) + "."));
     }
   }

@@ -40,7 +40,7 @@ public final class FilePrompts {
 
   private final ConsoleContext console;
   private final App app;
-  private final ConsoleState incident;
+  private final ConsoleState state;
   private final Path snapshotFolder;
   private boolean withReview;
   private int scope;
@@ -48,7 +48,7 @@ public final class FilePrompts {
   public FilePrompts(ConsoleContext console, Path snapshotFolder) {
     this.console = console;
     app = console.app();
-    incident = console.incident();
+    state = console.state();
     this.snapshotFolder = snapshotFolder;
   }
 
@@ -62,16 +62,16 @@ public final class FilePrompts {
   public void exportPlan(Collection<TopicPartition> selected) {
     Set<TopicPartition> wanted = new HashSet<>(selected);
     List<TopicPartition> advised = new ArrayList<>();
-    for (Decision decision : incident.decisions()) {
+    for (Decision decision : state.decisions()) {
       if (OfflineCase.of(decision).allowsElection()
           || wanted.contains(decision.id())
-          || incident.override(decision).isPresent()) {
+          || state.override(decision).isPresent()) {
         advised.add(decision.id());
       }
     }
-    RecoveryPlan all = incident.plan(incident.decisions().stream().map(Decision::id).toList());
-    RecoveryPlan first = incident.plan(advised);
-    RecoveryPlan part = incident.plan(selected);
+    RecoveryPlan all = state.plan(state.decisions().stream().map(Decision::id).toList());
+    RecoveryPlan first = state.plan(advised);
+    RecoveryPlan part = state.plan(selected);
     List<Offer> offers = new ArrayList<>();
     if (first.elections().size() < all.elections().size()) {
       offers.add(new Offer(PlanFileText.Scope.ADVISED, first));
@@ -93,8 +93,8 @@ public final class FilePrompts {
       return;
     }
     scope = 0;
-    List<Decision> decisions = List.copyOf(incident.decisions());
-    Instant seenAt = incident.snapshot().orElseThrow().takenAt();
+    List<Decision> decisions = List.copyOf(state.decisions());
+    Instant seenAt = state.snapshot().orElseThrow().takenAt();
 
     List<Binding> options =
         new ArrayList<>(
@@ -140,14 +140,14 @@ public final class FilePrompts {
               if (withReview) {
                 writeReview(plan, file, review);
               }
-              var unused = incident.choices().agree(plan, LeaderChoice.Source.PLAN);
+              var unused = state.choices().agree(plan, LeaderChoice.Source.PLAN);
               return written(file);
             }));
   }
 
   private void writeReview(RecoveryPlan plan, Path planFile, Path file) {
     Draft draft = Draft.elections(console, plan);
-    Advice advice = incident.advice();
+    Advice advice = state.advice();
     String cluster = console.connection().name();
     console
         .jobs()
@@ -186,10 +186,8 @@ public final class FilePrompts {
           SnapshotFile.write(
               file,
               new SnapshotFile.Saved(
-                  incident.snapshot().orElseThrow(),
-                  incident.recovery(),
-                  incident.advice().unsaved()),
-              incident.advice().nodes(),
+                  state.snapshot().orElseThrow(), state.recovery(), state.advice().unsaved()),
+              state.advice().nodes(),
               /* overwrite= */ false);
           return written(file);
         });
@@ -208,16 +206,16 @@ public final class FilePrompts {
       throw new FileException(file + " is not a regular file.");
     }
     RecoveryPlan plan = PlanFile.read(file);
-    String here = incident.snapshot().orElseThrow().clusterId();
+    String here = state.snapshot().orElseThrow().clusterId();
     if (plan.clusterId().filter(id -> !id.equals(here)).isPresent()) {
       throw new FileException("The plan is for another cluster.");
     }
     plan.declaredLost().stream()
-        .filter(broker -> !incident.lostBrokers().contains(broker))
-        .forEach(incident.choices()::toggleLost);
+        .filter(broker -> !state.lostBrokers().contains(broker))
+        .forEach(state.choices()::toggleLost);
     console.connection().live().ifPresent(context -> context.log().lastSeen().learn(plan));
-    List<TopicPartition> overruled = incident.choices().overruledBy(plan);
-    List<TopicPartition> taken = incident.choices().agree(plan, LeaderChoice.Source.PLAN);
+    List<TopicPartition> overruled = state.choices().overruledBy(plan);
+    List<TopicPartition> taken = state.choices().agree(plan, LeaderChoice.Source.PLAN);
     select.accept(taken);
     List<Notice> stale = new ArrayList<>(PlanFileText.overruled(overruled).stream().toList());
     List<ElectionResult> changed = new ArrayList<>();

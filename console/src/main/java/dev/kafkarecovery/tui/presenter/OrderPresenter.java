@@ -39,7 +39,7 @@ public final class OrderPresenter {
     // An election from here puts back the orders that it has changed.
     if (!operations.running(LeaderOperation.class)) {
       byJournal.putAll(
-          console.incident().advice().changedOrders().stream()
+          console.state().advice().changedOrders().stream()
               .collect(Collectors.groupingBy(UnfinishedRun::journal)));
     }
     List<StepRow> rows = new ArrayList<>();
@@ -91,7 +91,7 @@ public final class OrderPresenter {
     Review review =
         OrderText.review(preview, journal)
             .on(console.connection().name())
-            .warning(console.incident().warnings(advice -> advice.before(Stage.ASSIGNMENTS)));
+            .warning(console.state().warnings(advice -> advice.before(Stage.ASSIGNMENTS)));
     return operations.consent(
         review, operation, () -> blocker, List.of(), () -> apply(journal, operation));
   }

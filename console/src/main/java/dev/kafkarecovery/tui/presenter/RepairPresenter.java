@@ -221,13 +221,13 @@ public final class RepairPresenter {
     if (next == null || proposing.isPresent() || operations.stopped()) {
       return;
     }
-    if (!next.stands().test(console.incident().advice())) {
+    if (!next.stands().test(console.state().advice())) {
       waiting = Optional.empty();
       notSent(
           "The brokers have changed since the move was confirmed, so the rest of it is not sent.");
       return;
     }
-    if (!next.due().test(console.incident().advice())) {
+    if (!next.due().test(console.state().advice())) {
       return;
     }
     proposing = waiting;
@@ -245,9 +245,9 @@ public final class RepairPresenter {
 
   private void proposed(FollowUp next, RepairReview review) {
     proposing = Optional.empty();
-    console.incident().evidenceChanged();
+    console.state().evidenceChanged();
     Repair repair = review.repair();
-    Advice advice = console.incident().advice();
+    Advice advice = console.state().advice();
     if (operations.stopped() || !next.stands().test(advice) || !next.due().test(advice)) {
       followUp(next);
     } else if (repair.planned() > 0

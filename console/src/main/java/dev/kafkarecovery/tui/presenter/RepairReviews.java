@@ -65,7 +65,7 @@ record RepairReviews(
       open(kind, request, "");
       return;
     }
-    ConsoleState incident = console.incident();
+    ConsoleState state = console.state();
     // A live broker cannot be declared lost. The review names its failed log directory instead.
     Set<Integer> failedDisks = checks.findings().orElseThrow().offline().failedDirs().keySet();
     List<Integer> down = move.lost().stream().filter(id -> !failedDisks.contains(id)).toList();
@@ -75,7 +75,7 @@ record RepairReviews(
                 kind,
                 whole(move)
                     .withLost(
-                        Stream.concat(incident.lostBrokers().stream(), failedDisks.stream())
+                        Stream.concat(state.lostBrokers().stream(), failedDisks.stream())
                             .collect(Collectors.toSet())),
                 "");
     if (operations.running(MoveRepair.class)) {
@@ -86,7 +86,7 @@ record RepairReviews(
                   + (checks.notWritable() > 0
                       ? ": wait, or press m to lower min ISR meanwhile."
                       : ": wait for the result."));
-    } else if (down.isEmpty() || !Collections.disjoint(down, incident.lostBrokers())) {
+    } else if (down.isEmpty() || !Collections.disjoint(down, state.lostBrokers())) {
       review.run();
     } else {
       console
@@ -97,7 +97,7 @@ record RepairReviews(
                   "Only replicas of lost brokers are moved. Declare %s lost, and review the move? If some may come back, answer no and choose with b."
                       .formatted(Words.brokers(down)),
                   () -> {
-                    down.forEach(incident.choices()::toggleLost);
+                    down.forEach(state.choices()::toggleLost);
                     review.run();
                   }));
     }
@@ -117,7 +117,7 @@ record RepairReviews(
   /** Checks the cluster first. Blocks. */
   Repair propose(FindingKind<?> kind, RepairRequest request, String only)
       throws InterruptedException {
-    Collector collector = console.incident().collector();
+    Collector collector = console.state().collector();
     Findings found = request.narrowed(collector.check(Collector.Scope.of(request)), kind, only);
     return collector.propose(found, request, disks.listing().partitions());
   }
@@ -163,7 +163,7 @@ record RepairReviews(
         repair.planned() == 0 ? Optional.of("Nothing can be changed now.") : Optional.empty();
     return () ->
         operations.consent(
-            shown.warning(console.incident().warnings(earlier)),
+            shown.warning(console.state().warnings(earlier)),
             repair,
             () ->
                 operations.running(repair.getClass())

@@ -89,7 +89,7 @@ public final class ReportKeeper {
   public void unanswered(Instant since, boolean refused) {
     silentSince = Optional.of(since);
     this.refused |= refused;
-    for (BrokerRecovery broker : console.incident().recovery().values()) {
+    for (BrokerRecovery broker : console.state().recovery().values()) {
       if (broker.comingBack()) {
         seenStarting.add(broker.broker());
       }
@@ -141,7 +141,7 @@ public final class ReportKeeper {
                 try {
                   context.recordOutages(outages, returned, snapshot.takenAt());
                 } catch (FileException e) {
-                  console.jobs().post(() -> console.incident().event(ReportText.notRecorded(e)));
+                  console.jobs().post(() -> console.state().event(ReportText.notRecorded(e)));
                 }
                 console.jobs().post(afterwards);
                 if (returned.isEmpty() || context.readOnly().isPresent()) {

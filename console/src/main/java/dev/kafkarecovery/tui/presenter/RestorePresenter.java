@@ -156,7 +156,7 @@ public final class RestorePresenter {
   private void review(RestoreOptions options, Set<String> leftOut) {
     RecoveryContext context = console.context();
     List<String> warnings =
-        new ArrayList<>(console.incident().warnings(advice -> advice.before(Stage.RESTORE)));
+        new ArrayList<>(console.state().warnings(advice -> advice.before(Stage.RESTORE)));
     checks.findings().flatMap(FindingText::unreadGroups).ifPresent(warnings::add);
     if (uncollected.getAsBoolean()) {
       warnings.add(

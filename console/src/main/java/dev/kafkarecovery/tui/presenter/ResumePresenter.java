@@ -61,7 +61,7 @@ public final class ResumePresenter {
   public ResumePresenter(ConsoleContext console, BrokerDisks disks) {
     this.console = console;
     this.disks = disks;
-    console.incident().choices().recordWith(this::record);
+    console.state().choices().recordWith(this::record);
   }
 
   /** Reads the journals, and opens the disks that they name. Blocks. */
@@ -100,12 +100,12 @@ public final class ResumePresenter {
 
   /** Takes over what was read, once the incident has its first snapshot. */
   public void resume(Resumed resumed) {
-    ConsoleState incident = console.incident();
+    ConsoleState state = console.state();
     connected = true;
     resumed.earlier().disks().forEach(disk -> recordedDisks.add(disk.directory()));
 
-    incident.choices().resume(resumed.earlier());
-    incident.resume(resumed.earlier().outages(), resumed.led());
+    state.choices().resume(resumed.earlier());
+    state.resume(resumed.earlier().outages(), resumed.led());
     Optional<String> taken = JournalText.resumed(resumed.earlier(), resumed.disks());
     resumedFrom = resumed.earlier().since();
     List<String> sentences = Stream.concat(taken.stream(), resumed.problems().stream()).toList();
@@ -127,7 +127,7 @@ public final class ResumePresenter {
 
   /** Takes in a look at the cluster. */
   public void see(ClusterSnapshot snapshot) {
-    for (int broker : console.incident().choices().endDeclarations(snapshot)) {
+    for (int broker : console.state().choices().endDeclarations(snapshot)) {
       console.event(JournalText.servesAgain(broker));
       console.app().say(JournalText.servesAgain(broker));
     }
@@ -139,7 +139,7 @@ public final class ResumePresenter {
     if (!connected) {
       return;
     }
-    Choices choices = console.incident().choices();
+    Choices choices = console.state().choices();
     List<IncidentEvent> decisions = new ArrayList<>(choices.takeDeclarations());
     disks
         .directories()

@@ -86,13 +86,13 @@ public final class SavePresenter {
     stopped.keySet().removeIf(id -> snapshot.broker(id).filter(Broker::live).isPresent());
     // Elections come first, and save what they truncate.
     boolean early =
-        !console.incident().decisions().isEmpty()
-            && console.incident().advice().nodesTo(Action.SAVE).isEmpty()
+        !console.state().decisions().isEmpty()
+            && console.state().advice().nodesTo(Action.SAVE).isEmpty()
             && checks.findings().filter(found -> found.history().anyElection()).isEmpty();
     if (stopped.isEmpty() || early || operations.running(LeaderOperation.class)) {
       basis = Optional.empty();
     } else {
-      Set<Integer> lost = Set.copyOf(console.incident().lostBrokers());
+      Set<Integer> lost = Set.copyOf(console.state().lostBrokers());
       basis = Optional.of(new Basis(stopped, snapshot.partitions().size(), lost));
     }
     // A move saves the disks too.
@@ -128,11 +128,11 @@ public final class SavePresenter {
         .jobs()
         .start(
             () -> compare(comparison, wanted),
-            one -> {
+            result -> {
               comparing = false;
-              compared = Optional.of(one);
+              compared = Optional.of(result);
               trouble = List.of();
-              if (one.proposal().unsaved().isEmpty() && one.proposal().whole()) {
+              if (result.proposal().unsaved().isEmpty() && result.proposal().whole()) {
                 operations.resolved(KEY);
               }
             },
@@ -164,9 +164,9 @@ public final class SavePresenter {
 
   /** What a broker's row says about its disk. */
   public Optional<String> note(int broker) {
-    boolean lost = console.incident().lostBrokers().contains(broker);
+    boolean lost = console.state().lostBrokers().contains(broker);
     StartAdvice.Need need =
-        console.incident().verdict(broker).map(StartAdvice::step).orElse(StartAdvice.Need.CHECK);
+        console.state().verdict(broker).map(StartAdvice::step).orElse(StartAdvice.Need.CHECK);
     return current()
         .map(comparison -> comparison.notes().get(broker))
         .map(note -> SaveText.note(note.volume(), note.saved(), lost, need));
@@ -220,8 +220,8 @@ public final class SavePresenter {
             comparison ->
                 !comparison.proposal().whole()
                     || !Collections.disjoint(
-                        comparison.notes().keySet(), console.incident().lostBrokers())
-                    || !console.incident().decisions().isEmpty())
+                        comparison.notes().keySet(), console.state().lostBrokers())
+                    || !console.state().decisions().isEmpty())
         .map(Compared::verdicts)
         .orElse(List.of());
   }

@@ -77,15 +77,15 @@ final class SegmentPresenter {
     // The logs that can be read need not show what an unread one has uploaded.
     TopicPartition metadata = new TopicPartition(RemoteMetadata.TOPIC, 0);
     boolean tiered =
-        console.incident().decision(metadata).isPresent()
+        console.state().decision(metadata).isPresent()
             || console
-                .incident()
+                .state()
                 .advice()
                 .findings()
                 .flatMap(found -> found.health().partition(metadata))
                 .isPresent();
     Set<TopicPartition> offline = new HashSet<>();
-    for (Decision decision : console.incident().decisions()) {
+    for (Decision decision : console.state().decisions()) {
       if (decision.risksRemote()
           || (tiered
               && decision.leader().isPresent()
@@ -139,8 +139,8 @@ final class SegmentPresenter {
     if (context.readOnly().isEmpty()) {
       survey.record(context.log(), dismiss);
       if (dismiss) {
-        var unused = console.incident().collector().readJournals(failure -> {});
-        console.jobs().post(console.incident()::evidenceChanged);
+        var unused = console.state().collector().readJournals(failure -> {});
+        console.jobs().post(console.state()::evidenceChanged);
       }
     }
     return new Compared(
@@ -192,7 +192,7 @@ final class SegmentPresenter {
   }
 
   private boolean advised() {
-    return console.incident().advice().steps().stream()
+    return console.state().advice().steps().stream()
         .anyMatch(step -> step.action() == Action.COPY_SEGMENTS);
   }
 

@@ -126,13 +126,13 @@ public final class ElectionPage implements Page {
    * shows it. It is used again once the consumer groups and transactions are known.
    */
   public Runnable worded(ElectionProposal latest) {
-    ProposalText said = words.apply(latest);
-    List<Item> listed = items(said);
-    List<String> whole = said.decision();
+    ProposalText wording = words.apply(latest);
+    List<Item> listed = items(wording);
+    List<String> whole = wording.decision();
     return () -> {
       decision = whole;
       proposal = latest;
-      text = said;
+      text = wording;
       items = listed;
       hasWarnings = true;
     };
@@ -143,8 +143,8 @@ public final class ElectionPage implements Page {
     return hasWarnings ? Optional.empty() : Optional.of("Looking for warnings…");
   }
 
-  private List<Item> items(ProposalText said) {
-    ProposalNotices notices = said.notices();
+  private List<Item> items(ProposalText wording) {
+    ProposalNotices notices = wording.notices();
     List<Item> all = new ArrayList<>();
     leading.forEach(notice -> all.add(new Item("▲", Role.WAITING, notice)));
     notices.warningNotices().forEach(notice -> all.add(new Item("▲", Role.WAITING, notice)));

@@ -39,7 +39,7 @@ final class BrokersPane {
   private static final String WHY = "f shows why";
   private static final String NEEDS_SOURCE = "(progress needs a source: p)";
 
-  private final ConsoleState incident;
+  private final ConsoleState state;
   private final Predicate<Broker> needsSource;
   private final IntFunction<Optional<String>> diskNote;
   private final ClusterSnapshot snapshot;
@@ -47,20 +47,18 @@ final class BrokersPane {
   private final List<BrokerRow> absent = new ArrayList<>();
 
   BrokersPane(
-      ConsoleState incident,
+      ConsoleState state,
       ClusterSnapshot snapshot,
       Predicate<Broker> needsSource,
       IntFunction<Optional<String>> diskNote) {
     this.diskNote = diskNote;
     this.needsSource = needsSource;
-    this.incident = incident;
+    this.state = state;
     this.snapshot = snapshot;
     for (Broker broker : snapshot.brokers()) {
       if (!broker.serving() || silent(broker)) {
         int id = broker.id();
-        absent.add(
-            new BrokerRow(
-                broker, incident.recovery(id), incident.benefit(id), incident.verdict(id)));
+        absent.add(new BrokerRow(broker, state.recovery(id), state.benefit(id), state.verdict(id)));
       }
     }
     absent.sort(
@@ -86,9 +84,9 @@ final class BrokersPane {
   private boolean silent(Broker broker) {
     return snapshot.gaps().stream()
         .anyMatch(
-            gap ->
-                gap.kind() == MissingEvidence.Kind.BROKER_LOGS
-                    && gap.subject().equals("" + broker.id()));
+            missing ->
+                missing.kind() == MissingEvidence.Kind.BROKER_LOGS
+                    && missing.subject().equals("" + broker.id()));
   }
 
   /** Rows that it needs, frame included; 0 if all brokers serve. */
@@ -101,7 +99,7 @@ final class BrokersPane {
   }
 
   private String hint(int broker) {
-    boolean fix = incident.verdict(broker).flatMap(StartAdvice::remedy).isPresent();
+    boolean fix = state.verdict(broker).flatMap(StartAdvice::remedy).isPresent();
     return (focused ? "enter" : "f") + (fix ? " shows the fix" : " shows advice");
   }
 
@@ -133,11 +131,11 @@ final class BrokersPane {
   /** Why progress is missing. A narrow row has no room for it. */
   private Optional<String> footnote(int width) {
     List<BrokerRow> awaited =
-        absent.stream().filter(row -> !incident.lostBrokers().contains(row.id())).toList();
+        absent.stream().filter(row -> !state.lostBrokers().contains(row.id())).toList();
     String more = " (d: details)";
     Optional<MissingEvidence> automatic =
         snapshot.gaps().stream()
-            .filter(gap -> gap.kind() == MissingEvidence.Kind.UNCLEAN_ELECTION)
+            .filter(missing -> missing.kind() == MissingEvidence.Kind.UNCLEAN_ELECTION)
             .findFirst();
     if (automatic.isPresent()) {
       return Optional.of(
@@ -218,13 +216,13 @@ final class BrokersPane {
 
   private void draw(Canvas canvas, int y, BrokerRow row) {
     Broker broker = row.broker();
-    boolean lost = incident.lostBrokers().contains(broker.id());
+    boolean lost = state.lostBrokers().contains(broker.id());
     boolean coming = row.progress().isPresent();
-    String state =
+    String status =
         lost && !coming ? "declared lost" : broker.serving() ? "not responding" : row.state();
     Role role = coming ? Role.WAITING : Role.OFFLINE;
     canvas.put(0, y, Text.left("" + broker.id(), ID_WIDTH), Role.STRONG);
-    int x = canvas.put(ID_WIDTH, y, Text.left(state, STATE_WIDTH), role);
+    int x = canvas.put(ID_WIDTH, y, Text.left(status, STATE_WIDTH), role);
     String benefit = row.benefit(coming);
     if (warns(row)) {
       canvas.putRight(canvas.width(), y, benefit, Role.LOSS);
@@ -250,7 +248,7 @@ final class BrokersPane {
       return;
     }
     Optional<String> disk = diskNote.apply(broker.id());
-    if (disk.isPresent() && !coming && (lost || incident.decisions().isEmpty())) {
+    if (disk.isPresent() && !coming && (lost || state.decisions().isEmpty())) {
       canvas.putRight(canvas.width(), y, disk.get(), Role.TEXT);
       return;
     }

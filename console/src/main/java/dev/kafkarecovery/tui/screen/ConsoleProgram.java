@@ -186,8 +186,10 @@ public final class ConsoleProgram {
       session.progress().seeNoCluster();
     }
     if (setup.snapshot().isPresent()) {
-      session.incident().collector().take(setup.snapshot().get());
-      see(new Watcher.Refresh(setup.snapshot().get().cluster(), Map.of()), display);
+      session.state().collector().take(setup.snapshot().get());
+      see(
+          new Watcher.Refresh(setup.snapshot().get().cluster(), Map.of(), Optional.empty()),
+          display);
     }
     if (setup.cluster().isPresent()) {
       background.execute(
@@ -195,28 +197,28 @@ public final class ConsoleProgram {
               setup.cluster().get(),
               setup,
               session::context,
-              look -> app.post(() -> see(look, display)),
+              refresh -> app.post(() -> see(refresh, display)),
               trouble -> app.post(() -> session.trouble(Optional.of(trouble)))));
     }
   }
 
-  private void see(Watcher.Refresh look, LanternaDisplay display) {
+  private void see(Watcher.Refresh refresh, LanternaDisplay display) {
     display.theme(
         setup
             .settings()
             .profiles()
-            .apply(look.snapshot().clusterId())
+            .apply(refresh.snapshot().clusterId())
             .theme()
             .orElse(setup.theme()));
     session.trouble(Optional.empty());
-    if (session.incident().snapshot().isEmpty()) {
+    if (session.state().snapshot().isEmpty()) {
 
-      for (String warning : LostBrokerText.warnings(setup.lostBrokers(), look.snapshot())) {
-        session.incident().event(warning);
+      for (String warning : LostBrokerText.warnings(setup.lostBrokers(), refresh.snapshot())) {
+        session.state().event(warning);
         app.say(warning);
       }
     }
-    session.see(look);
+    session.see(refresh);
   }
 
   /** Gives the terminal back, sees to the elections in flight, and prints the result. */
@@ -228,7 +230,7 @@ public final class ConsoleProgram {
     }
     awaitOperations(VERIFY);
     session
-        .memory()
+        .resume()
         .flush()
         .ifPresent(
             problem ->

@@ -28,7 +28,7 @@ final class Cursor {
 
   /** A confirmed change uses up the selection, and leads on to the next step or to its failures. */
   void update() {
-    boolean anyOffline = !session.incident().decisions().isEmpty();
+    boolean anyOffline = !session.state().decisions().isEmpty();
     if (started != session.operations().started() || offline != anyOffline) {
       started = session.operations().started();
       offline = anyOffline;
@@ -102,6 +102,6 @@ final class Cursor {
   }
 
   private boolean anyFault() {
-    return session.incident().recovery().values().stream().anyMatch(BrokerRecovery::willNotStart);
+    return session.state().recovery().values().stream().anyMatch(BrokerRecovery::willNotStart);
   }
 }

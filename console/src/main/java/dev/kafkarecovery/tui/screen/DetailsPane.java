@@ -11,7 +11,7 @@ import java.time.Instant;
 import java.util.List;
 
 /** The box in the spare room of a tall window, about the step or the partition under the cursor. */
-record DetailsPane(ConsoleState incident, Instant now) {
+record DetailsPane(ConsoleState state, Instant now) {
   /** The lines to keep free for it in a window of this height. */
   static int reserve(int height) {
     return height < 42 ? 0 : height / 7;
@@ -31,7 +31,7 @@ record DetailsPane(ConsoleState incident, Instant now) {
   }
 
   void draw(Canvas canvas, Decision decision) {
-    int lines = new PartitionPane(incident, now).draw(inside(canvas), decision);
+    int lines = new PartitionPane(state, now).draw(inside(canvas), decision);
     frame(canvas, lines, decision.id().toString(), PartitionPane.metadata(decision.partition()));
   }
 

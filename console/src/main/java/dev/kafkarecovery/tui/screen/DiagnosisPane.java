@@ -65,12 +65,12 @@ final class DiagnosisPane {
   }
 
   private static List<String> details(Session session) {
-    ConsoleState incident = session.incident();
+    ConsoleState state = session.state();
     List<String> lines = new ArrayList<>();
     session.failure().map(ConnectionText::details).ifPresent(lines::addAll);
-    if (incident.snapshot().isPresent()) {
-      lines.addAll(MissingEvidenceText.sentences(incident.snapshot().get(), /* complete= */ true));
-      incident
+    if (state.snapshot().isPresent()) {
+      lines.addAll(MissingEvidenceText.sentences(state.snapshot().get(), /* complete= */ true));
+      state
           .snapshot()
           .get()
           .controllers()
@@ -86,7 +86,7 @@ final class DiagnosisPane {
       }
       lines.addAll(session.progress().stopped().problems());
     }
-    for (BrokerRecovery broker : new TreeMap<>(incident.recovery()).values()) {
+    for (BrokerRecovery broker : new TreeMap<>(state.recovery()).values()) {
       RecoveryText.problem(broker).ifPresent(lines::add);
     }
     return lines.isEmpty()

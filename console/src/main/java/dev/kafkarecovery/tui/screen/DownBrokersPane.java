@@ -49,7 +49,7 @@ record DownBrokersPane(App app, Session session) {
   }
 
   void open() {
-    if (session.incident().snapshot().isEmpty() && session.failure().isPresent()) {
+    if (session.state().snapshot().isEmpty() && session.failure().isPresent()) {
       session.progress().seeNoCluster();
     }
     app.open(new AdviceScreen(width -> wrap(lines(), width)));
@@ -67,7 +67,7 @@ record DownBrokersPane(App app, Session session) {
     public List<Binding> bindings() {
       List<Binding> bindings = new ArrayList<>(reading());
       bindings.addAll(session.readers().bindings());
-      if (session.incident().snapshot().isPresent()) {
+      if (session.state().snapshot().isPresent()) {
         bindings.add(session.disks().binding('r').labelled("read a disk").ifRoom());
         bindings.add(
             Binding.of(
@@ -133,7 +133,7 @@ record DownBrokersPane(App app, Session session) {
   }
 
   private Advice advice() {
-    return session.incident().advice();
+    return session.state().advice();
   }
 
   private static boolean hasCommand(AdviceLine line) {
@@ -175,18 +175,15 @@ record DownBrokersPane(App app, Session session) {
 
   private List<AdviceLine> lines() {
     StartText text = new StartText(advice(), session.options());
-    ConsoleState incident = session.incident();
-    if (incident.snapshot().isEmpty()) {
+    ConsoleState state = session.state();
+    if (state.snapshot().isEmpty()) {
       return text.withoutCluster();
     }
     List<AdviceLine> lines = new ArrayList<>();
-    incident
-        .recovery()
-        .values()
-        .forEach(broker -> lines.add(AdviceLine.of(StartText.line(broker))));
-    for (MissingEvidence gap : incident.snapshot().get().gaps()) {
-      if (gap.kind() == MissingEvidence.Kind.UNCLEAN_ELECTION && gap.subject().isEmpty()) {
-        lines.add(AdviceLine.of(MissingEvidenceText.sentence(gap)));
+    state.recovery().values().forEach(broker -> lines.add(AdviceLine.of(StartText.line(broker))));
+    for (MissingEvidence missing : state.snapshot().get().gaps()) {
+      if (missing.kind() == MissingEvidence.Kind.UNCLEAN_ELECTION && missing.subject().isEmpty()) {
+        lines.add(AdviceLine.of(MissingEvidenceText.sentence(missing)));
       }
     }
     lines.addAll(text.all());
@@ -220,7 +217,7 @@ record DownBrokersPane(App app, Session session) {
     }
     BrokersPane brokers =
         new BrokersPane(
-            session.incident(),
+            session.state(),
             session.progress().brokers(),
             session.progress()::needsSource,
             outage::note);

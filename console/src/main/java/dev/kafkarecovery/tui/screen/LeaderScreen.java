@@ -30,7 +30,7 @@ final class LeaderScreen extends Screen {
   private static final int WIDTH = 96;
 
   private final App app;
-  private final ConsoleState incident;
+  private final ConsoleState state;
   private final List<Decision> decisions;
   private final List<Integer> brokers;
 
@@ -43,10 +43,10 @@ final class LeaderScreen extends Screen {
   private int cursor;
   private int first;
 
-  LeaderScreen(App app, ConsoleState incident, Collection<TopicPartition> partitions) {
+  LeaderScreen(App app, ConsoleState state, Collection<TopicPartition> partitions) {
     this.app = app;
-    this.incident = incident;
-    decisions = partitions.stream().flatMap(id -> incident.decision(id).stream()).toList();
+    this.state = state;
+    decisions = partitions.stream().flatMap(id -> state.decision(id).stream()).toList();
     TreeSet<Integer> all = new TreeSet<>();
     for (Decision decision : decisions) {
       for (int broker : decision.partition().assignment()) {
@@ -60,7 +60,7 @@ final class LeaderScreen extends Screen {
     cursor =
         decisions.isEmpty()
             ? 0
-            : Math.max(0, brokers.indexOf(incident.leader(decisions.get(0)).orElse(-1)));
+            : Math.max(0, brokers.indexOf(state.leader(decisions.get(0)).orElse(-1)));
   }
 
   @Override
@@ -93,16 +93,16 @@ final class LeaderScreen extends Screen {
       app.say(OverrideText.cannotLead(broker));
       return;
     }
-    incident.choices().choose(possible, broker);
+    state.choices().choose(possible, broker);
     app.close(this);
     app.say(OverrideText.chosenFor(broker, possible.size(), decisions.size()));
   }
 
   @Override
   public void draw(Canvas canvas) {
-    boolean one = decisions.size() == 1;
+    boolean single = decisions.size() == 1;
     String title =
-        one
+        single
             ? "New leader of " + decisions.get(0).id()
             : "New leader of " + Words.count(decisions.size(), "partition");
     Canvas inside = Frame.dialog(canvas, WIDTH, brokers.size() + 6, title);
@@ -131,7 +131,7 @@ final class LeaderScreen extends Screen {
           role);
     }
     int y = height + 2;
-    if (one && !possible(brokers.get(cursor)).isEmpty()) {
+    if (single && !possible(brokers.get(cursor)).isEmpty()) {
       for (String line : Text.wrap(warning(decisions.get(0)), inside.width())) {
         inside.put(0, y++, line, Role.LOSS);
       }
@@ -139,20 +139,20 @@ final class LeaderScreen extends Screen {
   }
 
   private String cost(int broker) {
-    boolean one = decisions.size() == 1;
+    boolean single = decisions.size() == 1;
     List<Decision> possible = possible(broker);
     if (possible.isEmpty()) {
-      return one ? blocker(decisions.get(0).partition(), broker) : OverrideText.NOT_ELECTABLE;
+      return single ? blocker(decisions.get(0).partition(), broker) : OverrideText.NOT_ELECTABLE;
     }
     String loss =
         LossText.loss(
             DataLoss.sum(
                 possible.parallelStream().map(decision -> loss(decision, broker)).toList()));
-    return one ? loss : OverrideText.groupLoss(loss, possible.size());
+    return single ? loss : OverrideText.groupLoss(loss, possible.size());
   }
 
   private DataLoss loss(Decision decision, int broker) {
-    return DataLoss.of(decision.partition(), broker, incident.lostBrokers());
+    return DataLoss.of(decision.partition(), broker, state.lostBrokers());
   }
 
   /** What choosing an older log means, in plain words. */

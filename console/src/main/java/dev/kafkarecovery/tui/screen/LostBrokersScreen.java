@@ -24,7 +24,7 @@ final class LostBrokersScreen extends Screen {
 
   private final App app;
   private final Session session;
-  private final ConsoleState incident;
+  private final ConsoleState state;
   private final List<Broker> brokers;
   private int cursor;
   private int first;
@@ -40,10 +40,10 @@ final class LostBrokersScreen extends Screen {
   LostBrokersScreen(App app, Session session, List<Integer> awaited) {
     this.app = app;
     this.session = session;
-    this.incident = session.incident();
-    lost = new TreeSet<>(incident.lostBrokers());
+    this.state = session.state();
+    lost = new TreeSet<>(state.lostBrokers());
     brokers =
-        incident.snapshot().orElseThrow().brokers().stream()
+        state.snapshot().orElseThrow().brokers().stream()
             // A live one may have lost a disk.
             .filter(broker -> !broker.live() || lost(broker) || awaited.contains(broker.id()))
             .toList();
@@ -96,8 +96,8 @@ final class LostBrokersScreen extends Screen {
       toggle();
     }
     brokers.stream()
-        .filter(broker -> lost(broker) != incident.lostBrokers().contains(broker.id()))
-        .forEach(broker -> incident.choices().toggleLost(broker.id()));
+        .filter(broker -> lost(broker) != state.lostBrokers().contains(broker.id()))
+        .forEach(broker -> state.choices().toggleLost(broker.id()));
     session.repairs().goOn();
     app.close(this);
   }

@@ -29,7 +29,7 @@ final class MainScreen extends Screen {
 
   private final App app;
   private final Session session;
-  private final ConsoleState incident;
+  private final ConsoleState state;
   private final PartitionTable table;
   private Optional<LineInput> filter = Optional.empty();
   private int changesDrawn;
@@ -42,10 +42,10 @@ final class MainScreen extends Screen {
   MainScreen(App app, Session session) {
     this.app = app;
     this.session = session;
-    this.incident = session.incident();
-    this.table = new PartitionTable(incident);
+    this.state = session.state();
+    this.table = new PartitionTable(state);
     this.down = new DownBrokersPane(app, session);
-    this.partitions = new TablePane(incident, table);
+    this.partitions = new TablePane(state, table);
     this.steps = new StepsPane(session);
     this.cursor = new Cursor(session, steps, table);
     this.actions = new PartitionActions(app, session, table, steps, cursor);
@@ -74,7 +74,7 @@ final class MainScreen extends Screen {
     bindings.add(
         Binding.of(
                 'l',
-                incident.snapshot().isPresent() && incident.decisions().isEmpty() ? "report" : "",
+                state.snapshot().isPresent() && state.decisions().isEmpty() ? "report" : "",
                 "show the incident report, warnings and events",
                 this::report)
             .ifRoom());
@@ -117,9 +117,9 @@ final class MainScreen extends Screen {
 
   /** In the order in which the footer keeps them. */
   private List<Binding> partitionKeys() {
-    boolean offline = !incident.decisions().isEmpty();
+    boolean offline = !state.decisions().isEmpty();
     boolean aboutBrokers =
-        !cursor.onTable() && !incident.advice().nodesTo(Action.DECLARE_LOST).isEmpty();
+        !cursor.onTable() && !state.advice().nodesTo(Action.DECLARE_LOST).isEmpty();
     return List.of(
         Binding.of(
                 Key.Kind.TAB,
@@ -160,7 +160,7 @@ final class MainScreen extends Screen {
                 '/', cursor.onTable() ? "filter" : "", "filter the partitions", this::beginFilter)
             .ifRoom(),
         down.binding()
-            .labelled(offline || incident.advice().shownNodes().isEmpty() ? "" : "down brokers"),
+            .labelled(offline || state.advice().shownNodes().isEmpty() ? "" : "down brokers"),
         Binding.of(
                 'a', "", "select all partitions that the filter leaves, or none", table::toggleAll)
             .unless(this::noneOffline),
@@ -250,7 +250,7 @@ final class MainScreen extends Screen {
 
   private Binding enter() {
     boolean onBrokers = cursor.on(Cursor.Pane.BROKERS);
-    if (onBrokers || (incident.snapshot().isEmpty() && !incident.recovery().isEmpty())) {
+    if (onBrokers || (state.snapshot().isEmpty() && !state.recovery().isEmpty())) {
       return down.enter(onBrokers);
     }
     boolean onGroup =
@@ -271,7 +271,7 @@ final class MainScreen extends Screen {
 
   private List<Copying.Paragraph> copied() {
     if (cursor.onTable()) {
-      return prose(new TableCells(incident, table).text(table.cursor().orElseThrow()));
+      return prose(new TableCells(state, table).text(table.cursor().orElseThrow()));
     }
     Optional<List<String>> advice =
         session.checks().command(steps.cursor().row().key(), session.options());
@@ -291,7 +291,7 @@ final class MainScreen extends Screen {
     table
         .cursor()
         .flatMap(TableRows.Row::partition)
-        .ifPresentOrElse(id -> app.open(new PartitionScreen(app, incident, id)), table::toggleOpen);
+        .ifPresentOrElse(id -> app.open(new PartitionScreen(app, state, id)), table::toggleOpen);
   }
 
   private void clear() {
@@ -305,7 +305,7 @@ final class MainScreen extends Screen {
   }
 
   private Optional<String> noSnapshot() {
-    return incident.snapshot().isPresent() ? Optional.empty() : Optional.of(StatusText.NO_METADATA);
+    return state.snapshot().isPresent() ? Optional.empty() : Optional.of(StatusText.NO_METADATA);
   }
 
   private Optional<String> noRow() {
@@ -319,7 +319,7 @@ final class MainScreen extends Screen {
   }
 
   private Optional<String> noneOffline() {
-    return incident.snapshot().isPresent() && incident.decisions().isEmpty()
+    return state.snapshot().isPresent() && state.decisions().isEmpty()
         ? Optional.of("No partition is offline.")
         : noSnapshot();
   }
@@ -333,8 +333,8 @@ final class MainScreen extends Screen {
   private void report() {
     List<String> events = new ArrayList<>();
     session.trouble().ifPresent(events::add);
-    incident.snapshot().map(MissingEvidenceText::sentences).ifPresent(events::addAll);
-    events.addAll(incident.events());
+    state.snapshot().map(MissingEvidenceText::sentences).ifPresent(events::addAll);
+    events.addAll(state.events());
     List<String> lines = new ArrayList<>(session.elections().report());
     if (lines.isEmpty()) {
       lines.add(noSnapshot().orElse("No incident has been found so far."));
@@ -366,8 +366,8 @@ final class MainScreen extends Screen {
 
   @Override
   public void refresh() {
-    if (changesDrawn != incident.changes()) {
-      changesDrawn = incident.changes();
+    if (changesDrawn != state.changes()) {
+      changesDrawn = state.changes();
       table.update();
     }
     steps.update();
@@ -377,7 +377,7 @@ final class MainScreen extends Screen {
   @Override
   public void draw(Canvas canvas) {
     TitleBar.draw(canvas, session);
-    Optional<ClusterSnapshot> snapshot = incident.snapshot();
+    Optional<ClusterSnapshot> snapshot = state.snapshot();
     int stepLines = canvas.height() < 27 ? 2 : canvas.height() < 42 ? 4 : canvas.height() / 6;
     if (snapshot.isEmpty()) {
       down.drawWithoutCluster(canvas, steps);
@@ -385,7 +385,7 @@ final class MainScreen extends Screen {
     }
     BrokersPane brokers =
         new BrokersPane(
-            incident, snapshot.get(), session.progress()::needsSource, session.collect()::note);
+            state, snapshot.get(), session.progress()::needsSource, session.collect()::note);
     int y = 1 + brokers.height(canvas.height() >= 27 ? 5 : 3);
     if (y > 1) {
       brokers.draw(canvas.part(0, 1, canvas.width(), y - 1), cursor.on(Cursor.Pane.BROKERS));
@@ -394,7 +394,7 @@ final class MainScreen extends Screen {
     y +=
         steps.draw(
             below(canvas, y),
-            incident.decisions().isEmpty() ? Math.max(5, stepLines) : stepLines,
+            state.decisions().isEmpty() ? Math.max(5, stepLines) : stepLines,
             cursor.on(Cursor.Pane.STEPS));
     int reserved = DetailsPane.reserve(canvas.height());
     int room = canvas.height() - y - reserved;
@@ -408,9 +408,9 @@ final class MainScreen extends Screen {
             partitions.draw(
                 canvas.part(0, y, canvas.width(), room), filter, session.live(), cursor.onTable()));
     if (reserved > 0) {
-      DetailsPane details = new DetailsPane(incident, session.now());
+      DetailsPane details = new DetailsPane(state, session.now());
       Optional<Decision> partition =
-          table.cursor().flatMap(TableRows.Row::partition).flatMap(incident::shown);
+          table.cursor().flatMap(TableRows.Row::partition).flatMap(state::shown);
       if (cursor.onTable() && partition.isPresent()) {
         details.draw(below(canvas, y), partition.get());
       } else {

@@ -51,7 +51,7 @@ record PartitionActions(
     if (electable == 0) {
       return anyAllLost() ? "create empty replicas" : "elect";
     }
-    List<Integer> beingRead = session.incident().advice().nodesTo(Action.AWAIT_VERDICT);
+    List<Integer> beingRead = session.state().advice().nodesTo(Action.AWAIT_VERDICT);
     Predicate<OfflineCase> early =
         cause -> !cause.allowsElection() || !Collections.disjoint(cause.actOn(), beingRead);
     boolean advised =
@@ -96,7 +96,7 @@ record PartitionActions(
       awaited =
           targets().stream()
               .findFirst()
-              .flatMap(session.incident()::decision)
+              .flatMap(session.state()::decision)
               .map(Decision::brokers)
               .orElse(List.of());
     }
@@ -106,7 +106,7 @@ record PartitionActions(
   void note() {
     List<TopicPartition> ids = targets();
 
-    String first = session.incident().note(ids.get(0));
+    String first = session.state().note(ids.get(0));
     app.open(
         new PromptScreen(
             app,
@@ -114,13 +114,13 @@ record PartitionActions(
             "Why this election? It is written to the plan and the journal.",
             first,
             text -> {
-              session.incident().choices().note(ids, text);
+              session.state().choices().note(ids, text);
               return Optional.empty();
             }));
   }
 
   void chooseLeader() {
-    app.open(new LeaderScreen(app, session.incident(), targets()));
+    app.open(new LeaderScreen(app, session.state(), targets()));
   }
 
   void exportPlan() {

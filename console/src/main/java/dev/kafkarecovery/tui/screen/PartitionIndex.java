@@ -97,17 +97,17 @@ final class PartitionIndex {
   private final Entry[] byName;
   private final String[] prefixes;
 
-  PartitionIndex(ConsoleState incident) {
+  PartitionIndex(ConsoleState state) {
     Map<List<Object>, Integer> profileIds = new HashMap<>();
     Map<String, Integer> topicIds = new HashMap<>();
     Map<Integer, String> numbers = new HashMap<>();
     byName =
         Stream.concat(
-                incident.decisions().stream(),
-                incident.elections().recovered().stream().map(RecoveredPartition::decision))
+                state.decisions().stream(),
+                state.elections().recovered().stream().map(RecoveredPartition::decision))
             .map(
                 decision -> {
-                  DataLoss loss = incident.loss(decision);
+                  DataLoss loss = state.loss(decision);
                   int topic =
                       topicIds.computeIfAbsent(
                           decision.id().topic(),
@@ -117,7 +117,7 @@ final class PartitionIndex {
                           });
                   return new Entry(
                       decision,
-                      profile(incident, decision, loss, profileIds),
+                      profile(state, decision, loss, profileIds),
                       topic,
                       numbers.computeIfAbsent(decision.id().partition(), String::valueOf),
                       loss);
@@ -129,23 +129,23 @@ final class PartitionIndex {
   }
 
   private int profile(
-      ConsoleState incident, Decision decision, DataLoss loss, Map<List<Object>, Integer> ids) {
+      ConsoleState state, Decision decision, DataLoss loss, Map<List<Object>, Integer> ids) {
     boolean led = decision.kind() == Decision.Kind.HAS_LEADER;
     OfflineCase cause = OfflineCase.of(decision);
-    OptionalInt leader = led ? decision.partition().leader() : incident.leader(decision);
-    boolean electable = !led && incident.electable(decision);
-    boolean stuck = !led && !electable && incident.blocker(decision).isPresent();
+    OptionalInt leader = led ? decision.partition().leader() : state.leader(decision);
+    boolean electable = !led && state.electable(decision);
+    boolean stuck = !led && !electable && state.blocker(decision).isPresent();
     Failure failure =
         led
             ? Failure.NONE
-            : incident
+            : state
                 .elections()
                 .failure(decision.id())
-                .map(result -> incident.isPast(result, decision) ? Failure.PAST : Failure.PRESENT)
+                .map(result -> state.isPast(result, decision) ? Failure.PAST : Failure.PRESENT)
                 .orElse(Failure.NONE);
     boolean alarm =
         led
-            && incident
+            && state
                 .elections()
                 .recovered(decision.id())
                 .filter(RecoveredPartition::alarm)

@@ -30,11 +30,11 @@ final class PartitionPane {
 
   private record Row(List<String> cells, Role role, Role state) {}
 
-  private final ConsoleState incident;
+  private final ConsoleState state;
   private final Instant now;
 
-  PartitionPane(ConsoleState incident, Instant now) {
-    this.incident = incident;
+  PartitionPane(ConsoleState state, Instant now) {
+    this.state = state;
     this.now = now;
   }
 
@@ -55,7 +55,7 @@ final class PartitionPane {
     PartitionState partition = decision.partition();
     int y = drawTable(canvas, rows(decision, canvas));
     TopicPartition id = decision.id();
-    Optional<RecoveredPartition> led = incident.elections().recovered(id);
+    Optional<RecoveredPartition> led = state.elections().recovered(id);
     if (led.isPresent()) {
       return draw(
           canvas,
@@ -63,21 +63,21 @@ final class PartitionPane {
           Words.capital(led.get().how()) + ".",
           led.get().alarm() ? Role.LOSS : Role.DONE);
     }
-    Optional<ElectionResult> failure = incident.elections().failure(id);
+    Optional<ElectionResult> failure = state.elections().failure(id);
     if (failure.isPresent()) {
-      boolean past = incident.isPast(failure.get(), decision);
+      boolean past = state.isPast(failure.get(), decision);
       y = draw(canvas, y, RunText.lastElection(failure.get(), past), past ? Role.DIM : Role.LOSS);
     }
-    Optional<String> choice = incident.choice(decision);
+    Optional<String> choice = state.choice(decision);
     if (choice.isPresent()) {
       y = draw(canvas, y, choice.get(), Role.OVERRIDE);
     }
-    if (!incident.note(id).isEmpty()) {
-      y = draw(canvas, y, "Note: " + incident.note(id), Role.TEXT);
+    if (!state.note(id).isEmpty()) {
+      y = draw(canvas, y, "Note: " + state.note(id), Role.TEXT);
     }
     for (Replica replica : partition.replicas()) {
       Optional<Long> loaded =
-          incident.recovery(replica.broker()).map(node -> node.start().loadedEnds().get(id));
+          state.recovery(replica.broker()).map(node -> node.start().loadedEnds().get(id));
 
       if (loaded.isPresent() && replica.latestLog().isEmpty()) {
         String provisional = ReplicaText.provisional(partition, replica.broker(), loaded.get());
@@ -85,7 +85,7 @@ final class PartitionPane {
       }
     }
     for (String sentence :
-        DecisionText.sentences(decision, incident.leader(decision), incident.recovery())) {
+        DecisionText.sentences(decision, state.leader(decision), state.recovery())) {
       y = draw(canvas, y, sentence, Role.DIM);
     }
     for (Replica replica : partition.replicas()) {
@@ -124,7 +124,7 @@ final class PartitionPane {
 
   private List<Row> rows(Decision decision, List<Replica> replicas, boolean racks) {
     List<String> titles = new ArrayList<>(TITLES);
-    if (incident.leader(decision).isEmpty()) {
+    if (state.leader(decision).isEmpty()) {
       titles.set(LAST, "");
     }
     List<Row> rows = new ArrayList<>(List.of(new Row(titles, Role.COLUMN_HEAD, Role.COLUMN_HEAD)));
@@ -133,23 +133,23 @@ final class PartitionPane {
   }
 
   private Row row(Decision decision, Replica replica, boolean racks) {
-    OptionalInt leader = incident.leader(decision);
+    OptionalInt leader = state.leader(decision);
     boolean leads = leader.equals(OptionalInt.of(replica.broker()));
     boolean coming =
-        incident.recovery(replica.broker()).filter(BrokerRecovery::comingBack).isPresent();
+        state.recovery(replica.broker()).filter(BrokerRecovery::comingBack).isPresent();
     String rack =
-        incident
+        state
             .snapshot()
             .flatMap(snapshot -> snapshot.broker(replica.broker()))
             .map(broker -> " " + broker.rack())
             .orElse("");
     List<String> cells = new ArrayList<>();
     cells.add((leads ? "● " : "  ") + replica.broker() + (racks ? rack : ""));
-    cells.addAll(ReplicaText.cells(replica, incident.recovery(), now));
+    cells.addAll(ReplicaText.cells(replica, state.recovery(), now));
     cells.add(
         leader.isPresent()
             ? ReplicaText.ifLeads(
-                decision.partition(), leader.getAsInt(), incident.loss(decision), replica, now)
+                decision.partition(), leader.getAsInt(), state.loss(decision), replica, now)
             : "");
     return new Row(
         cells,

@@ -16,12 +16,12 @@ import java.util.Optional;
 /** All about one partition. */
 final class PartitionScreen extends Screen {
   private final App app;
-  private final ConsoleState incident;
+  private final ConsoleState state;
   private final TopicPartition id;
 
-  PartitionScreen(App app, ConsoleState incident, TopicPartition id) {
+  PartitionScreen(App app, ConsoleState state, TopicPartition id) {
     this.app = app;
-    this.incident = incident;
+    this.state = state;
     this.id = id;
   }
 
@@ -39,19 +39,19 @@ final class PartitionScreen extends Screen {
                 'o',
                 "other leader",
                 "choose another leader",
-                () -> app.open(new LeaderScreen(app, incident, List.of(id))))
+                () -> app.open(new LeaderScreen(app, state, List.of(id))))
             .unless(this::hasLeader));
   }
 
   private Optional<String> hasLeader() {
-    return incident.decision(id).isPresent()
+    return state.decision(id).isPresent()
         ? Optional.empty()
         : Optional.of("This partition has a leader.");
   }
 
   @Override
   public void draw(Canvas canvas) {
-    Optional<Decision> decision = incident.shown(id);
+    Optional<Decision> decision = state.shown(id);
     if (decision.isEmpty()) {
       Frame.draw(canvas, Role.BORDER_ACTIVE, id.toString(), "no longer offline");
       return;
@@ -62,7 +62,7 @@ final class PartitionScreen extends Screen {
             Role.BORDER_ACTIVE,
             id.toString(),
             PartitionPane.metadata(decision.get().partition()));
-    int lines = new PartitionPane(incident, app.clock().instant()).draw(inside, decision.get());
+    int lines = new PartitionPane(state, app.clock().instant()).draw(inside, decision.get());
     Frame.markOverflow(canvas, lines, "enlarge the window");
   }
 }

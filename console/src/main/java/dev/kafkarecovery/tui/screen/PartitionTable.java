@@ -31,7 +31,7 @@ final class PartitionTable {
     NONE
   }
 
-  private final ConsoleState incident;
+  private final ConsoleState state;
   private final Selection selection;
 
   /** The groups that the operator opened or closed. The others share the room that is left. */
@@ -50,9 +50,9 @@ final class PartitionTable {
   /** Kept while partitions stay offline, so that the columns stay where they are. */
   private PartitionIndex.Extent extent;
 
-  PartitionTable(ConsoleState incident) {
-    this.incident = incident;
-    index = new PartitionIndex(incident);
+  PartitionTable(ConsoleState state) {
+    this.state = state;
+    index = new PartitionIndex(state);
     selection = new Selection(index);
     extent = index.extent();
   }
@@ -60,7 +60,7 @@ final class PartitionTable {
   /** Takes in what changed in the incident. */
   void update() {
     boolean newOutage = index.profiles().stream().noneMatch(PartitionIndex.Profile::offline);
-    index = new PartitionIndex(incident);
+    index = new PartitionIndex(state);
     selection.moveTo(index);
     if (newOutage) {
       extent = index.extent();
@@ -353,7 +353,7 @@ final class PartitionTable {
   /** What an action is about: the selected partitions, else those under the cursor. */
   Stream<Decision> targets() {
     return (selection.count() == 0 ? underCursor().stream() : selection.entries())
-        .flatMap(entry -> incident.decision(entry.decision.id()).stream());
+        .flatMap(entry -> state.decision(entry.decision.id()).stream());
   }
 
   /** Whether there are any {@link #targets}. */

@@ -19,7 +19,7 @@ import java.util.TreeMap;
 /** Keeps the incident's log recovery up to date, also when the sources change. */
 final class ProgressMonitor {
   private final App app;
-  private final ConsoleState incident;
+  private final ConsoleState state;
   private final ProgressSources sources;
   private final Jobs jobs;
   private volatile Optional<RecoveryWatch> watch = Optional.empty();
@@ -30,9 +30,9 @@ final class ProgressMonitor {
   private boolean searching;
   private boolean searched;
 
-  ProgressMonitor(App app, ConsoleState incident, ProgressSources sources, Jobs jobs) {
+  ProgressMonitor(App app, ConsoleState state, ProgressSources sources, Jobs jobs) {
     this.app = app;
-    this.incident = incident;
+    this.state = state;
     this.sources = sources;
     this.jobs = jobs;
     restart();
@@ -40,7 +40,7 @@ final class ProgressMonitor {
 
   /** Watches all brokers that are known, since none answers. */
   void seeNoCluster() {
-    Optional<ClusterSnapshot> last = incident.snapshot();
+    Optional<ClusterSnapshot> last = state.snapshot();
     if (last.isPresent()) {
       absent = last.get().brokers().stream().map(ProgressMonitor::fenced).toList();
       watch.ifPresent(current -> current.watch(absent));
@@ -48,14 +48,14 @@ final class ProgressMonitor {
       searching = true;
       jobs.start(
           () -> {
-            sources.readStopped(incident.collector());
-            return incident.collector().stoppedNodes();
+            sources.readStopped(state.collector());
+            return state.collector().stoppedNodes();
           },
           found -> {
             searching = false;
             searched = true;
-            if (incident.snapshot().isEmpty()) {
-              incident.evidenceChanged();
+            if (state.snapshot().isEmpty()) {
+              state.evidenceChanged();
               absent = found;
               watch.ifPresent(current -> current.watch(absent));
             }
@@ -65,7 +65,7 @@ final class ProgressMonitor {
 
   /** What is known before any broker has answered. */
   StoppedCluster stopped() {
-    return incident.advice().stopped();
+    return state.advice().stopped();
   }
 
   /** What to say while no broker is known. */
@@ -78,7 +78,7 @@ final class ProgressMonitor {
 
   /** The last snapshot, or else one of the brokers that the sources tell of. */
   ClusterSnapshot brokers() {
-    return incident
+    return state
         .snapshot()
         .orElseGet(
             () ->
@@ -95,7 +95,7 @@ final class ProgressMonitor {
   }
 
   void see(ClusterSnapshot snapshot) {
-    absent = incident.collector().stoppedNodes();
+    absent = state.collector().stoppedNodes();
     if (!selected) {
       selected = true;
       sources.editor().ifPresent(editor -> select(editor, snapshot.clusterId()));
@@ -111,7 +111,7 @@ final class ProgressMonitor {
     } catch (InvalidOptionException e) {
       String sentence =
           "A saved progress source is ignored: %s (%s)".formatted(e.getMessage(), editor.file());
-      incident.event(sentence);
+      state.event(sentence);
       app.say(sentence);
       restart();
     }
@@ -129,17 +129,16 @@ final class ProgressMonitor {
                         .isPresent());
     Map<Integer, BrokerRecovery> all = new TreeMap<>(latest);
     all.putAll(earlier);
-    if (incident.collector().takeNodes(all)) {
+    if (state.collector().takeNodes(all)) {
       jobs.start(
-          () -> incident.collector().readJournals(failure -> {}),
-          history -> incident.evidenceChanged());
+          () -> state.collector().readJournals(failure -> {}), history -> state.evidenceChanged());
     }
-    incident.evidenceChanged();
+    state.evidenceChanged();
   }
 
   private void restart() {
     close();
-    earlier.putAll(incident.recovery());
+    earlier.putAll(state.recovery());
     watch =
         sources.apply(known -> app.post(() -> watch.ifPresent(current -> take(current.latest()))));
     watch.ifPresent(current -> current.watch(absent));
@@ -150,7 +149,7 @@ final class ProgressMonitor {
    * whose disk shows that it is down.
    */
   boolean needsSource(Broker broker) {
-    Optional<BrokerRecovery> known = incident.recovery(broker.id());
+    Optional<BrokerRecovery> known = state.recovery(broker.id());
     return sources.editor().isPresent()
         && (!sources.editor().get().any()
             || known.filter(node -> !node.start().pending()).isPresent())
@@ -180,7 +179,7 @@ final class ProgressMonitor {
 
   private void sourcesChanged() {
     restart();
-    if (incident.snapshot().isEmpty()) {
+    if (state.snapshot().isEmpty()) {
       seeNoCluster();
     }
   }

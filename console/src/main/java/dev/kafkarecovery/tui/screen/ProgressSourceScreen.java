@@ -201,7 +201,7 @@ final class ProgressSourceScreen extends Screen {
       text.add(new Line(SourceText.offerToSave(sources.file()), Role.STRONG));
     } else {
       text.add(Line.of(SourceText.QUESTION));
-      SourceText.EXAMPLES.forEach(one -> text.add(new Line(one, Role.DIM)));
+      SourceText.EXAMPLES.forEach(example -> text.add(new Line(example, Role.DIM)));
       brokers.stream()
           .findFirst()
           .ifPresent(broker -> text.add(Line.of(SourceText.syntax(broker))));

@@ -58,7 +58,7 @@ public final class QuorumSteps {
   }
 
   Binding binding() {
-    ClusterSnapshot seen = session.incident().snapshot().orElse(null);
+    ClusterSnapshot seen = session.state().snapshot().orElse(null);
     boolean inTrouble =
         seen != null
             && (seen.quorum().isPresent()

@@ -47,7 +47,7 @@ public final class ReaderStep {
   /** Whether a broker that is down can only be read through a reader. */
   boolean needed() {
     return !operations.running(ReaderOperation.class)
-        && console.incident().recovery().values().stream()
+        && console.state().recovery().values().stream()
             .flatMap(node -> node.start().pod().stream())
             .anyMatch(NodePod::needsReader);
   }

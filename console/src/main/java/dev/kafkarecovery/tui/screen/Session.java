@@ -50,12 +50,12 @@ final class Session {
 
   private final App app;
   private final ConsoleProgram.Setup setup;
-  private final ConsoleState incident;
+  private final ConsoleState state;
   private final Jobs jobs;
   private final Connection connection;
   private final CheckPresenter checks;
   private final ReportKeeper reports;
-  private final ResumePresenter memory;
+  private final ResumePresenter resume;
   private final DiskPrompt disks;
   private final Operations operations;
   private final FilePrompts files;
@@ -78,7 +78,7 @@ final class Session {
   Session(App app, ConsoleProgram.Setup setup, Executor threads) {
     this.app = app;
     this.setup = setup;
-    incident = new ConsoleState(new Collector(setup.disks()));
+    state = new ConsoleState(new Collector(setup.disks()));
     jobs = new Jobs(app, threads, this::failed);
     connection =
         new Connection(
@@ -88,12 +88,11 @@ final class Session {
                     ? setup.settings().profiles().apply(id).name()
                     : setup.name(),
             setup.readOnly());
-    ConsoleContext console =
-        new ConsoleContext(app, jobs, incident, connection, setup.kafkaTools());
+    ConsoleContext console = new ConsoleContext(app, jobs, state, connection, setup.kafkaTools());
     checks = new CheckPresenter(console);
     reports = new ReportKeeper(console, checks);
-    memory = new ResumePresenter(console, setup.disks());
-    disks = new DiskPrompt(console, setup.disks(), memory);
+    resume = new ResumePresenter(console, setup.disks());
+    disks = new DiskPrompt(console, setup.disks(), resume);
     operations = new Operations(console, checks, reports);
     files = new FilePrompts(console, setup.settings().snapshotFolder());
     elections = new ElectionPresenter(console, operations, reports, files);
@@ -101,33 +100,33 @@ final class Session {
     collect = new SavePresenter(console, checks, operations, setup.disks());
     restore = new RestorePresenter(console, checks, operations, repairs, collect::open);
     orders = new OrderPresenter(console, operations);
-    progress = new ProgressMonitor(app, incident, setup.progress(), jobs);
+    progress = new ProgressMonitor(app, state, setup.progress(), jobs);
     quorum = new QuorumSteps(app, this, setup.quorum());
     readers = new ReaderStep(console, operations, setup.readers());
-    setup.lostBrokers().forEach(incident.choices()::toggleLost);
+    setup.lostBrokers().forEach(state.choices()::toggleLost);
     app.ownedBy(new App.Owner(() -> leave(130), operations::running, connection::readOnly));
   }
 
   private void failed(RuntimeException failure) {
     String sentence = Words.capital(RunText.cause(failure));
-    incident.event(sentence);
+    state.event(sentence);
     app.say(sentence);
   }
 
-  ConsoleState incident() {
-    return incident;
+  ConsoleState state() {
+    return state;
   }
 
-  ResumePresenter memory() {
-    return memory;
+  ResumePresenter resume() {
+    return resume;
   }
 
   /** Opens the cluster with this ID, and reads its journals before any advice. Blocks. */
   RecoveryContext context(String clusterId) {
     RecoveryContext context = connection.open(clusterId);
-    if (incident.collector().connect(context, setup.errorLog())) {
+    if (state.collector().connect(context, setup.errorLog())) {
       // The first check reports a journal that cannot be written.
-      var unused = incident.collector().readJournals(failure -> {});
+      var unused = state.collector().readJournals(failure -> {});
     }
     return context;
   }
@@ -196,40 +195,41 @@ final class Session {
   }
 
   /** Takes in a look at the cluster, and tells of the first leader that came back with a loss. */
-  void see(Watcher.Refresh look) {
-    for (Broker broker : incident.snapshot().map(ClusterSnapshot::brokers).orElse(List.of())) {
-      if (!broker.live() && look.snapshot().broker(broker.id()).filter(Broker::live).isPresent()) {
+  void see(Watcher.Refresh refresh) {
+    for (Broker broker : state.snapshot().map(ClusterSnapshot::brokers).orElse(List.of())) {
+      if (!broker.live()
+          && refresh.snapshot().broker(broker.id()).filter(Broker::live).isPresent()) {
         operations.finish(
             StepRow.State.FINISHED,
             "Broker %d came back".formatted(broker.id()),
             "",
-            List.of("Seen at %s.".formatted(Words.moment(look.snapshot().takenAt()))));
+            List.of("Seen at %s.".formatted(Words.moment(refresh.snapshot().takenAt()))));
       }
     }
-    List<ElectionResult> returned = incident.see(look.snapshot(), look.led());
+    List<ElectionResult> returned = state.see(refresh.snapshot(), refresh.led());
     List<String> surprises =
         returned.stream()
             .filter(result -> !result.code().outcome().success())
             .map(result -> result.id() + ": " + ResultText.clause(result))
             .toList();
     surprises.forEach(
-        sentence -> incident.event(Words.moment(look.snapshot().takenAt()) + "  " + sentence));
+        sentence -> state.event(Words.moment(refresh.snapshot().takenAt()) + "  " + sentence));
     surprises.stream().findFirst().ifPresent(app::say);
-    boolean first = connection.see(look.snapshot().clusterId());
-    progress.see(look.snapshot());
+    boolean first = connection.see(refresh.snapshot().clusterId());
+    progress.see(refresh.snapshot());
     if (setup.cluster().isEmpty()) {
       return;
     }
-    look.resumed().ifPresent(memory::resume);
-    memory.see(look.snapshot());
+    refresh.resumed().ifPresent(resume::resume);
+    resume.see(refresh.snapshot());
     if (first) {
       checks.connect();
     }
-    if (!reports.recordOutages(look.snapshot(), returned, first, checks::refresh)
+    if (!reports.recordOutages(refresh.snapshot(), returned, first, checks::refresh)
         && !elections.running()) {
       checks.refresh();
     }
-    collect.see(look.snapshot());
+    collect.see(refresh.snapshot());
   }
 
   String address() {
@@ -247,7 +247,7 @@ final class Session {
 
   /** Whether it is too early for any advice. */
   boolean connecting() {
-    return setup.cluster().isPresent() && incident.snapshot().isEmpty() && trouble().isEmpty();
+    return setup.cluster().isPresent() && state.snapshot().isEmpty() && trouble().isEmpty();
   }
 
   /** Why the last look failed. */
@@ -270,7 +270,7 @@ final class Session {
       return;
     }
     // Without a snapshot the main screen shows it.
-    if (!wasTold && incident.snapshot().isPresent()) {
+    if (!wasTold && state.snapshot().isPresent()) {
       trouble().ifPresent(app::say);
     }
     progress.seeNoCluster();
@@ -294,7 +294,7 @@ final class Session {
     Instant now = app.clock().instant();
     return setup.cluster().isPresent()
         && trouble.isEmpty()
-        && incident
+        && state
             .snapshot()
             .filter(seen -> Duration.between(seen.takenAt(), now).compareTo(OLD) <= 0)
             .isPresent();
@@ -302,18 +302,18 @@ final class Session {
 
   /** Whether what is shown is true now, and all there is. */
   boolean whole() {
-    return live() && incident.snapshot().filter(ClusterSnapshot::mayHidePartitions).isEmpty();
+    return live() && state.snapshot().filter(ClusterSnapshot::mayHidePartitions).isEmpty();
   }
 
   /** The same in words, for the title. */
-  String state() {
+  String status() {
     Instant now = app.clock().instant();
     boolean saved = saved();
     String mode = !saved && connection.readOnly().isPresent() ? "read-only  " : "";
-    if (incident.snapshot().isEmpty()) {
+    if (state.snapshot().isEmpty()) {
       return mode + (saved ? "no cluster" : "connecting");
     }
-    ClusterSnapshot seen = incident.snapshot().get();
+    ClusterSnapshot seen = state.snapshot().get();
     String unseen = MissingEvidenceText.unseenPartitions(seen);
     if (live()) {
       return mode + (whole() ? "● live  %sZ".formatted(Words.time(now, now)) : "▲ " + unseen);
@@ -362,7 +362,7 @@ final class Session {
               ? "A repair is running. If you quit, nothing new is sent. Kafka continues the copies under way. The remaining moves and temporary settings wait until you come back. Quit?"
               : "Records are being saved or restored. If you quit, that stops, and you can continue later. Quit?");
     }
-    return incident.choices().unsaved() && !memory.keeps()
+    return state.choices().unsaved() && !resume.keeps()
         ? Optional.of("Quit without saving your overrides and notes?")
         : Optional.empty();
   }

@@ -74,12 +74,12 @@ final class StepList {
 
   StepList(Session session) {
     this.session = session;
-    atRisk = session.incident().advice().atRisk();
+    atRisk = session.state().advice().atRisk();
     update();
   }
 
   void update() {
-    Advice advice = session.incident().advice();
+    Advice advice = session.state().advice();
     if (!advice.equals(worded)) {
       worded = advice;
       advised = word(advice);
@@ -121,7 +121,7 @@ final class StepList {
                 DONE,
                 done() ? StepRow.State.FINISHED : StepRow.State.OPEN,
                 "Done",
-                session.incident().decisions().isEmpty() && advice.findings().isPresent()
+                session.state().decisions().isEmpty() && advice.findings().isPresent()
                     ? ""
                     : "more steps may come first",
                 checked)));
@@ -174,20 +174,19 @@ final class StepList {
 
   /** The reasons for one partition of each cause. */
   private List<String> examples(Step step) {
-    ConsoleState incident = session.incident();
+    ConsoleState state = session.state();
     List<String> lines = new ArrayList<>();
     Set<OfflineCase> told = new HashSet<>();
     for (OfflineGroup group : step.groups()) {
       if (told.add(group.offlineCase())) {
-        Decision example = incident.decision(group.first().id()).orElse(group.first());
+        Decision example = state.decision(group.first().id()).orElse(group.first());
         lines.add(
             "For example %s: %s"
                 .formatted(
                     example.id(),
                     String.join(
                         " ",
-                        DecisionText.sentences(
-                            example, incident.leader(example), incident.recovery()))));
+                        DecisionText.sentences(example, state.leader(example), state.recovery()))));
       }
     }
     if (!lines.isEmpty() && step.action() != Action.ELECT && step.action() != Action.RECREATE) {
@@ -237,7 +236,7 @@ final class StepList {
 
   /** What could hide a step. */
   private Optional<StepRow> uncertainty() {
-    Advice advice = session.incident().advice();
+    Advice advice = session.state().advice();
     if (session.saved()) {
       return unknown("Check the live cluster", "this is a saved snapshot");
     }
@@ -249,7 +248,7 @@ final class StepList {
     }
     boolean settling =
         !advice.steps().isEmpty()
-            || !session.incident().decisions().isEmpty()
+            || !session.state().decisions().isEmpty()
             || session.operations().running()
             || advice.recovery().values().stream().anyMatch(node -> node.start().pending());
     Optional<String> why = session.checks().uncertainty();

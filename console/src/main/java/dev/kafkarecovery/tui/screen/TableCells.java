@@ -76,11 +76,11 @@ final class TableCells {
 
   private static final int WIDEST_NOTE = 36;
 
-  private final ConsoleState incident;
+  private final ConsoleState state;
   private final PartitionTable table;
 
-  TableCells(ConsoleState incident, PartitionTable table) {
-    this.incident = incident;
+  TableCells(ConsoleState state, PartitionTable table) {
+    this.state = state;
     this.table = table;
   }
 
@@ -187,12 +187,12 @@ final class TableCells {
 
   private Cells partition(TableRows.Row row, TopicPartition id) {
     Cell name = new Cell(id.toString(), Role.TEXT);
-    Optional<Decision> decision = incident.decision(id);
+    Optional<Decision> decision = state.decision(id);
     if (decision.isPresent()) {
       return offline(row, name, decision.get());
     }
     Optional<Cell> outcome =
-        incident
+        state
             .elections()
             .recovered(id)
             .map(
@@ -204,14 +204,14 @@ final class TableCells {
   }
 
   private Cells offline(TableRows.Row row, Cell name, Decision decision) {
-    OptionalInt chosen = incident.leader(decision);
-    Optional<LeaderChoice.Named> named = incident.override(decision);
-    Optional<ElectionResult> failure = incident.elections().failure(decision.id());
-    boolean past = failure.filter(result -> incident.isPast(result, decision)).isPresent();
-    Optional<ElectionResult> blocker = incident.blocker(decision);
+    OptionalInt chosen = state.leader(decision);
+    Optional<LeaderChoice.Named> named = state.override(decision);
+    Optional<ElectionResult> failure = state.elections().failure(decision.id());
+    boolean past = failure.filter(result -> state.isPast(result, decision)).isPresent();
+    Optional<ElectionResult> blocker = state.blocker(decision);
     Cell mark = named.isPresent() ? new Cell("✎", Role.OVERRIDE) : Cell.EMPTY;
     List<Cell> phrases = new ArrayList<>();
-    if (incident.elections().isBeingElected(decision.id())) {
+    if (state.elections().isBeingElected(decision.id())) {
       phrases.add(new Cell(RunText.BEING_ELECTED, Role.WAITING));
     } else if (failure.isPresent() && !past) {
       mark = FAILED;
@@ -220,7 +220,7 @@ final class TableCells {
       mark = FAILED;
       phrases.add(new Cell(OverrideText.stuckRow(named.orElseThrow(), blocker.get()), Role.LOSS));
     }
-    String note = incident.note(decision.id());
+    String note = state.note(decision.id());
     Cell remark = Cell.EMPTY;
     if (past) {
       remark = new Cell(RunText.FAILED_EARLIER, Role.DIM);
@@ -230,7 +230,7 @@ final class TableCells {
       remark =
           new Cell(Text.cutWords(words, WIDEST_NOTE), named.isPresent() ? Role.OVERRIDE : Role.DIM);
     }
-    DataLoss loss = incident.loss(decision);
+    DataLoss loss = state.loss(decision);
     int leader = chosen.orElse(-1);
     List<ReplicaCells> others = new ArrayList<>();
     for (Replica replica : ReplicaCells.others(decision, leader, loss)) {
@@ -256,7 +256,7 @@ final class TableCells {
     return ReplicaCells.of(
         decision.id(),
         replica,
-        incident.recovery(replica.broker()),
+        state.recovery(replica.broker()),
         ReplicaCells.leaderLog(decision.partition(), leader),
         replica.broker() == leader);
   }

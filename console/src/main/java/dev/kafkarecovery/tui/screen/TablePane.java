@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 /** Draws the table of the main screen: each partition's replicas, who would lead, and the loss. */
 final class TablePane {
 
-  private final ConsoleState incident;
+  private final ConsoleState state;
   private final PartitionTable table;
   private TableLayout columns = new TableLayout(List.of());
   private List<Object> measured = List.of();
@@ -28,8 +28,8 @@ final class TablePane {
   private int changesDrawn;
   private int firstRow;
 
-  TablePane(ConsoleState incident, PartitionTable table) {
-    this.incident = incident;
+  TablePane(ConsoleState state, PartitionTable table) {
+    this.state = state;
     this.table = table;
   }
 
@@ -42,16 +42,16 @@ final class TablePane {
    * @return the lines that it used
    */
   int draw(Canvas canvas, Optional<LineInput> filter, boolean live, boolean focused) {
-    List<Object> state = List.of(table.order(), table.extent(), canvas.width());
-    if (!state.equals(measured)) {
-      measured = state;
+    List<Object> shape = List.of(table.order(), table.extent(), canvas.width());
+    if (!shape.equals(measured)) {
+      measured = shape;
       columns = new TableLayout(table.columns());
     }
-    if (changesDrawn != incident.changes()) {
-      changesDrawn = incident.changes();
+    if (changesDrawn != state.changes()) {
+      changesDrawn = state.changes();
       wrapped = 0;
     }
-    int head = incident.decisions().isEmpty() ? 1 : 2;
+    int head = state.decisions().isEmpty() ? 1 : 2;
     int height = Math.max(0, canvas.height() - head);
     Layout layout = layout(canvas.width(), height);
     int taken = layout.rows().stream().mapToInt(row -> TableLines.height(row) - 1).sum();
@@ -90,7 +90,7 @@ final class TablePane {
     table.fit(height - wrapped);
     firstRow = Frame.firstRow(firstRow, table.position(), table.rows().size(), height);
     int end = Math.min(table.rows().size(), firstRow + height);
-    TableCells content = new TableCells(incident, table);
+    TableCells content = new TableCells(state, table);
     List<TableCells.Cells> window =
         table.rows().subList(Math.min(firstRow, end), end).stream().map(content::of).toList();
     window.forEach(columns::measure);
@@ -144,17 +144,17 @@ final class TablePane {
 
   private boolean drawNothing(Canvas canvas, int y, boolean live) {
     boolean headless =
-        incident.snapshot().filter(seen -> seen.has(MissingEvidence.Kind.CONTROLLER)).isPresent();
+        state.snapshot().filter(seen -> seen.has(MissingEvidence.Kind.CONTROLLER)).isPresent();
     boolean uncertain =
         headless
             || !live
-            || incident.snapshot().filter(ClusterSnapshot::mayHidePartitions).isPresent();
+            || state.snapshot().filter(ClusterSnapshot::mayHidePartitions).isPresent();
     String words =
         table.filter().isEmpty()
             ? StatusText.noneOffline(headless, live, uncertain)
             : StatusText.NO_MATCH;
     boolean nothing =
-        table.filter().isEmpty() ? incident.decisions().isEmpty() : table.rows().isEmpty();
+        table.filter().isEmpty() ? state.decisions().isEmpty() : table.rows().isEmpty();
     if (nothing && y < canvas.height()) {
       canvas.put(3, y, Text.cut(words, canvas.width() - 3), uncertain ? Role.WAITING : Role.DONE);
     }

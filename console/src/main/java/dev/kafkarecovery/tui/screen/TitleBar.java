@@ -14,11 +14,11 @@ final class TitleBar {
   private TitleBar() {}
 
   static void draw(Canvas canvas, Session session) {
-    ConsoleState incident = session.incident();
+    ConsoleState state = session.state();
     canvas.ground(0, Ground.TITLE_BAR);
-    String state = session.state();
-    Optional<ClusterSnapshot> snapshot = incident.snapshot();
-    int offline = incident.decisions().size();
+    String status = session.status();
+    Optional<ClusterSnapshot> snapshot = state.snapshot();
+    int offline = state.decisions().size();
     // None of them is good news only where all are seen.
     boolean unsure =
         offline == 0 && snapshot.filter(ClusterSnapshot::mayHidePartitions).isPresent();
@@ -29,7 +29,7 @@ final class TitleBar {
       count = Words.number(blocked) + " NOT WRITABLE";
     }
     int x = canvas.put(1, 0, "KAFKA RECOVERY", Role.TITLE) + 2;
-    int room = canvas.width() - x - Text.width(count) - Text.width(state) - 6;
+    int room = canvas.width() - x - Text.width(count) - Text.width(status) - 6;
     String name = Text.cutMiddle(session.clusterName(), Math.max(6, Math.min(30, room)));
     x = canvas.put(x, 0, name, Role.STRONG) + 3;
     x =
@@ -40,20 +40,20 @@ final class TitleBar {
             offline > 0 || blocked > 0 ? Role.OFFLINE : unsure ? Role.WAITING : Role.DONE);
     if (snapshot.isPresent()) {
       String all = " of " + Words.count(snapshot.get().totalPartitions(), "partition");
-      if (x + Text.width(all) + 3 < canvas.width() - Text.width(state)) {
+      if (x + Text.width(all) + 3 < canvas.width() - Text.width(status)) {
         canvas.put(x, 0, all, Role.DIM);
       }
     }
     String resumed =
         session
-            .memory()
+            .resume()
             .resumedFrom()
             .map(since -> "resumed from " + Words.time(since, session.now()))
             .orElse("");
-    if (canvas.width() - x - Text.width(state) > Text.width(resumed) + 28) {
-      canvas.putRight(canvas.width() - Text.width(state) - 4, 0, resumed, Role.NOTICE);
+    if (canvas.width() - x - Text.width(status) > Text.width(resumed) + 28) {
+      canvas.putRight(canvas.width() - Text.width(status) - 4, 0, resumed, Role.NOTICE);
     }
-    state = Text.cut(state, canvas.width() - x - 2);
-    canvas.putRight(canvas.width() - 1, 0, state, session.whole() ? Role.DONE : Role.WAITING);
+    status = Text.cut(status, canvas.width() - x - 2);
+    canvas.putRight(canvas.width() - 1, 0, status, session.whole() ? Role.DONE : Role.WAITING);
   }
 }

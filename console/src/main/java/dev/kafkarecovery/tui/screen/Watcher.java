@@ -29,11 +29,7 @@ final class Watcher implements Runnable {
   record Refresh(
       ClusterSnapshot snapshot,
       Map<TopicPartition, PartitionState> led,
-      Optional<ResumePresenter.Resumed> resumed) {
-    Refresh(ClusterSnapshot snapshot, Map<TopicPartition, PartitionState> led) {
-      this(snapshot, led, Optional.empty());
-    }
-  }
+      Optional<ResumePresenter.Resumed> resumed) {}
 
   private final Cluster cluster;
   private final ConsoleSettings settings;
@@ -96,11 +92,11 @@ final class Watcher implements Runnable {
             .collect(Collectors.toMap(PartitionState::id, partition -> partition));
     Set<TopicPartition> gone = new TreeSet<>(offline.keySet());
     gone.removeAll(now.keySet());
-    Refresh look =
+    Refresh refresh =
         new Refresh(snapshot, ResumePresenter.led(cluster, gone, settings.logTimeLimit()), resumed);
     offline = now;
     resumed = Optional.empty();
-    seen.accept(look);
+    seen.accept(refresh);
   }
 
   /** Takes the same object again for each partition that is as before: it is compared quickly. */

@@ -150,7 +150,7 @@ public final class LanternaDisplay implements Display {
       int x = all ? 0 : canvas.nextChange(last, 0, y);
       while (x < canvas.width()) {
         String run = canvas.run(x, y);
-        Style style = theme.look(canvas.roleAt(x, y), canvas.groundAt(x, y), depth);
+        Style style = theme.style(canvas.roleAt(x, y), canvas.groundAt(x, y), depth);
         if (!all || !run.isBlank() || style.background().isPresent() || !style.marks().isEmpty()) {
           write(x, y, run, style);
         }

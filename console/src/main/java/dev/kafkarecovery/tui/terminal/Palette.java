@@ -52,10 +52,10 @@ public final class Palette {
     return ((rgb >> 16 & 0xff) + (rgb >> 8 & 0xff) + (rgb & 0xff)) / 3;
   }
 
-  private static int distance(int one, int other) {
-    int red = (one >> 16 & 0xff) - (other >> 16 & 0xff);
-    int green = (one >> 8 & 0xff) - (other >> 8 & 0xff);
-    int blue = (one & 0xff) - (other & 0xff);
+  private static int distance(int colour, int other) {
+    int red = (colour >> 16 & 0xff) - (other >> 16 & 0xff);
+    int green = (colour >> 8 & 0xff) - (other >> 8 & 0xff);
+    int blue = (colour & 0xff) - (other & 0xff);
     return 3 * red * red + 4 * green * green + 2 * blue * blue;
   }
 }

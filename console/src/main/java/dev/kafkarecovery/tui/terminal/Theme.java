@@ -21,7 +21,7 @@ public record Theme(Map<Role, Style> roles, Map<Ground, Style> grounds) {
   }
 
   /** How a role looks on a ground: the ground's colours, where it has any, go before its own. */
-  public Style look(Role role, Ground ground) {
+  public Style style(Role role, Ground ground) {
     Style own = style(role);
     Style under = style(ground);
     Set<Style.Mark> marks = EnumSet.noneOf(Style.Mark.class);
@@ -35,8 +35,8 @@ public record Theme(Map<Role, Style> roles, Map<Ground, Style> grounds) {
   }
 
   /** The same on a terminal that may show fewer colours; a background then becomes reverse. */
-  public Style look(Role role, Ground ground, Depth depth) {
-    Style full = look(role, ground);
+  public Style style(Role role, Ground ground, Depth depth) {
+    Style full = style(role, ground);
     // Sixteen colours have no quiet background: reverse video is readable on any of them.
     boolean sixteen = depth == Depth.SIXTEEN && ground == Ground.SELECTION;
     if (depth != Depth.NONE && !sixteen) {
@@ -51,7 +51,7 @@ public record Theme(Map<Role, Style> roles, Map<Ground, Style> grounds) {
     return reverse ? fewer.with(Style.Mark.REVERSE) : fewer;
   }
 
-  private static OptionalInt first(OptionalInt one, OptionalInt other) {
-    return one.isPresent() ? one : other;
+  private static OptionalInt first(OptionalInt preferred, OptionalInt other) {
+    return preferred.isPresent() ? preferred : other;
   }
 }

@@ -284,7 +284,7 @@ public final class App {
 
   private void press(Screen top, Key key) {
     Optional<Binding> binding =
-        top.bindings().stream().filter(one -> one.keys().contains(key)).findFirst();
+        top.bindings().stream().filter(candidate -> candidate.keys().contains(key)).findFirst();
     if (binding.isEmpty()) {
       switch (key.kind() == Key.Kind.CTRL ? key.character() : 0) {
         case 'z' -> suspend();

@@ -214,7 +214,7 @@ class ConsoleRig implements Display {
   /** Brings about {@link #night} and looks at it. */
   ConsoleRig atNight() {
     night();
-    look();
+    refresh();
     return this;
   }
 
@@ -290,21 +290,24 @@ class ConsoleRig implements Display {
   }
 
   /** Looks at the cluster once more. */
-  void look() {
+  void refresh() {
     // Whoever is told of the look ends the run by an interrupt.
     CompletableFuture.runAsync(live ? watcher : this::open, threads).join();
     turn();
   }
 
   private void open() {
-    see(new Watcher.Refresh(cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO), Map.of()));
+    see(
+        new Watcher.Refresh(
+            cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO), Map.of(), Optional.empty()));
   }
 
-  private void see(Watcher.Refresh look) {
+  private void see(Watcher.Refresh refresh) {
     app.post(
         () -> {
           session.trouble(Optional.empty());
-          session.see(new Watcher.Refresh(large(look.snapshot()), look.led(), look.resumed()));
+          session.see(
+              new Watcher.Refresh(large(refresh.snapshot()), refresh.led(), refresh.resumed()));
           takeRecovery();
         });
     Thread.currentThread().interrupt();
@@ -313,8 +316,8 @@ class ConsoleRig implements Display {
   /** The console that a command has set up reads its own sources. */
   private void takeRecovery() {
     if (!ownSources) {
-      session.incident().collector().takeNodes(Map.copyOf(recovery));
-      session.incident().evidenceChanged();
+      session.state().collector().takeNodes(Map.copyOf(recovery));
+      session.state().evidenceChanged();
     }
   }
 

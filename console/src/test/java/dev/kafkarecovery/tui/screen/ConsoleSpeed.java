@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Measures the console with very many partitions offline, on a real terminal. */
 final class ConsoleSpeed extends ConsoleRig {
@@ -51,9 +52,9 @@ final class ConsoleSpeed extends ConsoleRig {
           System.exit(1);
         });
     speed.loop.start();
-    Runnable look = speed.look(Integer.parseInt(arguments[0]));
-    speed.measure("first snapshot", 1, look);
-    speed.measure("a further snapshot, nothing changed", 10, look);
+    Runnable refresh = speed.refresh(Integer.parseInt(arguments[0]));
+    speed.measure("first snapshot", 1, refresh);
+    speed.measure("a further snapshot, nothing changed", 10, refresh);
     speed.press("into the table", 1, "tab");
     speed.press("a group opens and closes", 20, "enter");
     for (String view : List.of("by cause", "by topic", "no groups")) {
@@ -134,7 +135,7 @@ final class ConsoleSpeed extends ConsoleRig {
   }
 
   /** Twenty brokers, of which every third is down. */
-  private Runnable look(int count) {
+  private Runnable refresh(int count) {
     List<PartitionState> partitions = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       int down = 100 + i % 20 / 3 * 3;
@@ -152,7 +153,7 @@ final class ConsoleSpeed extends ConsoleRig {
       brokers.add(new Broker(id, "host", 9092, "", state));
     }
     ClusterSnapshot seen = Snapshots.of("bench", now, brokers, count, partitions, List.of());
-    return () -> session.see(new Watcher.Refresh(seen, Map.of()));
+    return () -> session.see(new Watcher.Refresh(seen, Map.of(), Optional.empty()));
   }
 
   @Override

@@ -22,7 +22,7 @@ final class DiagnosisPaneTest {
     ConsoleRig console =
         new ConsoleRig(folder, /* live= */ true, "", /* ascii= */ false).window(80, 24);
     console.now = snapshot.takenAt();
-    console.session.see(new Watcher.Refresh(snapshot, Map.of()));
+    console.session.see(new Watcher.Refresh(snapshot, Map.of(), Optional.empty()));
     return console;
   }
 

@@ -20,7 +20,7 @@ public final class HeadlessConsole {
 
   public HeadlessConsole(ConsoleProgram.Setup setup) {
     rig = new ConsoleRig(setup).window(400, 100);
-    rig.look();
+    rig.refresh();
   }
 
   /** Gives what is on the screen afterwards. */
@@ -46,8 +46,8 @@ public final class HeadlessConsole {
   }
 
   /** Reads the cluster again. */
-  public void look() {
-    rig.look();
+  public void refresh() {
+    rig.refresh();
   }
 
   /** What quitting would print of the report. */
@@ -92,7 +92,7 @@ public final class HeadlessConsole {
   /** Reads the cluster again; gives what is on the screen afterwards. */
   public String settled() {
     press();
-    look();
+    refresh();
     return press();
   }
 
@@ -113,21 +113,20 @@ public final class HeadlessConsole {
     awaitFirstReadings();
     rig.session.checks().refresh();
     settled();
-    return rig.session.incident().advice();
+    return rig.session.state().advice();
   }
 
   /** Nothing is "Done" before them. Gives what is on the screen afterwards. */
   public String awaitFirstReadings() {
-    ConsoleState incident = rig.session.incident();
+    ConsoleState state = rig.session.state();
     try {
       Deadline.after(Duration.ofSeconds(60))
           .poll(
               new Backoff(50, 200),
               () -> {
                 settled();
-                return incident.recovery().size() == incident.collector().stoppedNodes().size()
-                    && incident.recovery().values().stream()
-                        .noneMatch(node -> node.start().pending());
+                return state.recovery().size() == state.collector().stoppedNodes().size()
+                    && state.recovery().values().stream().noneMatch(node -> node.start().pending());
               });
     } catch (InterruptedException e) {
       throw new AssertionError(e);

@@ -100,7 +100,7 @@ class KeysTest {
     console.cluster.remove(FIRST);
     console.cluster.put(partition("new", 0).alive(101, "1:1").dead(102).elr(102));
     console.cluster.put(partition("new", 1).alive(101, "1:1").dead(102).elr(102));
-    console.look();
+    console.refresh();
     assertThat(console.row("▶")).contains("payments.ledger-2");
   }
 
@@ -119,7 +119,7 @@ class KeysTest {
     ConsoleRig console = ledger("down", "o");
     List<String> before = console.text().lines().skip(6).toList();
     console.cluster.put(partition("aaa", 0).alive(101, "1:1").dead(102).elr(102));
-    console.look();
+    console.refresh();
     assertThat(console.text().lines().skip(6)).isEqualTo(before);
     console.press("escape");
     assertThat(console.text()).contains("aaa-0");
@@ -135,7 +135,7 @@ class KeysTest {
   void nothing_is_done_with_a_partition_that_got_its_leader_under_a_dialog() {
     ConsoleRig console = ledger("down", " ", "?");
     console.cluster.lead(FIRST, OptionalInt.of(105));
-    console.look();
+    console.refresh();
     assertThat(console.typeAhead("escape", "o").text())
         .contains("No offline partition is selected.");
   }
@@ -166,7 +166,7 @@ class KeysTest {
   void the_age_of_a_review_is_that_of_what_it_shows() {
     ConsoleRig console = show(Scene.REVIEW_WITHOUT_LOSS);
     console.now = console.now.plusSeconds(60);
-    console.look();
+    console.refresh();
     assertThat(console.text()).contains("60 s old");
   }
 
@@ -178,7 +178,7 @@ class KeysTest {
       wide.alive(200 + i, "1:5").dead(300 + i);
     }
     console.cluster.put(wide);
-    console.look();
+    console.refresh();
     String[] down = Collections.nCopies(60, "down").toArray(String[]::new);
     assertThat(console.press("/", "wide", "enter", "o").press(down).text()).contains("▶ 329");
     assertThat(console.press("escape", "b").press(down).text()).contains("▶ broker 329");
@@ -203,7 +203,7 @@ class KeysTest {
     console.cluster.answer(
         Call.ELECTION, new Answer(Status.REFUSED, "POLICY_VIOLATION", "no"), false);
     console.press("c", "y");
-    console.look();
+    console.refresh();
     assertThat(console.row("▶")).contains("✖", "the cluster refused it");
     assertThat(console.press("c", "y", "escape").row("Back online")).contains("(2)");
   }
@@ -235,7 +235,7 @@ class KeysTest {
   void consumer_offsets_can_go_first() {
     ConsoleRig console = show(Scene.MAIN);
     console.cluster.put(partition("__consumer_offsets", 7).alive(101, "1:9").dead(102).elr(102));
-    console.look();
+    console.refresh();
     console.window(80, 24).press(" ", "@102 was last", " ", "c");
     assertThat(console.text())
         .contains("enter elect", "^d lossless only", "^o offsets first")
@@ -277,7 +277,7 @@ class KeysTest {
     console.press("empty 1", "enter");
     assertThat(String.join("", console.session.elections().report()))
         .contains("Partition 0: recreated empty");
-    console.look();
+    console.refresh();
     assertThat(console.cluster.state(new TopicPartition("archive", 0)))
         .satisfies(state -> assertThat(state.leader()).isPresent())
         .satisfies(state -> assertThat(state.assignment()).doesNotContain(106));
@@ -308,7 +308,7 @@ class KeysTest {
     Files.delete(console.journal);
     Files.createDirectory(console.journal);
     assertThat(console.press("empty 1", "enter").text()).contains("Nothing was sent: the journal");
-    assertThat(console.session.incident().elections().recovered()).isEmpty();
+    assertThat(console.session.state().elections().recovered()).isEmpty();
     assertThat(console.cluster.orders()).isEmpty();
   }
 
@@ -415,7 +415,7 @@ class KeysTest {
       ConsoleRig rig = new ConsoleRig(journals, /* live= */ true, "", /* ascii= */ false);
       rig.readOnlyById = readOnly;
       rig.cluster.put(Partitions.partition("a", 0).alive(1, "0:5").isr(1));
-      rig.look();
+      rig.refresh();
       rig.press("c", "y");
       assertThat(rig.cluster.elections()).hasSize(readOnly.isPresent() ? 0 : 1);
     }
@@ -425,7 +425,7 @@ class KeysTest {
   void a_log_that_appears_after_the_last_look_keeps_its_partition_out_of_the_election() {
     ConsoleRig console = ledger(" c", "elect 10");
     console.now = console.now.plusSeconds(60);
-    console.look();
+    console.refresh();
     console.cluster.put(
         partition("payments.ledger", 0)
             .alive(105, "39:8789000 40:8789173")

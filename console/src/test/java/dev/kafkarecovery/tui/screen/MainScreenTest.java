@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -103,7 +104,7 @@ final class MainScreenTest {
             .alive(2, "0:100 2:105")
             .onDisk(4, "0:100 2:105")
             .isr(4));
-    console.look();
+    console.refresh();
     assertThat(console.step()).contains("50 abandoned");
     assertThat(console.row("pay-0")).contains("50 abandoned");
   }
@@ -116,7 +117,7 @@ final class MainScreenTest {
         BrokerStart.withoutVerdict(
             List.of(), Map.of(), List.of(), /* diskChecked= */ false, /* pending= */ true);
     console.recovery.put(3, broker(BrokerRecovery.State.UNKNOWN).with(pending));
-    console.look();
+    console.refresh();
     assertThat(console.step()).contains("Wait").contains("broker 3");
     assertThat(console.press("a").row("q quit")).contains("elect anyway");
   }
@@ -129,8 +130,8 @@ final class MainScreenTest {
         partition("pay", 1).alive(1, "0:100").dead(4).isr(4),
         partition("pay", 2).dead(4).isr(4));
     console.recovery.put(3, broker(BrokerRecovery.State.RECOVERING));
-    console.look();
-    console.session.incident().choices().toggleLost(4);
+    console.refresh();
+    console.session.state().choices().toggleLost(4);
     assertThat(console.steps().toString()).containsSubsequence("broker 3", "Elect 1 ");
     assertThat(console.row("pay-2").strip()).endsWith("all");
   }
@@ -144,8 +145,8 @@ final class MainScreenTest {
             .with(one -> one.withLog(one.log().map(log -> log.offloadedBefore(40))))
             .onDisk(3, "0:90")
             .isr(3));
-    console.look();
-    console.session.incident().choices().toggleLost(3);
+    console.refresh();
+    console.session.state().choices().toggleLost(3);
     assertThat(console.steps().toString()).containsSubsequence("remote segments", "Elect 1");
     assertThat(console.press("ac").row("40 records")).contains("tiered storage");
   }
@@ -176,7 +177,7 @@ final class MainScreenTest {
     ClusterSnapshot seen =
         Snapshots.of(
             "id", console.now, List.of(Broker.unknown(4)), 1, List.of(partition), List.of(guessed));
-    console.session.see(new Watcher.Refresh(seen, Map.of()));
+    console.session.see(new Watcher.Refresh(seen, Map.of(), Optional.empty()));
     assertThat(console.step()).contains("Check whether broker 4");
     assertThat(console.press("ac").row("was guessed:")).contains("broker 4");
   }
@@ -208,7 +209,7 @@ final class MainScreenTest {
             .dead(5)
             .onDisk(4, "0:1000")
             .isr(4));
-    console.look();
+    console.refresh();
     assertThat(console.row("4 disk")).contains("▲ 1,000", "+2", "950");
   }
 
@@ -237,7 +238,7 @@ final class MainScreenTest {
     for (int i = 0; i <= 10_000; i++) {
       console.cluster.put(partition("orders", i).alive(1, "0:5").dead(3).isr(3));
     }
-    console.look();
+    console.refresh();
     console.hold();
     console.press("ac", "elect 10001", "enter");
     assertThat(console.text()).contains("Elect 10,001 leaders").doesNotContain("▲", "here:");

@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The table's rows and totals must agree with a plain search through all partitions. */
 final class PartitionTableTest {
-  private final ConsoleState incident = new ConsoleState(new Collector(BrokerDisks.none()));
-  private final PartitionTable table = new PartitionTable(incident);
+  private final ConsoleState state = new ConsoleState(new Collector(BrokerDisks.none()));
+  private final PartitionTable table = new PartitionTable(state);
 
   @BeforeEach
   void see_four_topics() {
@@ -43,7 +43,7 @@ final class PartitionTableTest {
                 .build());
       }
     }
-    incident.see(Snapshots.of("c", Instant.EPOCH, List.of(), 100, partitions, List.of()), Map.of());
+    state.see(Snapshots.of("c", Instant.EPOCH, List.of(), 100, partitions, List.of()), Map.of());
     table.update();
   }
 
@@ -64,7 +64,7 @@ final class PartitionTableTest {
       })
   void filter_leaves_the_partitions_whose_names_contain_every_word(String filter) {
     List<Decision> expected =
-        incident.decisions().stream()
+        state.decisions().stream()
             .filter(
                 one ->
                     Stream.of(filter.toLowerCase(Locale.ROOT).split(" "))
@@ -116,7 +116,7 @@ final class PartitionTableTest {
 
   @Test
   void loss_and_size_sort_the_largest_first() {
-    incident.see(
+    state.see(
         Snapshots.of(
             "c",
             Instant.EPOCH,

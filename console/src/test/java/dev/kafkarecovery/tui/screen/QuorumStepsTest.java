@@ -41,7 +41,7 @@ final class QuorumStepsTest {
                 UnsavedRecords.NONE,
                 Path.of("/state"),
                 /* needReaders= */ false);
-    console.look();
+    console.refresh();
   }
 
   @Test

@@ -43,7 +43,7 @@ enum Scene {
 
         console.cluster.freeze(103);
         console.now = console.now.plusSeconds(40);
-        console.look();
+        console.refresh();
         console.press("@audit-0");
       }),
   OTHER_LEADER("@ledger-0", "o", "up", "up"),
@@ -105,20 +105,20 @@ enum Scene {
         electWithTwoLost(console);
         console.press("down", "c", "y", "lower 2", "enter", "c", "y", "c", "abort 1", "enter");
       }),
-  ALL_LED(console -> console.look()),
+  ALL_LED(console -> console.refresh()),
   NO_CONTROLLER(
       console -> {
         console.gaps.add(
             new MissingEvidence(MissingEvidence.Kind.CONTROLLER, "", "no response within 5 s"));
         console.gaps.add(new MissingEvidence(MissingEvidence.Kind.HIDDEN_TOPICS, "", ""));
-        console.look();
+        console.refresh();
       }),
   LED_AGAIN(
       console -> {
         console.atNight().press("c", "y", "escape");
         comeBack(console, 0, "39:8789000 40:8789400");
         comeBack(console, 1, "39:8788000");
-        console.look();
+        console.refresh();
         console.press("@ledger-1");
       });
 
@@ -143,7 +143,7 @@ enum Scene {
     kafka.copies = true;
     kafka.committed("billing", orders, 8_001_204);
     kafka.transaction("payouts", orders, "CompleteCommit");
-    console.look();
+    console.refresh();
     console.press("a", "c", "elect 2", "enter");
   }
 
@@ -162,7 +162,7 @@ enum Scene {
         partition("audit", 0).alive(1, "0:100").damagedDisk(5, "0:120").isr(5),
         partition("sessions", 0).alive(2, "0:100").onDisk(3, "0:100").isr(3),
         partition("clicks", 0).alive(2, "0:100").notOnDisk(6, Reason.NOT_SUPPLIED).isr(6));
-    console.look();
+    console.refresh();
   }
 
   private static void loseConnection(ConsoleRig console) {
@@ -173,7 +173,7 @@ enum Scene {
               ClusterException.Kind.CONNECTION,
               "No broker answers at b1:9092: connection refused.");
         });
-    console.look();
+    console.refresh();
   }
 
   /** Broker 102 serves again, with this log, and leads a partition. */

@@ -61,11 +61,11 @@ final class StepListTest {
   @Test
   void the_rest_of_a_move_is_not_sent_once_a_declaration_was_taken_back() {
     ConsoleRig console = withConfirmedMove().press("c");
-    console.session.incident().choices().toggleLost(3);
+    console.session.state().choices().toggleLost(3);
 
     console.press("y");
-    console.session.incident().choices().toggleLost(3);
-    console.look();
+    console.session.state().choices().toggleLost(3);
+    console.refresh();
 
     assertThat(console.cluster.state(ORDERS).assignment()).containsOnly(3, 4, 1);
   }
@@ -95,7 +95,7 @@ final class StepListTest {
     assertThat(new StepList(console.session).done()).isFalse();
 
     console.gaps.add(new MissingEvidence(MissingEvidence.Kind.HIDDEN_TOPICS, "", ""));
-    console.look();
+    console.refresh();
     assertThat(new StepList(console.session).done()).isFalse();
   }
 
@@ -107,10 +107,10 @@ final class StepListTest {
     console.cluster.put(
         partition("orders", 0).alive(1, "0:100").onDisk(3, "0:1000").isr(3),
         partition("__consumer_offsets", 0).alive(1, "0:10").onDisk(3, "0:37").isr(3));
-    console.look();
-    console.session.incident().choices().toggleLost(3);
+    console.refresh();
+    console.session.state().choices().toggleLost(3);
 
-    assertThat(console.session.incident().advice().atRisk().unsaved()).isEqualTo(927);
+    assertThat(console.session.state().advice().atRisk().unsaved()).isEqualTo(927);
     assertThat(console.step()).contains("lost: " + lost + " ");
     assertThat(console.press("c").row("Lost")).contains(": " + lost + " ");
     assertThat(ScreenWords.of(console.text())).isLessThanOrEqualTo(80);
@@ -140,7 +140,7 @@ final class StepListTest {
     assertThat(console.press("@102 was last", "o", "up", "up", "enter").row("PARTITION"))
         .isEqualTo(head);
     console.cluster.freeze(103);
-    console.look();
+    console.refresh();
     assertThat(console.row("PARTITION")).isEqualTo(head);
     assertThat(console.press("@102 was last", " c", "elect 10", "enter").row("PARTITION"))
         .isEqualTo(head);
@@ -161,7 +161,7 @@ final class StepListTest {
   @Test
   void no_repair_is_advised_from_a_check_that_saw_other_brokers() {
     ConsoleRig console = show(Scene.REPAIRS);
-    assertThat(console.session.incident().advice().steps()).anyMatch(Step::movesReplicas);
+    assertThat(console.session.state().advice().steps()).anyMatch(Step::movesReplicas);
     console.hold();
     console.cluster.put(
         partition("orders", 0).alive(3, "0:9").alive(4, "0:9").alive(1, "0:9").leader(1).isr(1),
@@ -172,9 +172,9 @@ final class StepListTest {
             .leader(2)
             .isr(2));
 
-    console.look();
+    console.refresh();
 
-    assertThat(console.session.incident().advice().steps())
+    assertThat(console.session.state().advice().steps())
         .extracting(Step::action)
         .containsExactly(Action.CHECK);
   }
@@ -186,14 +186,14 @@ final class StepListTest {
     console.recovery.put(4, Advised.node(4, BrokerRecovery.State.UNKNOWN, safe));
     console.cluster.put(
         partition("orders", 0).alive(1, "0:5").onDisk(3, "0:9").onDisk(4, "0:9").isr(4));
-    console.look();
-    assertThat(console.session.incident().advice().nodesTo(Action.START)).containsExactly(4);
+    console.refresh();
+    assertThat(console.session.state().advice().nodesTo(Action.START)).containsExactly(4);
 
     console.cluster.put(
         partition("orders", 0).alive(1, "0:5").alive(3, "0:9").onDisk(4, "0:9").isr(4));
-    console.look();
+    console.refresh();
 
-    assertThat(console.session.incident().verdict(4).orElseThrow().outcome().startable()).isFalse();
+    assertThat(console.session.state().verdict(4).orElseThrow().outcome().startable()).isFalse();
   }
 
   @Test
@@ -202,8 +202,8 @@ final class StepListTest {
     console.cluster.put(
         partition("orders", 0).dead(3).isr(3),
         partition("led", 0).alive(1, "0:5").leader(1).isr(1));
-    console.look();
+    console.refresh();
 
-    assertThat(console.session.incident().advice().atRisk().unknown()).isTrue();
+    assertThat(console.session.state().advice().atRisk().unknown()).isTrue();
   }
 }

@@ -95,7 +95,7 @@ final class TotalOutageTest {
         () -> {
           throw new ClusterException(ClusterException.Kind.CONNECTION, attempts);
         });
-    console.look();
+    console.refresh();
   }
 
   @Test
@@ -307,7 +307,7 @@ final class TotalOutageTest {
 
     console.cluster.before(FakeCluster.Call.SNAPSHOT, () -> {});
     console.cluster.put(partition("orders", 0).alive(1, "0:10").dead(2).isr(2));
-    console.look();
+    console.refresh();
 
     IncidentReport report =
         console.session.checks().findings().orElseThrow().report().orElseThrow();

@@ -51,7 +51,7 @@ public final class Svg {
   }
 
   private Style style(int x, int y) {
-    return theme.look(canvas.roleAt(x, y), canvas.groundAt(x, y));
+    return theme.style(canvas.roleAt(x, y), canvas.groundAt(x, y));
   }
 
   /** Draws the cells from here on that look alike, and returns the column after them. */

@@ -40,15 +40,15 @@ class ThemeFileTest {
       String key = role.name().toLowerCase(Locale.ROOT).replace('_', '.') + ".fg";
       assertThat(file).containsKey(key);
       for (Ground ground : Ground.values()) {
-        Style style = theme.look(role, ground);
+        Style style = theme.style(role, ground);
         if (style.foreground().isPresent()) {
           assertThat(contrast(style))
               .as("%s on %s", role, ground)
               .isGreaterThan(QUIET.contains(role) ? 1.2 : ground == Ground.SELECTION ? 3.3 : 4.5);
         }
-        assertThat(theme.look(role, ground, Depth.NONE).foreground()).isEmpty();
+        assertThat(theme.style(role, ground, Depth.NONE).foreground()).isEmpty();
       }
-      assertThat(theme.look(role, Ground.SELECTION, Depth.NONE).marks())
+      assertThat(theme.style(role, Ground.SELECTION, Depth.NONE).marks())
           .contains(Style.Mark.REVERSE);
     }
   }
