@@ -6,9 +6,9 @@ import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
-import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.Quorum;
 import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.StartVerdict;
@@ -16,22 +16,15 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.host.ShellHost;
-import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentLog;
-import dev.kafkarecovery.journal.QuorumLedger;
-import dev.kafkarecovery.node.ClusterLookup;
-import dev.kafkarecovery.node.Diagnosis;
 import dev.kafkarecovery.node.DiskDifferences;
 import dev.kafkarecovery.node.DiskReplicas;
 import dev.kafkarecovery.node.StartInspector;
-import dev.kafkarecovery.node.causes.ClusterView;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.MetadataFolder;
 import dev.kafkarecovery.node.disk.MetadataTraces;
-import dev.kafkarecovery.node.disk.NodeConfig;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import dev.kafkarecovery.node.disk.StorageDirectory;
-import dev.kafkarecovery.operation.UnsavedCheck;
 import dev.kafkarecovery.operation.salvage.WholeLogs;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.PrivateFiles;
@@ -40,8 +33,6 @@ import dev.kafkarecovery.store.InputFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -51,7 +42,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -119,19 +109,20 @@ public record QuorumGuide(
     read.values().stream().filter(NodeDisk::running).forEach(disk -> running.add(disk.node()));
 
     Map<String, String> served = new HashMap<>();
-    health.ifPresent(
-        known ->
-            known
-                .partitions()
-                .values()
-                .forEach(partition -> served.put(partition.topicId(), partition.id().topic())));
+    if (health.isPresent()) {
+      for (PartitionHealth partition : health.get().partitions().values()) {
+        served.put(partition.topicId(), partition.id().topic());
+      }
+    }
     QuorumEvidence seen =
         new QuorumEvidence(
             cluster, served, files, running, Map.of(), Map.of(), DiskDifferences.NONE);
     String clusterId = clusterId(seen, choices);
     Path folder = folders.apply(clusterId);
-    Map<Integer, StartVerdict> verdicts = verdicts(seen, read, choices.lost());
-    UnsavedRecords unsaved = unsaved(clusterId, verdicts, notJournalled);
+    Map<Integer, StartVerdict> verdicts =
+        new QuorumVerdicts(clusters).of(seen, read, choices.lost());
+    QuorumJournal journal = new QuorumJournal(logs, journalled, notJournalled);
+    UnsavedRecords unsaved = journal.unsaved(clusterId, verdicts);
     verdicts.replaceAll(unsaved::apply);
     QuorumEvidence evidence =
         new QuorumEvidence(
@@ -154,61 +145,10 @@ public record QuorumGuide(
             new QuorumPlanner.Plan(
                 QuorumStep.refuse(String.valueOf(e.getMessage())), plan.histories(), plan.state());
       }
-      journal(plan.step(), plan.state().orElseThrow(), notJournalled);
+      journal.record(plan.step(), plan.state().orElseThrow());
     }
     return new QuorumAdvice(
         evidence, choices, plan, remedy, places, unsaved, folder, needReaders());
-  }
-
-  /** For the nodes that have a metadata log, and are stopped or have lost their broker role. */
-  private Map<Integer, StartVerdict> verdicts(
-      QuorumEvidence seen, Map<Integer, NodeDisk> read, Set<Integer> lost)
-      throws InterruptedException {
-    List<NodeDisk> stopped = new ArrayList<>();
-    Set<Integer> brokers = new HashSet<>();
-    for (NodeDisk disk : read.values()) {
-      NodeFiles files = seen.of(disk.node()).orElseThrow();
-      if (!seen.running().contains(disk.node()) || files.brokerRoleRemoved()) {
-        stopped.add(disk);
-        boolean broker =
-            files.brokerRoleRemoved() || files.config().map(NodeConfig::broker).orElse(true);
-        if (broker && files.log().isPresent()) {
-          brokers.add(disk.node());
-        }
-      }
-    }
-    boolean needsCluster = seen.cluster().isPresent() && !brokers.isEmpty();
-    Map<Integer, ClusterView> views =
-        needsCluster ? views(seen.cluster().orElseThrow().clusterId(), stopped) : Map.of();
-    Map<Integer, StartVerdict> verdicts = new TreeMap<>();
-    for (NodeDisk disk : stopped) {
-      int node = disk.node();
-      if (seen.log(node).isPresent()) {
-        Optional<ClusterView> view =
-            Optional.ofNullable(views.get(node)).map(all -> all.among(stopped, node, lost));
-        StartVerdict verdict = Diagnosis.verdictOn(disk, view);
-        verdicts.put(node, brokers.contains(node) ? verdict : verdict.ofController());
-      }
-    }
-    return verdicts;
-  }
-
-  /** The cluster with these disks in place of their brokers; none if no broker answers. */
-  private Map<Integer, ClusterView> views(String clusterId, List<NodeDisk> stopped)
-      throws InterruptedException {
-    BrokerDisks supplied = BrokerDisks.none();
-    supplied.check(clusterId);
-    for (NodeDisk disk : stopped) {
-      supplied = supplied.with(disk);
-    }
-    try (Cluster cluster = clusters.open(supplied).orElseThrow()) {
-      return ClusterLookup.of(cluster, stopped);
-    } catch (ClusterException e) {
-      if (e.kind() != ClusterException.Kind.CONNECTION) {
-        throw e;
-      }
-      return Map.of();
-    }
   }
 
   /** A start verdict compares the partitions whose leader still serves. */
@@ -216,11 +156,12 @@ public record QuorumGuide(
       QuorumEvidence seen, Map<Integer, NodeDisk> read, Optional<ClusterHealth> health)
       throws InterruptedException {
     Set<TopicPartition> led = new HashSet<>();
-    health.ifPresent(
-        known ->
-            known
-                .where(partition -> seen.serves(partition.leader()))
-                .forEach(partition -> led.add(partition.id())));
+    if (health.isPresent()) {
+      health
+          .get()
+          .where(partition -> seen.serves(partition.leader()))
+          .forEach(partition -> led.add(partition.id()));
+    }
     Map<Integer, NodeDisk> brokers = new TreeMap<>(read);
     brokers.keySet().retainAll(seen.brokersRead());
     return new DifferingLogs(logs)
@@ -354,63 +295,5 @@ public record QuorumGuide(
         .or(() -> evidence.cluster().map(ClusterSnapshot::clusterId))
         .or(() -> first)
         .orElse("");
-  }
-
-  private UnsavedRecords unsaved(
-      String clusterId,
-      Map<Integer, StartVerdict> verdicts,
-      Consumer<FileException> notJournalled) {
-    if (clusterId.isEmpty()) {
-      return UnsavedRecords.NONE;
-    }
-    Map<Integer, List<LogTail>> removed = new TreeMap<>();
-    verdicts.forEach((node, verdict) -> removed.put(node, verdict.unsaved()));
-    IncidentLog log = logs.apply(clusterId);
-    return new UnsavedCheck(log, journalled.test(clusterId), Optional.empty(), Optional.empty())
-        .compare(log.history(), removed, notJournalled);
-  }
-
-  private void journal(QuorumStep step, QuorumState state, Consumer<FileException> notJournalled) {
-    if (state.clusterId().isEmpty() || !journalled.test(state.clusterId())) {
-      return;
-    }
-    IncidentLog log = logs.apply(state.clusterId());
-    QuorumLedger ledger = log.history().quorum();
-    List<IncidentEvent> events = new ArrayList<>();
-    long voting =
-        state.voters().keySet().stream()
-            .filter(
-                node ->
-                    state.running(node)
-                        && (state.evidence().of(node).isEmpty() || state.canVote(node)))
-            .count();
-    boolean tooFew =
-        voting < state.majority()
-            && state.voters().keySet().stream()
-                .anyMatch(node -> state.evidence().of(node).isPresent());
-    if (state.active() || tooFew) {
-      events.addAll(ledger.news(state.active()));
-    }
-    boolean rebuilds =
-        EnumSet.of(QuorumStep.Kind.PREPARE, QuorumStep.Kind.COPY).contains(step.kind());
-    if (rebuilds || step.kind() == QuorumStep.Kind.REMOVE_BROKER_ROLE) {
-      events.addAll(ledger.news(new IncidentEvent.VoterRebuilt(step.node())));
-    }
-    if (rebuilds && !state.active()) {
-      MetadataCopy source = state.source().orElseThrow();
-      events.addAll(
-          ledger.news(
-              new IncidentEvent.QuorumRebuilt(
-                  source.node(),
-                  source.epoch(),
-                  source.endOffset(),
-                  state.lostTopics(),
-                  new TreeSet<>(state.unread()))));
-    }
-    try {
-      log.record(events);
-    } catch (FileException e) {
-      notJournalled.accept(e);
-    }
   }
 }

@@ -1,17 +1,13 @@
 package dev.kafkarecovery.node.log;
 
-import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.node.causes.Cause;
 import dev.kafkarecovery.node.causes.Cause.Trait;
 import dev.kafkarecovery.node.causes.Causes;
 import dev.kafkarecovery.node.causes.LoggedFault;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,7 +28,6 @@ public final class BrokerRun {
   private static final double USUAL_RETRIES = 10;
 
   private static final int MOST_SIGNS = 200;
-  private static final int MOST_SEGMENTS = 200_000;
 
   /** How far it has come. */
   enum Stage {
@@ -43,58 +38,19 @@ public final class BrokerRun {
     STARTED
   }
 
-  /** The logs of one log directory. */
-  static final class Directory {
-    private int total;
-    private int done;
-    private final List<TopicPartition> loaded = new ArrayList<>();
-    private final List<Double> loadedAt = new ArrayList<>();
-    private final LoadPace pace;
-
-    private Directory(double second) {
-      pace = new LoadPace(second);
-    }
-
-    int total() {
-      return total;
-    }
-
-    int left() {
-      return total - done;
-    }
-
-    /** Empty unless the log was read from the first of them on. */
-    Optional<List<TopicPartition>> loaded() {
-      return Optional.of(loaded).filter(all -> all.size() == done);
-    }
-
-    /** When each of {@link #loaded} was finished. */
-    List<Double> loadedAt() {
-      return loadedAt;
-    }
-
-    Observed<Duration> timeLeft(double second) {
-      return left() == 0 ? Observed.known(Duration.ZERO) : pace.timeLeft(left(), second);
-    }
-  }
-
   /**
    * @param warning it was only warned of, and is no reason to keep the node down
    */
   private record Sighting(
       LoggedFault fault, long message, boolean warning, double first, double second) {}
 
-  private final Map<String, Directory> directories = new LinkedHashMap<>();
-  private final Map<TopicPartition, Long> ends = new HashMap<>();
-  private final Map<TopicPartition, Long> segments = new HashMap<>();
+  private final LoadProgress loading = new LoadProgress();
   private final Map<String, Sighting> signs = new LinkedHashMap<>();
   private final Set<OrdinaryEvent> events = EnumSet.noneOf(OrdinaryEvent.class);
   private Stage stage = Stage.LAUNCHED;
   private double began;
   private double loadingBegan;
   private double last;
-  private int threads;
-  private int announced;
   private boolean terminated;
   private boolean shutDown;
   private boolean overlapped;
@@ -188,67 +144,14 @@ public final class BrokerRun {
     return loadingBegan;
   }
 
-  /** 0 if the log does not say. */
-  int threads() {
-    return threads;
+  LoadProgress loading() {
+    return loading;
   }
 
-  void threads(int count) {
-    threads = count;
-  }
-
-  /** Before Kafka 3.5 a directory's total is known only once a log in it is loaded. */
-  void announce(int count) {
-    announced = count;
-  }
-
-  boolean allCounted() {
-    return directories.size() >= announced;
-  }
-
+  /** It has loaded so many of the logs in a directory. */
   void count(String path, int done, int total, Optional<TopicPartition> id, double second) {
     reach(Stage.LOADING, second);
-    boolean known = directories.containsKey(path);
-    Directory directory = directories.computeIfAbsent(path, any -> new Directory(second));
-    if (known && done > 0) {
-      directory.pace.log(second);
-    }
-    directory.total = total;
-    directory.done = Math.min(total, Math.max(directory.done, done));
-    id.ifPresent(directory.loaded::add);
-    id.ifPresent(any -> directory.loadedAt.add(second));
-    id.ifPresent(segments::remove);
-  }
-
-  Collection<Directory> directories() {
-    return directories.values();
-  }
-
-  /** The paths of all its log directories; none unless it has named every one. */
-  List<String> paths() {
-    boolean secret = directories.keySet().stream().anyMatch(LogSecrets::inPath);
-    return announced > 0 && allCounted() && !secret ? List.copyOf(directories.keySet()) : List.of();
-  }
-
-  int logsLeft() {
-    return directories().stream().mapToInt(Directory::left).sum();
-  }
-
-  Map<TopicPartition, Long> ends() {
-    return ends;
-  }
-
-  void recovering(String path, TopicPartition id, long baseOffset, double second) {
-    Optional.ofNullable(directories.get(path))
-        .ifPresent(directory -> directory.pace.segment(second));
-    if (segments.size() < MOST_SEGMENTS) {
-      segments.put(id, baseOffset);
-    }
-  }
-
-  /** The base offset of the segment that is being recovered in each unfinished log. */
-  Map<TopicPartition, Long> segments() {
-    return segments;
+    loading.count(path, done, total, id, second);
   }
 
   /** It got SIGTERM. */
@@ -388,7 +291,7 @@ public final class BrokerRun {
     return dead() || shutDown || terminated;
   }
 
-  /** Whether its last words are over, so that a line at this time is another process's. */
+  /** Whether its final output is over, so that a line at this time is another process's. */
   boolean goneBy(double second) {
     return dead() && second - died > 5;
   }

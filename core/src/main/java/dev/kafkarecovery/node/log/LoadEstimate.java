@@ -36,7 +36,7 @@ final class LoadEstimate {
       BrokerRun run, double now, List<Map<TopicPartition, NavigableMap<Long, Long>>> unflushed) {
     List<Observed<Duration>> times = new ArrayList<>();
     List<Map<TopicPartition, NavigableMap<Long, Long>>> unmatched = new ArrayList<>(unflushed);
-    for (BrokerRun.Directory directory : run.directories()) {
+    for (LoadProgress.Directory directory : run.loading().directories()) {
       // The disk may be mounted under another path, so a directory is known by its logs.
       Optional<List<TopicPartition>> loaded = directory.loaded();
       Optional<Map<TopicPartition, NavigableMap<Long, Long>>> disk =
@@ -55,7 +55,7 @@ final class LoadEstimate {
               ? weighed(run, now, directory, disk.get())
               : directory.timeLeft(now));
     }
-    if (times.isEmpty() || !run.allCounted()) {
+    if (times.isEmpty() || !run.loading().allCounted()) {
       return LoadingRate.ESTIMATING;
     }
     return times.stream()
@@ -66,7 +66,7 @@ final class LoadEstimate {
   private static Observed<Duration> weighed(
       BrokerRun run,
       double now,
-      BrokerRun.Directory directory,
+      LoadProgress.Directory directory,
       Map<TopicPartition, NavigableMap<Long, Long>> logs) {
     List<TopicPartition> order = directory.loaded().orElseThrow();
     Set<TopicPartition> loaded = Set.copyOf(order);
@@ -78,7 +78,8 @@ final class LoadEstimate {
       double part =
           loaded.contains(log.getKey())
               ? all
-              : work(log.getValue().headMap(run.segments().getOrDefault(log.getKey(), 0L)));
+              : work(
+                  log.getValue().headMap(run.loading().segments().getOrDefault(log.getKey(), 0L)));
       done += part;
       left += all - part;
       largest = Math.max(largest, all - part);
@@ -99,7 +100,7 @@ final class LoadEstimate {
       seconds = now - until;
     }
     // A thread loads a whole log.
-    double longest = Math.max(left, largest * Math.max(1, run.threads()));
+    double longest = Math.max(left, largest * Math.max(1, run.loading().threads()));
     return LoadingRate.unlessGuess(longest * seconds / done, now - run.loadingBegan());
   }
 
@@ -111,8 +112,9 @@ final class LoadEstimate {
    * Advises more recovery threads if starting all over with them would end well before this run.
    */
   static Optional<String> threadAdvice(BrokerRun run, double now, Duration left) {
-    int threads = run.threads();
-    int waiting = run.directories().stream().mapToInt(BrokerRun.Directory::left).max().orElse(0);
+    int threads = run.loading().threads();
+    int waiting =
+        run.loading().directories().stream().mapToInt(LoadProgress.Directory::left).max().orElse(0);
     if (threads == 0 || waiting < 2 * USEFUL_THREADS) {
       return Optional.empty();
     }

@@ -288,22 +288,24 @@ public final class LogVerdict {
     left.asOptional()
         .flatMap(time -> LoadEstimate.threadAdvice(run, now, time))
         .ifPresent(notes::add);
-    boolean counted = !run.directories().isEmpty() && run.allCounted();
+    boolean counted = !run.loading().directories().isEmpty() && run.loading().allCounted();
     return new BrokerRecovery(
         broker,
         run.stage() == Stage.LOADING
             ? State.RECOVERING
             : run.stage() == Stage.LOADED ? State.LOADED : State.STARTING,
         counted
-            ? OptionalInt.of(run.stage() == Stage.LOADED ? 0 : run.logsLeft())
+            ? OptionalInt.of(run.stage() == Stage.LOADED ? 0 : run.loading().logsLeft())
             : OptionalInt.empty(),
         counted
-            ? OptionalInt.of(run.directories().stream().mapToInt(BrokerRun.Directory::total).sum())
+            ? OptionalInt.of(
+                run.loading().directories().stream().mapToInt(LoadProgress.Directory::total).sum())
             : OptionalInt.empty(),
         left,
         interrupted().size(),
         left.why().map(Observed.Unknown::detail).orElse(""),
-        BrokerStart.withoutVerdict(List.of(), Map.copyOf(run.ends()), notes, false, false));
+        BrokerStart.withoutVerdict(
+            List.of(), Map.copyOf(run.loading().ends()), notes, false, false));
   }
 
   private BrokerRecovery down(String detail, List<StartFault> faults) {

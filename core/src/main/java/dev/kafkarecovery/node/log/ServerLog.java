@@ -3,7 +3,7 @@ package dev.kafkarecovery.node.log;
 import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.node.causes.Causes;
+import dev.kafkarecovery.node.causes.LoggedFault;
 import dev.kafkarecovery.node.log.BrokerRun.Stage;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +15,6 @@ import java.util.regex.Pattern;
 
 /** Splits a broker's log into its starts. It goes by the messages alone, so any layout will do. */
 public final class ServerLog {
-
-  private static final int RUNS_KEPT = 50;
 
   /**
    * A path that ends a message. It may hold spaces, so it ends where a layout's suffix begins: the
@@ -64,7 +62,7 @@ public final class ServerLog {
   private static final Pattern KAFKA =
       Pattern.compile("(?i)kafka|zookeeper|\\[(?:Broker|Controller|Raft|Replica|Log|Socket)\\w+ ");
 
-  private final List<BrokerRun> runs = new ArrayList<>();
+  private final RunTimeline runs = new RunTimeline();
   private final Set<Integer> nodes = new TreeSet<>();
   private final LoggedErrors errors = new LoggedErrors();
   private final LoggedElections elections = new LoggedElections();
@@ -74,12 +72,6 @@ public final class ServerLog {
   private boolean launched;
   private boolean logged;
   private boolean recognized;
-
-  private double second;
-  private Optional<LogTime> time = Optional.empty();
-
-  /** The last line with a possible time, which is parsed only when it is needed. */
-  private String untimed = "";
 
   /** The first two logs that the last start could not load. */
   private final List<MatchResult> unloaded = new ArrayList<>();
@@ -92,7 +84,7 @@ public final class ServerLog {
    * @param arrival in seconds; its time if the log has none
    */
   void take(String line, double arrival) {
-    second = time.isEmpty() ? arrival : second;
+    runs.arrived(arrival);
     if (line.indexOf('\\') < 0 || !line.contains("\":")) {
       take(line.stripTrailing());
       return;
@@ -109,7 +101,7 @@ public final class ServerLog {
   /** Notes that the last process has written until the time of the last line. */
   void noteTime() {
     if (!runs.isEmpty()) {
-      run().seen(now());
+      runs.newest().seen(runs.now());
     }
   }
 
@@ -130,11 +122,11 @@ public final class ServerLog {
 
   /** Whether it ends with the words with which Kafka gives up. */
   boolean gaveUp() {
-    return !runs.isEmpty() && run().errors().shown().contains("Exiting Kafka");
+    return !runs.isEmpty() && runs.newest().errors().shown().contains("Exiting Kafka");
   }
 
   boolean endsInError() {
-    return !runs.isEmpty() && !run().errors().shown().isEmpty();
+    return !runs.isEmpty() && !runs.newest().errors().shown().isEmpty();
   }
 
   /** The same as {@link #nodes}, or else the IDs that lesser lines name. */
@@ -144,7 +136,7 @@ public final class ServerLog {
 
   /** Oldest first. */
   public List<BrokerRun> runs() {
-    return runs;
+    return runs.all();
   }
 
   /** Whether the launch of a process was seen, so that the last run is complete. */
@@ -154,9 +146,10 @@ public final class ServerLog {
 
   /** The log directories of the last start that named all of them; none if no start did. */
   public List<String> directories() {
-    for (int i = runs.size() - 1; i >= 0; i--) {
-      if (!runs.get(i).paths().isEmpty()) {
-        return runs.get(i).paths();
+    for (int i = runs().size() - 1; i >= 0; i--) {
+      List<String> paths = runs().get(i).loading().paths();
+      if (!paths.isEmpty()) {
+        return paths;
       }
     }
     return List.of();
@@ -178,90 +171,22 @@ public final class ServerLog {
   }
 
   Optional<LogTime> lastTime() {
-    return time;
+    return runs.lastTime();
   }
 
-  private double now() {
-    if (!untimed.isEmpty()) {
-      LogTime.in(untimed)
-          .ifPresent(
-              found -> {
-                if (time.isEmpty()) {
-                  runs.forEach(run -> run.date(found.second()));
-                }
-                time = Optional.of(found);
-                second = found.second();
-              });
-      untimed = "";
-    }
-    return second;
-  }
-
-  private BrokerRun run() {
-    if (runs.isEmpty()) {
-      runs.add(new BrokerRun(now()));
-    }
-    return runs.get(runs.size() - 1);
-  }
-
-  /**
-   * The process that has written a line about loading logs. That is not the newest one if a second
-   * start was tried while the first still loads.
-   */
-  private BrokerRun loader() {
-    BrokerRun newest = run();
-    int index = runs.size() - 1;
-    while (index >= 0 && runs.get(index).stage().compareTo(Stage.LOADING) < 0) {
-      index--;
-    }
-    boolean earlierGoesOn =
-        index >= 0
-            && index < runs.size() - 1
-            && runs.get(index).stage() != Stage.STARTED
-            && !runs.get(index).ending();
-    if (earlierGoesOn) {
-      List<BrokerRun> later = runs.subList(index + 1, runs.size());
-      later.forEach(BrokerRun::overlap);
-      if (newest.goneBy(now())) {
-        later.clear();
-      }
-      runs.get(index).seen(now());
-      return runs.get(index);
-    }
-    if (newest.goneBy(now()) && newest.failedOn(Causes.LOCK)) {
-      // The holder of the lock began before the part of the log that was read.
-      runs.set(runs.size() - 1, new BrokerRun(now()));
-    }
-    return run();
-  }
-
-  /** A process that has passed this stage, or has ended, cannot write the line. */
   private void begin(Stage stage, String text) {
     boolean ofKafka = stage != Stage.LAUNCHED || text.contains("Log4jController");
-    // What a start script has complained of did not keep Kafka from running.
-    if (ofKafka && runs.size() > 1 && run().beforeKafka()) {
-      runs.remove(runs.size() - 1);
-    }
-    boolean ended = !runs.isEmpty() && (run().dead() || run().isShutDown());
-    if (!runs.isEmpty() && (run().stage().compareTo(stage) >= 0 || ended)) {
-      run().seen(now());
-      untimed = text;
-      runs.add(new BrokerRun(now()));
-      if (runs.size() > RUNS_KEPT) {
-        runs.remove(0);
-      }
-    }
+    runs.begin(stage, text, ofKafka);
     if (stage == Stage.LOADING) {
       errors.clear();
-      runs.forEach(earlier -> earlier.ends().clear());
+      runs().forEach(earlier -> earlier.loading().ends().clear());
     }
-    untimed = text;
     unloaded.clear();
     whole = true;
-    run().reach(stage, now());
+    runs.newest().reach(stage, runs.now());
     if (ofKafka) {
       launched = true;
-      run().launch();
+      runs.newest().launch();
     }
   }
 
@@ -290,12 +215,13 @@ public final class ServerLog {
       begin(Stage.STARTING, text);
     } else if (line.contains("Loading logs from log dirs")) {
       begin(Stage.LOADING, text);
-      run()
+      runs.newest()
+          .loading()
           .announce(
               text.substring(text.indexOf("Loading logs from log dirs")).split(", /", -1).length);
     } else {
       if (text.indexOf(':') > 0 && (text.charAt(0) == '{' || line.contains("20"))) {
-        untimed = text;
+        runs.mayHaveTime(text);
       }
       if (!progress(line)) {
         stage(line);
@@ -308,29 +234,18 @@ public final class ServerLog {
 
   private void event(OrdinaryEvent event) {
     recognized = true;
-    run().events().add(event);
+    runs.newest().events().add(event);
   }
 
   /** An empty partition.metadata shows only in the frames of a NullPointerException. */
   private void blameUnloaded(String frames) {
     if (frames.contains("PartitionMetadataReadBuffer.read")) {
       // With several, the log does not say which of them the frames are about.
-      if (unloaded.size() == 1) {
-        MatchResult log = unloaded.get(0);
-        run()
-            .sign(
-                StartSigns.shortPartitionMetadata(log.group(1), log.group()),
-                troubles.message(),
-                /* warning= */ false,
-                now());
-      } else {
-        run()
-            .sign(
-                StartSigns.shortPartitionMetadata("", ""),
-                troubles.message(),
-                /* warning= */ false,
-                now());
-      }
+      LoggedFault fault =
+          unloaded.size() == 1
+              ? StartSigns.shortPartitionMetadata(unloaded.get(0).group(1), unloaded.get(0).group())
+              : StartSigns.shortPartitionMetadata("", "");
+      runs.newest().sign(fault, troubles.message(), /* warning= */ false, runs.now());
     }
   }
 
@@ -340,12 +255,12 @@ public final class ServerLog {
 
   private boolean progress(LogLine line) {
     if (!runs.isEmpty() && line.contains("Completed load of")) {
-      run().carryOn();
+      runs.newest().carryOn();
     }
     if (line.contains("Completed load of") || line.contains("Error while loading logs in")) {
-      line.find("Error while", UNLOADED)
-          .filter(any -> unloaded.size() < 2)
-          .ifPresent(unloaded::add);
+      if (unloaded.size() < 2) {
+        line.find("Error while", UNLOADED).ifPresent(unloaded::add);
+      }
       line.find(" in ", COMPLETED).ifPresent(count -> completed(line, count));
       return true;
     }
@@ -357,51 +272,53 @@ public final class ServerLog {
   }
 
   private void directory(String path, int logs) {
-    run().count(path, 0, logs, Optional.empty(), now());
+    runs.newest().count(path, 0, logs, Optional.empty(), runs.now());
   }
 
   private void recovering(MatchResult segment) {
     // Every process loads its metadata log, before it announces the others.
     if (!segment.group(1).equals("__cluster_metadata")) {
       long baseOffset = Long.parseLong(segment.group(4));
-      loader().recovering(segment.group(3), partition(segment), baseOffset, now());
+      runs.loader()
+          .loading()
+          .recovering(segment.group(3), partition(segment), baseOffset, runs.now());
     }
   }
 
   private void completed(LogLine line, MatchResult count) {
-    BrokerRun run = loader();
+    BrokerRun run = runs.loader();
     Optional<MatchResult> log = line.find("topic=", LOG);
     run.count(
         count.group(3),
         Integer.parseInt(count.group(1)),
         Integer.parseInt(count.group(2)),
         log.map(ServerLog::partition),
-        now());
+        runs.now());
     // A stray or future folder has the same partition, and another end.
     boolean setAside =
         line.contains("-stray,") || line.contains("-future,") || line.contains("-delete,");
     if (log.isPresent() && !setAside) {
-      run.ends().put(partition(log.get()), Long.valueOf(log.get().group(3)));
+      run.loading().ends().put(partition(log.get()), Long.valueOf(log.get().group(3)));
     }
   }
 
   private void stage(LogLine line) {
-    line.find("Loaded ", LOADED).ifPresent(any -> loader().reach(Stage.LOADED, now()));
-    line.find(" started", STARTED).ifPresent(any -> loader().reach(Stage.STARTED, now()));
+    line.find("Loaded ", LOADED).ifPresent(any -> runs.loader().reach(Stage.LOADED, runs.now()));
+    line.find(" started", STARTED).ifPresent(any -> runs.loader().reach(Stage.STARTED, runs.now()));
     line.find("Server id=", NODE).ifPresent(found -> nodes.add(Integer.valueOf(found.group(1))));
     if (!runs.isEmpty() && line.contains("[ControllerServer id=")) {
-      run().markController();
+      runs.newest().markController();
     }
     if (probableNodes().isEmpty() && line.containsAny(ID_WORDS)) {
       line.find("", PROBABLE_NODE)
           .ifPresent(found -> probableNodes.add(Integer.valueOf(found.group(1))));
     }
     line.find("num.recovery", THREADS)
-        .ifPresent(found -> run().threads(Integer.parseInt(found.group(1))));
+        .ifPresent(found -> runs.newest().loading().threads(Integer.parseInt(found.group(1))));
     if (line.contains("Terminating process due to signal")) {
-      run().terminate();
+      runs.newest().terminate();
     } else if (line.contains("Server id=") && line.contains("shut down completed")) {
-      run().shutDown();
+      runs.newest().shutDown();
     }
   }
 
@@ -409,23 +326,27 @@ public final class ServerLog {
     recognized |= trouble.sign().isPresent() && trouble.fatal();
     // A container's output also has that of its other processes, such as a loop that waits for
     // Kafka.
-    boolean mayRun = run().stage() != Stage.LAUNCHED && !run().ending();
+    boolean mayRun = runs.newest().stage() != Stage.LAUNCHED && !runs.newest().ending();
     if (trouble.outsideKafka() && mayRun) {
-      trouble.survived().addTo(run(), now());
+      trouble.survived().addTo(runs.newest(), runs.now());
       return;
     }
-    boolean afterShutdown = run().isShutDown() && !run().dead() && trouble.ofScript();
-    if ((trouble.beforeKafka() && !run().beforeKafka()) || afterShutdown) {
+    boolean afterShutdown =
+        runs.newest().isShutDown() && !runs.newest().dead() && trouble.ofScript();
+    if ((trouble.beforeKafka() && !runs.newest().beforeKafka()) || afterShutdown) {
       begin(Stage.LAUNCHED, trouble.line().text());
-    } else if (run().dead() && now() - run().last() > 5 && !whole && (trouble.error() || !logged)) {
+    } else if (runs.newest().dead()
+        && runs.now() - runs.newest().last() > 5
+        && !whole
+        && (trouble.error() || !logged)) {
       // Logged at WARN, a new start shows only by its next line.
-      runs.add(new BrokerRun(now()));
+      runs.addRun();
     }
     whole |= trouble.beforeKafka();
     if (trouble.error()
         || trouble.sign().isPresent()
         || trouble.line().contains("Stopping serving")) {
-      trouble.addTo(run(), now());
+      trouble.addTo(runs.newest(), runs.now());
     }
   }
 

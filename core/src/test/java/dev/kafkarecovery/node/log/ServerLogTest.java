@@ -372,7 +372,7 @@ final class ServerLogTest {
               });
       LogFeed.Reading reading = feed.read().orElseThrow();
 
-      assertThat(reading.logs().of(3).asOptional().orElseThrow().runs().get(0).logsLeft())
+      assertThat(reading.logs().of(3).asOptional().orElseThrow().runs().get(0).loading().logsLeft())
           .isEqualTo(4);
       assertThat(LogVerdict.of(3, reading, Optional.empty()).comingBack()).isFalse();
     }

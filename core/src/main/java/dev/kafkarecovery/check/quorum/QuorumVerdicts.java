@@ -1,0 +1,72 @@
+package dev.kafkarecovery.check.quorum;
+
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.node.ClusterLookup;
+import dev.kafkarecovery.node.Diagnosis;
+import dev.kafkarecovery.node.StartInspector;
+import dev.kafkarecovery.node.causes.ClusterView;
+import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.NodeConfig;
+import dev.kafkarecovery.node.disk.NodeDisk;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** The start verdicts of the nodes that the {@link QuorumGuide} has read. */
+record QuorumVerdicts(StartInspector.Clusters clusters) {
+  /** For the nodes that have a metadata log, and are stopped or have lost their broker role. */
+  Map<Integer, StartVerdict> of(QuorumEvidence seen, Map<Integer, NodeDisk> read, Set<Integer> lost)
+      throws InterruptedException {
+    List<NodeDisk> stopped = new ArrayList<>();
+    Set<Integer> brokers = new HashSet<>();
+    for (NodeDisk disk : read.values()) {
+      NodeFiles files = seen.of(disk.node()).orElseThrow();
+      if (!seen.running().contains(disk.node()) || files.brokerRoleRemoved()) {
+        stopped.add(disk);
+        boolean broker =
+            files.brokerRoleRemoved() || files.config().map(NodeConfig::broker).orElse(true);
+        if (broker && files.log().isPresent()) {
+          brokers.add(disk.node());
+        }
+      }
+    }
+    boolean needsCluster = seen.cluster().isPresent() && !brokers.isEmpty();
+    Map<Integer, ClusterView> views =
+        needsCluster ? views(seen.cluster().orElseThrow().clusterId(), stopped) : Map.of();
+    Map<Integer, StartVerdict> verdicts = new TreeMap<>();
+    for (NodeDisk disk : stopped) {
+      int node = disk.node();
+      if (seen.log(node).isPresent()) {
+        Optional<ClusterView> view =
+            Optional.ofNullable(views.get(node)).map(all -> all.among(stopped, node, lost));
+        StartVerdict verdict = Diagnosis.verdictOn(disk, view);
+        verdicts.put(node, brokers.contains(node) ? verdict : verdict.ofController());
+      }
+    }
+    return verdicts;
+  }
+
+  /** The cluster with these disks in place of their brokers; none if no broker answers. */
+  private Map<Integer, ClusterView> views(String clusterId, List<NodeDisk> stopped)
+      throws InterruptedException {
+    BrokerDisks supplied = BrokerDisks.none();
+    supplied.check(clusterId);
+    for (NodeDisk disk : stopped) {
+      supplied = supplied.with(disk);
+    }
+    try (Cluster cluster = clusters.open(supplied).orElseThrow()) {
+      return ClusterLookup.of(cluster, stopped);
+    } catch (ClusterException e) {
+      if (e.kind() != ClusterException.Kind.CONNECTION) {
+        throw e;
+      }
+      return Map.of();
+    }
+  }
+}
