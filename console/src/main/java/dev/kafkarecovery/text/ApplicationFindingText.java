@@ -197,20 +197,18 @@ final class ApplicationFindingText {
 
   private static String connectors(LostChanges changes) {
     List<String> parts = new ArrayList<>();
-    changes
-        .connectors()
-        .forEach(
-            (name, change) ->
-                parts.add(
-                    name
-                        + switch (change) {
-                          case CREATED -> " was created";
-                          case CHANGED -> " was changed";
-                          case CREATED_OR_CHANGED -> " was created or changed";
-                          case DELETED -> " was deleted";
-                          case STATE -> " was paused, stopped or resumed";
-                          case POSITION -> " moved on";
-                        }));
+    for (var connector : changes.connectors().entrySet()) {
+      String change =
+          switch (connector.getValue()) {
+            case CREATED -> " was created";
+            case CHANGED -> " was changed";
+            case CREATED_OR_CHANGED -> " was created or changed";
+            case DELETED -> " was deleted";
+            case STATE -> " was paused, stopped or resumed";
+            case POSITION -> " moved on";
+          };
+      parts.add(connector.getKey() + change);
+    }
     return Words.few(parts, NAMES);
   }
 

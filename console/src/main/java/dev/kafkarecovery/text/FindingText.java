@@ -26,7 +26,7 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
   public static FindingText of(Finding<?> finding, Findings all, String connection) {
     FindingTexts.Description words =
         FindingTexts.entry(finding.kind().code()).orElseThrow().description(all);
-    String dismissal = words.dismissal().map(one -> " " + one.sentence(connection)).orElse("");
+    String dismissal = words.dismissal().map(offer -> " " + offer.sentence(connection)).orElse("");
     List<String> details = new ArrayList<>(List.of(words.explanation() + dismissal));
     details.addAll(words.affected());
     return new FindingText(finding, words.effect(), details);

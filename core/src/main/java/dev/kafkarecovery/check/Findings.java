@@ -79,7 +79,7 @@ public record Findings(
     List<Finding<?>> left = new ArrayList<>(all);
     left.removeIf(finding -> among.contains(finding.kind()));
     List<E> wanted = new ArrayList<>(evidence(kind));
-    wanted.removeIf(one -> !subject.isEmpty() && !subject.equals(kind.subjectOf(one)));
+    wanted.removeIf(affected -> !subject.isEmpty() && !subject.equals(kind.subjectOf(affected)));
     if (!wanted.isEmpty()) {
       left.add(new Finding<>(kind, wanted, get(kind).orElseThrow().step()));
     }

@@ -46,7 +46,7 @@ public interface ProgressSources {
     /** Reads through a log or a shell that the user typed. Blocks. */
     default SourceTrial tryOut(SourceAddresses source, List<Broker> brokers)
         throws InterruptedException {
-      return new SourceTrial(source, List.of());
+      return new SourceTrial(source, List.of(), List.of());
     }
 
     /** Replaces the addresses of that kind for this session. */

@@ -174,7 +174,8 @@ public final class ApplicationCheck implements Check {
             });
     List<Position> positions = positions(evidence, losses);
     positions.removeIf(position -> ledger.done(position.subject()));
-    List<Rewind> skips = repeats.values().stream().flatMap(one -> one.skips().stream()).toList();
+    List<Rewind> skips =
+        repeats.values().stream().flatMap(ofGroup -> ofGroup.skips().stream()).toList();
 
     found.add(MUST_WAIT, waiting, FindingAction.KEEP_STOPPED);
     found.add(

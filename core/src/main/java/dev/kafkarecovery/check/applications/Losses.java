@@ -162,9 +162,9 @@ final class Losses {
   private Optional<NetResult> result(String topic) {
     if (results == null) {
       results = new HashMap<>();
-      for (IncidentReport.Topic one :
+      for (IncidentReport.Topic reported :
           evidence.incident().report().map(IncidentReport::topics).orElse(List.of())) {
-        results.put(one.topic(), NetResult.of(List.of(one)));
+        results.put(reported.topic(), NetResult.of(List.of(reported)));
       }
     }
     return Optional.ofNullable(results.get(topic));

@@ -49,7 +49,9 @@ public record StreamsState(
       Losses losses,
       Optional<RepeatSearch.Repeats> repeats) {
     Optional<ConsumerGroups.Group> group =
-        evidence.groups().groups().stream().filter(one -> one.name().equals(name)).findFirst();
+        evidence.groups().groups().stream()
+            .filter(listed -> listed.name().equals(name))
+            .findFirst();
 
     boolean hopeless =
         group.isEmpty()

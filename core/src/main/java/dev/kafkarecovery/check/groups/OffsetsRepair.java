@@ -252,21 +252,10 @@ public final class OffsetsRepair implements Repair {
         break;
       }
       run.sending(group.getValue().stream().map(Rewind::planned).toList(), List.of());
-      Answer answer =
-          run.cluster()
-              .commit(
-                  group.getKey(),
-                  group.getValue().get(0).share(),
-                  group.getValue().stream()
-                      .collect(
-                          Collectors.toMap(
-                              Rewind::id,
-                              rewind ->
-                                  new GroupCommit(
-                                      rewind.to(),
-                                      OptionalInt.empty(),
-                                      rewind.commit().metadata()))),
-                  run.limit());
+      Map<TopicPartition, GroupCommit> commits =
+          group.getValue().stream().collect(Collectors.toMap(Rewind::id, OffsetsRepair::newCommit));
+      boolean share = group.getValue().get(0).share();
+      Answer answer = run.cluster().commit(group.getKey(), share, commits, run.limit());
       group.getValue().forEach(rewind -> sent.put(rewind, answer));
     }
     Map<Rewind, Long> seen = new HashMap<>();
@@ -277,12 +266,12 @@ public final class OffsetsRepair implements Repair {
               .groups(now.health(), run.limit())
               .groups()
               .forEach(group -> after.put(group.name(), group.commits()));
-          sent.keySet()
-              .forEach(
-                  rewind ->
-                      Optional.ofNullable(
-                              after.getOrDefault(rewind.group(), Map.of()).get(rewind.id()))
-                          .ifPresent(commit -> seen.put(rewind, commit.offset())));
+          for (Rewind rewind : sent.keySet()) {
+            GroupCommit commit = after.getOrDefault(rewind.group(), Map.of()).get(rewind.id());
+            if (commit != null) {
+              seen.put(rewind, commit.offset());
+            }
+          }
           // A commit whose reply was lost may still be on its way.
           return sent.entrySet().stream()
               .noneMatch(
@@ -301,6 +290,10 @@ public final class OffsetsRepair implements Repair {
           }
         });
     run.report(results, closed);
+  }
+
+  private static GroupCommit newCommit(Rewind rewind) {
+    return new GroupCommit(rewind.to(), OptionalInt.empty(), rewind.commit().metadata());
   }
 
   /**

@@ -49,7 +49,9 @@ public record MetadataHistory(boolean active, List<MetadataCopy> logs) {
   private static MetadataHistory active(QuorumEvidence evidence, List<MetadataCopy> logs) {
     Controllers quorum = evidence.controllers().orElseThrow();
     Optional<MetadataCopy> leader =
-        evidence.log(quorum.leader()).filter(any -> evidence.running().contains(quorum.leader()));
+        evidence.running().contains(quorum.leader())
+            ? evidence.log(quorum.leader())
+            : Optional.empty();
     Set<String> topicIds =
         new HashSet<>(leader.map(MetadataCopy::topicIds).orElse(evidence.served().keySet()));
     // A broker that has followed both quorums serves topics that this leader never had.

@@ -89,7 +89,7 @@ final class NodeStarts {
 
   /** Waits for a broker that starts, or starts one that may. */
   Optional<QuorumStep> returningBroker() {
-    for (int node : where(evidence.read(), one -> state.files(one).broker())) {
+    for (int node : where(evidence.read(), id -> state.files(id).broker())) {
       if (state.running(node) && !evidence.serves(node)) {
         return Optional.of(
             QuorumStep.of(

@@ -25,16 +25,11 @@ public final class QuorumPlanner {
   private QuorumPlanner() {}
 
   public static Plan plan(QuorumEvidence evidence, QuorumChoices choices) {
-    boolean zooKeeper =
-        evidence.controllers().filter(Controllers::zooKeeper).isPresent()
-            || evidence.read().stream()
-                .anyMatch(
-                    node ->
-                        evidence
-                            .of(node)
-                            .flatMap(NodeFiles::config)
-                            .filter(NodeConfig::zooKeeper)
-                            .isPresent());
+    boolean zooKeeper = evidence.controllers().filter(Controllers::zooKeeper).isPresent();
+    for (int node : evidence.read()) {
+      zooKeeper |=
+          evidence.of(node).flatMap(NodeFiles::config).filter(NodeConfig::zooKeeper).isPresent();
+    }
     if (zooKeeper) {
       return new Plan(
           QuorumStep.refuse(

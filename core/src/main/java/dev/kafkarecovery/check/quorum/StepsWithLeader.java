@@ -28,7 +28,8 @@ final class StepsWithLeader {
 
   QuorumStep next() {
     Controllers quorum = evidence.controllers().orElseThrow();
-    for (int node : where(voters, one -> state.running(one) && evidence.of(one).isPresent())) {
+    for (int node :
+        where(voters, voter -> state.running(voter) && evidence.of(voter).isPresent())) {
       if (!state.files(node).hasLogFolder()) {
         return QuorumStep.of(
             Kind.WAIT,

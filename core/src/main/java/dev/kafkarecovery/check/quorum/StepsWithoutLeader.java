@@ -86,7 +86,8 @@ final class StepsWithoutLeader {
     boolean replaceOlder =
         able.size() >= state.majority()
             && (candidates.isEmpty() || state.config(candidates.get(0)).isEmpty());
-    int node = replaceOlder ? where(able, one -> !state.running(one)).get(0) : candidates.get(0);
+    int node =
+        replaceOlder ? where(able, voter -> !state.running(voter)).get(0) : candidates.get(0);
     return new VoterRebuild(state, node).next(replaceOlder);
   }
 

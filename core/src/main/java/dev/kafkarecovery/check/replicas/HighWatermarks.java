@@ -84,19 +84,14 @@ final class HighWatermarks {
   private void verify() throws InterruptedException {
     run.await(
         () -> {
-          end(
-              run
-                  .cluster()
-                  .health(run.limit())
-                  .where(
-                      partition ->
-                          open.containsKey(partition.id())
-                              && partition.served()
-                              && partition.service() != Service.STALLED)
-                  .stream()
-                  .map(PartitionHealth::id)
-                  .toList(),
-              id -> planned(id).done());
+          List<TopicPartition> advanced = new ArrayList<>();
+          ClusterHealth health = run.cluster().health(run.limit());
+          for (PartitionHealth now : health.where(partition -> open.containsKey(partition.id()))) {
+            if (now.served() && now.service() != Service.STALLED) {
+              advanced.add(now.id());
+            }
+          }
+          end(advanced, id -> planned(id).done());
           return open.isEmpty();
         });
     end(
@@ -143,18 +138,18 @@ final class HighWatermarks {
       return List.of();
     }
     ClusterHealth now = run.assignments(open.keySet());
-    return open.values().stream()
-        .filter(
-            swap ->
-                now.reassignmentsKnown()
-                    && now.partition(swap.id())
-                        .filter(
-                            partition ->
-                                !partition.offline()
-                                    && !partition.reassignment().inFlight()
-                                    && partition.replicas().equals(order.apply(swap)))
-                        .isPresent())
-        .toList();
+    List<Swapping> showing = new ArrayList<>();
+    for (Swapping swap : open.values()) {
+      PartitionHealth partition = now.partition(swap.id()).orElse(null);
+      if (now.reassignmentsKnown()
+          && partition != null
+          && !partition.offline()
+          && !partition.reassignment().inFlight()
+          && partition.replicas().equals(order.apply(swap))) {
+        showing.add(swap);
+      }
+    }
+    return showing;
   }
 
   private void end(Collection<TopicPartition> ids, Function<TopicPartition, RepairResult> result) {

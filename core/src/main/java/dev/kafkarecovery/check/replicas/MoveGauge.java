@@ -58,14 +58,14 @@ final class MoveGauge {
     boolean unblocks = true;
     for (ReplicaMove move : left) {
       PartitionHealth now = health.partition(move.id()).orElse(move.partition());
-      List<Long> gaps = gaps(move, now);
-      known &= gaps.isEmpty() || move.size().isPresent();
+      List<Long> lags = lags(move, now);
+      known &= lags.isEmpty() || move.size().isPresent();
       int needed =
           move.blocked(now) ? move.partition().minIsr().orElseThrow() - now.isr().size() : 0;
       blocked += needed > 0 ? 1 : 0;
       unblocks &=
-          needed <= gaps.size()
-              || (move.partition().capped() && now.isr().size() + gaps.size() >= move.to().size());
+          needed <= lags.size()
+              || (move.partition().capped() && now.isr().size() + lags.size() >= move.to().size());
       // Copies that are under way share the bandwidth, whether writes wait for them or not.
       int first =
           Math.max(
@@ -74,9 +74,9 @@ final class MoveGauge {
                   now.reassignment().adding().stream()
                       .filter(id -> !now.isr().contains(id))
                       .count());
-      for (int i = 0; i < gaps.size(); i++) {
-        bytes += gaps.get(i);
-        blockingBytes += i < first ? gaps.get(i) : 0;
+      for (int i = 0; i < lags.size(); i++) {
+        bytes += lags.get(i);
+        blockingBytes += i < first ? lags.get(i) : 0;
       }
     }
     mostBytes = Math.max(mostBytes, bytes);
@@ -108,17 +108,17 @@ final class MoveGauge {
   }
 
   /** The bytes that each new replica outside the ISR lacks, the fewest first. */
-  private List<Long> gaps(ReplicaMove move, PartitionHealth now) {
+  private List<Long> lags(ReplicaMove move, PartitionHealth now) {
     long whole = size(now.leader(), move.id()).orElse(move.size().orElse(0));
-    List<Long> gaps = new ArrayList<>();
+    List<Long> lags = new ArrayList<>();
     for (int broker : move.toCopy(now)) {
-      gaps.add(Math.max(0, whole - size(broker, move.id()).orElse(0L)));
+      lags.add(Math.max(0, whole - size(broker, move.id()).orElse(0L)));
     }
-    Collections.sort(gaps);
-    return gaps;
+    Collections.sort(lags);
+    return lags;
   }
 
-  /** By how fast the gap closes, since the leaders' logs grow meanwhile. */
+  /** By how fast the lag shrinks, since the leaders' logs grow meanwhile. */
   private Optional<Duration> timeFor(long bytes) {
     if (bytes == 0
         || samples.size() < 2

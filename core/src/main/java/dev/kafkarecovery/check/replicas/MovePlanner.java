@@ -71,11 +71,10 @@ public final class MovePlanner {
       partition.replicas().forEach(broker -> load.merge(broker, 1, Integer::sum));
       // A broker that refills a replaced disk copies too.
       for (int broker : partition.copying()) {
-        Optional.ofNullable(room.get(broker))
-            .ifPresent(
-                disk ->
-                    disk.copying(
-                        partition.id(), size(partition.id(), partition.leader()).orElse(0)));
+        DiskRoom disk = room.get(broker);
+        if (disk != null) {
+          disk.copying(partition.id(), size(partition.id(), partition.leader()).orElse(0));
+        }
       }
     }
   }
@@ -110,9 +109,10 @@ public final class MovePlanner {
     if (usage.open().isEmpty()) {
       targets.remove(Integer.valueOf(broker));
     }
-    Optional.of(new DiskRoom(usage))
-        .filter(DiskRoom::known)
-        .ifPresent(known -> room.put(broker, known));
+    DiskRoom disk = new DiskRoom(usage);
+    if (disk.known()) {
+      room.put(broker, disk);
+    }
   }
 
   private void take(PartitionHealth partition, RepairHistory history) {

@@ -28,7 +28,6 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Moves replicas from lost brokers to live ones, and restores temporary settings afterwards. */
 public final class MoveRepair implements Repair {
@@ -71,20 +70,14 @@ public final class MoveRepair implements Repair {
             request);
     if (plan.moves().stream().anyMatch(move -> !move.resumed())
         && context.cluster().deniesChanges(context.settings().checkTimeout())) {
+      List<RepairResult> skipped = new ArrayList<>();
+      for (ReplicaMove move : plan.moves()) {
+        skipped.add(move.planned().skipped("missing ALTER permission on the cluster"));
+      }
+      skipped.addAll(plan.skipped());
       plan =
           new MovePlanner.Plan(
-              List.of(),
-              Stream.concat(
-                      plan.moves().stream()
-                          .map(
-                              move ->
-                                  move.planned()
-                                      .skipped("missing ALTER permission on the cluster")),
-                      plan.skipped().stream())
-                  .toList(),
-              Set.of(),
-              0,
-              /* tooFewBrokers= */ false);
+              List.of(), List.copyOf(skipped), Set.of(), 0, /* tooFewBrokers= */ false);
     }
     return new MoveRepair(input, request, plan);
   }
@@ -155,16 +148,11 @@ public final class MoveRepair implements Repair {
   public void export(Path file) {
     record Assignment(String topic, int partition, List<Integer> replicas) {}
     record Document(int version, List<Assignment> partitions) {}
-    TextFile.write(
-        file,
-        Json.text(
-            new Document(
-                1,
-                plan.moves().stream()
-                    .map(
-                        move -> new Assignment(move.id().topic(), move.id().partition(), move.to()))
-                    .toList())),
-        /* overwrite= */ false);
+    List<Assignment> assignments = new ArrayList<>();
+    for (ReplicaMove move : plan.moves()) {
+      assignments.add(new Assignment(move.id().topic(), move.id().partition(), move.to()));
+    }
+    TextFile.write(file, Json.text(new Document(1, assignments)), /* overwrite= */ false);
   }
 
   @Override
@@ -228,13 +216,12 @@ public final class MoveRepair implements Repair {
               .filter(move -> ReplicaMove.urgency(move.partition()) == urgency)
               .toList();
       if (moves.ranShort()) {
-        wave.stream()
-            .filter(move -> !move.resumed())
-            .forEach(
-                move ->
-                    run.remember(
-                        move.planned()
-                            .skipped("a volume ran short of space: run it again for a new plan")));
+        for (ReplicaMove move : wave) {
+          if (!move.resumed()) {
+            run.remember(
+                move.planned().skipped("a volume ran short of space: run it again for a new plan"));
+          }
+        }
         continue;
       }
       if (wave.isEmpty() || stop.getAsBoolean()) {

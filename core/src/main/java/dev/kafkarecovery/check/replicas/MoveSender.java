@@ -54,21 +54,23 @@ final class MoveSender {
   List<ReplicaMove> begin(List<ReplicaMove> wave, Map<TopicPartition, String> unsaved)
       throws InterruptedException {
     ClusterHealth now = read(wave);
-    List<ReplicaMove> inFlight =
-        new ArrayList<>(wave.stream().filter(ReplicaMove::resumed).toList());
+    List<ReplicaMove> inFlight = new ArrayList<>();
     List<ReplicaMove> ready = new ArrayList<>();
-    wave.stream()
-        .filter(move -> !move.resumed())
-        .forEach(
-            move ->
-                Optional.ofNullable(unsaved.get(move.id()))
-                    .map(why -> "the supplied disk is not salvaged: " + why)
-                    .or(
-                        () ->
-                            changed(move, now, after -> asReviewed(move, after))
-                                .map(why -> why + ": run it again for a new plan"))
-                    .ifPresentOrElse(
-                        why -> run.remember(move.planned().skipped(why)), () -> ready.add(move)));
+    for (ReplicaMove move : wave) {
+      String whyUnsaved = unsaved.get(move.id());
+      if (move.resumed()) {
+        inFlight.add(move);
+      } else if (whyUnsaved != null) {
+        run.remember(move.planned().skipped("the supplied disk is not salvaged: " + whyUnsaved));
+      } else {
+        Optional<String> change = changed(move, now, after -> asReviewed(move, after));
+        if (change.isPresent()) {
+          run.remember(move.planned().skipped(change.get() + ": run it again for a new plan"));
+        } else {
+          ready.add(move);
+        }
+      }
+    }
     run.sending(
         List.of(),
         ready.stream()
@@ -164,29 +166,28 @@ final class MoveSender {
       if (answer.taken()) {
         inFlight.add(move);
       } else {
-        String advice =
-            answer
-                .refusedBroker()
-                .map(
-                    broker ->
-                        broker.getValue() == Replica.Restriction.UNREGISTERED
-                            ? " Declare that broker lost too."
-                            : " Uncordon one of its log directories.")
-                .or(
-                    () ->
-                        move.added().stream()
-                            .filter(now.partition(move.id()).orElseThrow().down()::contains)
-                            .findFirst()
-                            .map(
-                                id ->
-                                    " Bring broker %d back once check says that is safe, or declare it lost too."
-                                        .formatted(id)))
-                .orElse("");
-        refused.add(move.planned().as(Status.FAILED, answer.text() + advice));
+        refused.add(move.planned().as(Status.FAILED, answer.text() + advice(move, answer, now)));
       }
     }
     run.report(refused, List.of());
     return inFlight;
+  }
+
+  /** A sentence to append to the controller's refusal; may be empty. */
+  private static String advice(ReplicaMove move, Answer refusal, ClusterHealth now) {
+    if (refusal.refusedBroker().isPresent()) {
+      return refusal.refusedBroker().get().getValue() == Replica.Restriction.UNREGISTERED
+          ? " Declare that broker lost too."
+          : " Uncordon one of its log directories.";
+    }
+    PartitionHealth partition = now.partition(move.id()).orElseThrow();
+    for (int broker : move.added()) {
+      if (partition.down().contains(broker)) {
+        return " Bring broker %d back once check says that is safe, or declare it lost too."
+            .formatted(broker);
+      }
+    }
+    return "";
   }
 
   /**

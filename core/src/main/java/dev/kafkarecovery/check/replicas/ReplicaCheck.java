@@ -150,7 +150,7 @@ public final class ReplicaCheck implements Check {
         context.cluster().repairs().tieredReplicas(health, context.settings().checkTimeout());
     found.add(DELETES_BEFORE_UPLOAD, tiered.affected(), FindingAction.PROTECT_UPLOADS);
     Set<Integer> undecided = new TreeSet<>();
-    tiered.undecided().forEach(one -> undecided.add(one.broker()));
+    tiered.undecided().forEach(follower -> undecided.add(follower.broker()));
     found.limit(
         "Restart any of the brokers %s that has truncated a tiered partition since its start, or it may delete records before their upload. They report no upload offset for"
             .formatted(undecided),

@@ -31,7 +31,6 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Changes settings after journalling their previous values, and restores them. */
 public final class TemporarySettings {
@@ -70,18 +69,16 @@ public final class TemporarySettings {
   /** Closes the settings whose restoration a run did not live to see. */
   public static List<RepairEvent> restoredUnseen(
       ClusterHealth health, RepairHistory history, List<Setting> inForce) {
-    return history.settings().values().stream()
-        .filter(
-            setting ->
-                reachable(setting.key(), health)
-                    && !inForce.contains(setting)
-                    && history.unverified(restoring(setting).what()))
-        .<RepairEvent>flatMap(
-            setting ->
-                Stream.of(
-                    new RepairEvent.Reported(restoring(setting).as(Status.NOT_NEEDED, "")),
-                    new RepairEvent.SettingClosed(setting.key())))
-        .toList();
+    List<RepairEvent> events = new ArrayList<>();
+    for (Setting setting : history.settings().values()) {
+      if (reachable(setting.key(), health)
+          && !inForce.contains(setting)
+          && history.unverified(restoring(setting).what())) {
+        events.add(new RepairEvent.Reported(restoring(setting).as(Status.NOT_NEEDED, "")));
+        events.add(new RepairEvent.SettingClosed(setting.key()));
+      }
+    }
+    return List.copyOf(events);
   }
 
   private static Observed<Optional<String>> value(
@@ -132,19 +129,7 @@ public final class TemporarySettings {
       SettingKey key = setting.key();
       if (key.isMinIsr()) {
         erasesElr(key.name(), health)
-            .or(
-                () ->
-                    health.topic(key.name()).stream()
-                        .filter(
-                            partition ->
-                                !partition.satisfies(setting.minIsr().orElse(1))
-                                    && (partition.underReplicated()
-                                        || !partition.neverSatisfies(setting.minIsr().orElse(1))))
-                        .findFirst()
-                        .map(
-                            partition ->
-                                "%s has too few in-sync replicas yet: move replicas, or wait for them"
-                                    .formatted(partition.id())))
+            .or(() -> tooFewInSync(setting, health))
             .ifPresent(why -> blockers.put(key, why));
       } else if (!reachable(key, health)) {
         blockers.put(key, "the broker is down: run this again when it is back");
@@ -153,6 +138,22 @@ public final class TemporarySettings {
       }
     }
     return blockers;
+  }
+
+  private static Optional<String> tooFewInSync(Setting setting, ClusterHealth health) {
+    int minIsr = setting.minIsr().orElse(1);
+    for (PartitionHealth partition : health.topic(setting.key().name())) {
+      if (!partition.satisfies(minIsr)
+          && (partition.underReplicated() || !partition.neverSatisfies(minIsr))) {
+        return Optional.of(
+            partition.id() + " has too few in-sync replicas yet: move replicas, or wait for them");
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static String whyUnknown(Observed<?> value) {
+    return "its present value is unknown: " + value.why().orElseThrow().detail();
   }
 
   static RepairResult setting(SettingKey key, String value) {
@@ -175,42 +176,34 @@ public final class TemporarySettings {
     List<Setting> events = new ArrayList<>();
     Map<SettingKey, Optional<String>> values = new HashMap<>();
     Map<SettingKey, RepairResult> changes = new LinkedHashMap<>();
-    wanted.forEach(
-        (key, value) -> {
-          value(present, key)
-              .why()
-              .ifPresent(
-                  why ->
-                      run.remember(
-                          setting(key, value)
-                              .skipped("its present value is unknown: " + why.detail())));
-          value(present, key)
-              .asOptional()
-              .ifPresent(
-                  now -> {
-                    // What a killed run has set is not the value to return to.
-                    Optional<Setting> own =
-                        Optional.ofNullable(earlier.get(key))
-                            .filter(old -> !Throttle.undone(old, now).equals(now));
-                    String next = Throttle.merged(key, now, value);
-                    List<String> sent = new ArrayList<>(own.map(Setting::values).orElse(List.of()));
-                    sent.remove(next);
-                    sent.add(next);
-                    Integer minimum = minIsr.get(key);
-                    events.add(
-                        new Setting(
-                            key,
-                            own.map(old -> Throttle.undone(old, now)).orElse(now),
-                            sent,
-                            own.map(Setting::minIsr)
-                                .orElse(
-                                    minimum == null
-                                        ? OptionalInt.empty()
-                                        : OptionalInt.of(minimum))));
-                    values.put(key, Optional.of(next));
-                    changes.put(key, setting(key, value));
-                  });
-        });
+    for (Map.Entry<SettingKey, String> entry : wanted.entrySet()) {
+      SettingKey key = entry.getKey();
+      String value = entry.getValue();
+      Observed<Optional<String>> read = value(present, key);
+      if (!read.isKnown()) {
+        run.remember(setting(key, value).skipped(whyUnknown(read)));
+        continue;
+      }
+      Optional<String> now = read.asOptional().orElseThrow();
+      // What a killed run has set is not the value to return to.
+      Optional<Setting> own =
+          Optional.ofNullable(earlier.get(key))
+              .filter(old -> !Throttle.undone(old, now).equals(now));
+      String next = Throttle.merged(key, now, value);
+      List<String> sent = new ArrayList<>(own.map(Setting::values).orElse(List.of()));
+      sent.remove(next);
+      sent.add(next);
+      Integer minimum = minIsr.get(key);
+      events.add(
+          new Setting(
+              key,
+              own.map(old -> Throttle.undone(old, now)).orElse(now),
+              sent,
+              own.map(Setting::minIsr)
+                  .orElse(minimum == null ? OptionalInt.empty() : OptionalInt.of(minimum))));
+      values.put(key, Optional.of(next));
+      changes.put(key, setting(key, value));
+    }
     run.sending(List.copyOf(changes.values()), events);
     Map<SettingKey, RepairResult> results = send(run, values, changes);
     run.report(List.copyOf(results.values()), List.of());
@@ -244,30 +237,19 @@ public final class TemporarySettings {
     for (Setting setting : settings) {
       SettingKey key = setting.key();
       Observed<Optional<String>> read = value(present, key);
-      read.why()
-          .ifPresent(
-              why ->
-                  staying.put(
-                      setting,
-                      blockers.getOrDefault(key, "its present value is unknown: " + why.detail())));
-      read.asOptional()
-          .ifPresent(
-              now -> {
-                Optional<String> undone = Throttle.undone(setting, now);
-                if (undone.equals(now)) {
-                  results.put(
-                      key,
-                      restoring(setting)
-                          .as(
-                              Status.NOT_NEEDED,
-                              now.equals(setting.previous())
-                                  ? ""
-                                  : "somebody else has changed it since"));
-                } else {
-                  values.put(key, undone);
-                  changes.put(key, restoring(setting));
-                }
-              });
+      if (!read.isKnown()) {
+        staying.put(setting, blockers.getOrDefault(key, whyUnknown(read)));
+        continue;
+      }
+      Optional<String> now = read.asOptional().orElseThrow();
+      Optional<String> undone = Throttle.undone(setting, now);
+      if (undone.equals(now)) {
+        String detail = now.equals(setting.previous()) ? "" : "somebody else has changed it since";
+        results.put(key, restoring(setting).as(Status.NOT_NEEDED, detail));
+      } else {
+        values.put(key, undone);
+        changes.put(key, restoring(setting));
+      }
     }
     run.sending(List.copyOf(changes.values()), List.of());
     results.putAll(send(run, values, changes));

@@ -30,17 +30,9 @@ public final class Throttle {
       for (int broker : added.isEmpty() ? added : move.to()) {
         if (!move.partition().down().contains(broker)) {
           String side = added.contains(broker) ? "follower" : "leader";
-          parts.put(
-              new SettingKey(
-                  SettingKey.Scope.BROKER, "" + broker, side + ".replication.throttled.rate"),
-              Set.of("" + rate));
+          parts.put(rateKey(side, broker), Set.of("" + rate));
           parts
-              .computeIfAbsent(
-                  new SettingKey(
-                      SettingKey.Scope.TOPIC,
-                      move.id().topic(),
-                      side + ".replication.throttled.replicas"),
-                  any -> new LinkedHashSet<>())
+              .computeIfAbsent(listKey(side, move.id()), any -> new LinkedHashSet<>())
               .add(move.id().partition() + ":" + broker);
         }
       }
@@ -73,26 +65,29 @@ public final class Throttle {
     Set<String> own = entries(String.join(",", setting.values()));
     own.removeAll(entries(setting.previous().orElse("")));
     Set<String> left = entries(present.orElse(""));
-    return left.removeAll(own)
-        ? Optional.of(String.join(",", left)).filter(list -> !list.isEmpty())
-        : present;
+    if (!left.removeAll(own)) {
+      return present;
+    }
+    return left.isEmpty() ? Optional.empty() : Optional.of(String.join(",", left));
   }
 
   /** The list and the rate that can limit a leader, then those of its follower. */
   public static List<SettingKey> keys(TopicPartition id, int leader, int follower) {
-    return Stream.of("leader", "follower")
-        .flatMap(
-            side ->
-                Stream.of(
-                    new SettingKey(
-                        SettingKey.Scope.TOPIC,
-                        id.topic(),
-                        side + ".replication.throttled.replicas"),
-                    new SettingKey(
-                        SettingKey.Scope.BROKER,
-                        "" + (side.equals("leader") ? leader : follower),
-                        side + ".replication.throttled.rate")))
-        .toList();
+    return List.of(
+        listKey("leader", id),
+        rateKey("leader", leader),
+        listKey("follower", id),
+        rateKey("follower", follower));
+  }
+
+  private static SettingKey listKey(String side, TopicPartition id) {
+    return new SettingKey(
+        SettingKey.Scope.TOPIC, id.topic(), side + ".replication.throttled.replicas");
+  }
+
+  private static SettingKey rateKey(String side, int broker) {
+    return new SettingKey(
+        SettingKey.Scope.BROKER, "" + broker, side + ".replication.throttled.rate");
   }
 
   /** The rates in bytes per second that limit this follower. */
@@ -122,7 +117,7 @@ public final class Throttle {
   private static Set<String> entries(String list) {
     return Stream.of(list.split(",", -1))
         .map(String::strip)
-        .filter(one -> !one.isEmpty())
+        .filter(entry -> !entry.isEmpty())
         .collect(Collectors.toCollection(LinkedHashSet::new));
   }
 }

@@ -161,7 +161,9 @@ public final class TransactionCheck implements Check {
 
   private static NextStep free(List<StuckId> stuck) {
     Set<String> lost = new TreeSet<>();
-    stuck.stream().filter(one -> !one.freedByRetry()).forEach(one -> lost.add(one.name()));
+    stuck.stream()
+        .filter(stuckId -> !stuckId.freedByRetry())
+        .forEach(stuckId -> lost.add(stuckId.name()));
     return lost.isEmpty()
         ? NextStep.manual(FindingAction.RELOAD_COORDINATORS)
         : NextStep.repair(FindingAction.ABANDON, new AbandonRepair.Request(lost));

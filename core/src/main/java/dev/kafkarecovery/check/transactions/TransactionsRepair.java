@@ -95,16 +95,19 @@ public final class TransactionsRepair implements Repair {
   private Optional<String> blocker(BlockingTransaction transaction, ClusterHealth health) {
     return switch (transaction.verdict()) {
       case UNKNOWN -> Optional.of("it is unknown whether it is live, so it is not aborted");
-      case ENDING ->
-          !stuck.contains(transaction.name())
-              ? Optional.of("its coordinator is ending it: make all its partitions writable")
-              : !markerRefused(transaction, health)
-                  ? Optional.of(
-                      "it is committed, and its marker may only be late: check the inter-broker link from its coordinator")
-                  : fence.contains(transaction.name())
-                      ? unwritable(transaction, health)
-                      : Optional.of(
-                          "its coordinator's commit marker does not arrive: if its log says \"permanently failed\", name the ID in --fence");
+      case ENDING -> {
+        if (!stuck.contains(transaction.name())) {
+          yield Optional.of("its coordinator is ending it: make all its partitions writable");
+        }
+        if (!markerRefused(transaction, health)) {
+          yield Optional.of(
+              "it is committed, and its marker may only be late: check the inter-broker link from its coordinator");
+        }
+        yield fence.contains(transaction.name())
+            ? unwritable(transaction, health)
+            : Optional.of(
+                "its coordinator's commit marker does not arrive: if its log says \"permanently failed\", name the ID in --fence");
+      }
       case PRODUCER_ACTIVE ->
           Optional.of("its producer is in another transaction: stop the producer first");
       case HANGING, REOPENED -> unwritable(transaction, health);

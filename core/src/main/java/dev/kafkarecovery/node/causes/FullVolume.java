@@ -34,7 +34,7 @@ record FullVolume(StorageDirectory directory) implements DiskFault {
   /** Kafka writes its checkpoints and indexes before it deletes anything. */
   private static final long LEAST_ROOM = 16L << 20;
 
-  private static final long AMPLE_ROOM = 1L << 30;
+  private static final long WANTED_ROOM = 1L << 30;
   private static final int MOST_MOVES = 50;
 
   private record Movable(Path path, long bytes, String reason, boolean replica) {}
@@ -53,12 +53,12 @@ record FullVolume(StorageDirectory directory) implements DiskFault {
   /** A start that ran out of room has shown that a little is not enough. */
   private static long needed(ProbeInput evidence, Host.Space space) {
     return evidence.logged().contains(CAUSE)
-        ? ample(space)
+        ? wantedRoom(space)
         : Math.min(LEAST_ROOM, space.totalBytes() / 50);
   }
 
-  private static long ample(Host.Space space) {
-    return Math.min(AMPLE_ROOM, space.totalBytes() / 10);
+  private static long wantedRoom(Host.Space space) {
+    return Math.min(WANTED_ROOM, space.totalBytes() / 10);
   }
 
   @Override
@@ -85,7 +85,7 @@ record FullVolume(StorageDirectory directory) implements DiskFault {
     long room = space.usableBytes();
     boolean replicas = false;
     for (Movable movable : movable(evidence)) {
-      if (room >= ample(space) || operations.size() == MOST_MOVES) {
+      if (room >= wantedRoom(space) || operations.size() == MOST_MOVES) {
         break;
       }
       Path relative = directory.path().relativize(movable.path());

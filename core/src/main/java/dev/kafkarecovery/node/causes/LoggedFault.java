@@ -9,10 +9,6 @@ import dev.kafkarecovery.cluster.StartFault;
  * @param line shortened and without secrets, so no decision may rest on it
  */
 public record LoggedFault(Cause cause, String path, String line, Cause.Weight weight) {
-  public LoggedFault(Cause cause, String path, String line) {
-    this(cause, path, line, Cause.Weight.LASTING);
-  }
-
   public boolean retried() {
     return weight == Cause.Weight.RETRIED;
   }

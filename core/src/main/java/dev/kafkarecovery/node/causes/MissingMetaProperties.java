@@ -59,11 +59,9 @@ record MissingMetaProperties(StorageDirectory directory) implements DiskFault {
       return Fix.unclear(
           "It is not known whether this broker uses ZooKeeper. If it does, it writes the file itself.");
     }
-    Optional<String> directoryId =
-        Optional.of(left.directoryId())
-            .filter(id -> !id.isEmpty())
-            .or(data::directoryId)
-            .filter(id -> !data.takenElsewhere(id));
+    Optional<String> foundId =
+        left.directoryId().isEmpty() ? data.directoryId() : Optional.of(left.directoryId());
+    Optional<String> directoryId = foundId.filter(id -> !data.takenElsewhere(id));
     if (left.nodeId().isEmpty() && !data.ofNode()) {
       return Fix.unclear(
           "The data is this cluster's, but it could be that of another node, or a copy of it. If you know that it is the volume of node %d, restore the file from a backup."

@@ -75,7 +75,7 @@ public final class BrokerRun {
     if (next.compareTo(stage) > 0) {
       loadingBegan = next == Stage.LOADING ? second : loadingBegan;
       stage = next;
-      carryOn();
+      forgetWarnings();
       if (!dead) {
         signs.values().removeIf(sighting -> sighting.fault().weight() != Cause.Weight.LASTING);
       }
@@ -95,10 +95,10 @@ public final class BrokerRun {
   }
 
   /** It has gone on with its start, so nothing that it only warned of has stopped it. */
-  void carryOn() {
+  void forgetWarnings() {
     if (!dead) {
       signs.values().removeIf(Sighting::warning);
-      errors.carryOn();
+      errors.forgetWarnings();
     }
   }
 

@@ -99,7 +99,7 @@ final class ErrorLines {
    * @param fatal it says that the process ends
    * @param beforeKafka it ends a start before Kafka runs
    */
-  record Trouble(
+  record ErrorLine(
       LogLine line,
       long message,
       boolean error,
@@ -120,8 +120,8 @@ final class ErrorLines {
       return error && exception.isEmpty() && !LEVEL.matcher(line.text()).find();
     }
 
-    Trouble survived() {
-      return new Trouble(line, message, error, exception, sign, warning, false, false);
+    ErrorLine survived() {
+      return new ErrorLine(line, message, error, exception, sign, warning, false, false);
     }
 
     void addTo(BrokerRun run, double second) {
@@ -160,7 +160,7 @@ final class ErrorLines {
     return message;
   }
 
-  Optional<Trouble> take(LogLine whole) {
+  Optional<ErrorLine> take(LogLine whole) {
     if (whole.contains("INFO") && !whole.containsAny(OF_INTEREST)) {
       continued = false;
       return Optional.empty();
@@ -203,7 +203,7 @@ final class ErrorLines {
       continued = !level.isEmpty() || !exception.isEmpty();
     }
     return Optional.of(
-        new Trouble(line, message, error, exception, sign, warning, fatal, beforeKafka));
+        new ErrorLine(line, message, error, exception, sign, warning, fatal, beforeKafka));
   }
 
   private static String exception(LogLine line) {

@@ -59,7 +59,8 @@ final class LoadEstimate {
       return LoadingRate.ESTIMATING;
     }
     return times.stream()
-        .reduce((one, other) -> one.flatMap(a -> other.map(b -> a.compareTo(b) > 0 ? a : b)))
+        .reduce(
+            (longest, other) -> longest.flatMap(a -> other.map(b -> a.compareTo(b) > 0 ? a : b)))
         .orElseThrow();
   }
 

@@ -61,12 +61,11 @@ public record LogSources(PerBroker files, PerBroker commands) {
     if (!covers(broker.id())) {
       return disks.pods().map(pods -> new LogCommand(() -> pods.log(broker.id())));
     }
+    if (files.named().containsKey(broker.id()) && !commands.named().containsKey(broker.id())) {
+      return Optional.empty();
+    }
     return commands
         .of(broker.id())
-        .filter(
-            any ->
-                commands.named().containsKey(broker.id())
-                    || !files.named().containsKey(broker.id()))
         .map(text -> new LogCommand(() -> ShellCommand.parse(text).of(broker.id(), broker.host())));
   }
 

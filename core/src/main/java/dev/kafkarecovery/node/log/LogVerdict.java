@@ -226,7 +226,8 @@ public final class LogVerdict {
   private BrokerRecovery withoutStart(String trouble) {
     String shows = trouble.isEmpty() ? "" : ", with " + trouble;
     if (!log.recognized() && (runs.isEmpty() || runs.get(runs.size() - 1).suspects().isEmpty())) {
-      notes.removeIf(note -> note.chars().anyMatch(one -> one == 0 || one == 0xFFFD));
+      notes.removeIf(
+          note -> note.chars().anyMatch(character -> character == 0 || character == 0xFFFD));
       notes.add(
           "For a container, add 2>&1 to the command, and --previous if it has just restarted.");
       return notStarting(

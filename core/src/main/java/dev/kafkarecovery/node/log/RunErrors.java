@@ -53,7 +53,7 @@ final class RunErrors {
   }
 
   /** The process has gone on with its work. */
-  void carryOn() {
+  void forgetWarnings() {
     if (onlyWarnings) {
       clear();
     }

@@ -67,7 +67,7 @@ public final class ServerLog {
   private final LoggedErrors errors = new LoggedErrors();
   private final LoggedElections elections = new LoggedElections();
   private final Set<Integer> probableNodes = new TreeSet<>();
-  private final ErrorLines troubles = new ErrorLines();
+  private final ErrorLines errorLines = new ErrorLines();
   private boolean whole;
   private boolean launched;
   private boolean logged;
@@ -225,7 +225,7 @@ public final class ServerLog {
       }
       if (!progress(line)) {
         stage(line);
-        troubles.take(line).ifPresent(this::trouble);
+        errorLines.take(line).ifPresent(this::takeError);
         errors.take(line);
         OrdinaryEvent.in(line).ifPresent(this::event);
       }
@@ -245,7 +245,7 @@ public final class ServerLog {
           unloaded.size() == 1
               ? StartSigns.shortPartitionMetadata(unloaded.get(0).group(1), unloaded.get(0).group())
               : StartSigns.shortPartitionMetadata("", "");
-      runs.newest().sign(fault, troubles.message(), /* warning= */ false, runs.now());
+      runs.newest().sign(fault, errorLines.message(), /* warning= */ false, runs.now());
     }
   }
 
@@ -255,7 +255,7 @@ public final class ServerLog {
 
   private boolean progress(LogLine line) {
     if (!runs.isEmpty() && line.contains("Completed load of")) {
-      runs.newest().carryOn();
+      runs.newest().forgetWarnings();
     }
     if (line.contains("Completed load of") || line.contains("Error while loading logs in")) {
       if (unloaded.size() < 2) {
@@ -322,31 +322,28 @@ public final class ServerLog {
     }
   }
 
-  private void trouble(ErrorLines.Trouble trouble) {
-    recognized |= trouble.sign().isPresent() && trouble.fatal();
+  private void takeError(ErrorLines.ErrorLine found) {
+    recognized |= found.sign().isPresent() && found.fatal();
     // A container's output also has that of its other processes, such as a loop that waits for
     // Kafka.
     boolean mayRun = runs.newest().stage() != Stage.LAUNCHED && !runs.newest().ending();
-    if (trouble.outsideKafka() && mayRun) {
-      trouble.survived().addTo(runs.newest(), runs.now());
+    if (found.outsideKafka() && mayRun) {
+      found.survived().addTo(runs.newest(), runs.now());
       return;
     }
-    boolean afterShutdown =
-        runs.newest().isShutDown() && !runs.newest().dead() && trouble.ofScript();
-    if ((trouble.beforeKafka() && !runs.newest().beforeKafka()) || afterShutdown) {
-      begin(Stage.LAUNCHED, trouble.line().text());
+    boolean afterShutdown = runs.newest().isShutDown() && !runs.newest().dead() && found.ofScript();
+    if ((found.beforeKafka() && !runs.newest().beforeKafka()) || afterShutdown) {
+      begin(Stage.LAUNCHED, found.line().text());
     } else if (runs.newest().dead()
         && runs.now() - runs.newest().last() > 5
         && !whole
-        && (trouble.error() || !logged)) {
+        && (found.error() || !logged)) {
       // Logged at WARN, a new start shows only by its next line.
       runs.addRun();
     }
-    whole |= trouble.beforeKafka();
-    if (trouble.error()
-        || trouble.sign().isPresent()
-        || trouble.line().contains("Stopping serving")) {
-      trouble.addTo(runs.newest(), runs.now());
+    whole |= found.beforeKafka();
+    if (found.error() || found.sign().isPresent() || found.line().contains("Stopping serving")) {
+      found.addTo(runs.newest(), runs.now());
     }
   }
 

@@ -69,6 +69,7 @@ final class StartSigns {
     return new LoggedFault(
         MissingTopicId.CAUSE,
         folder.isEmpty() ? "" : folder + "/partition.metadata",
-        LogSecrets.shown(line));
+        LogSecrets.shown(line),
+        Cause.Weight.LASTING);
   }
 }

@@ -89,9 +89,10 @@ final class MetricsPage {
 
   private void add(Gauge gauge, String labels, String number) {
     if (gauge == Gauge.LOG_END_OFFSET) {
-      Optional.of(label(labels, "topic"))
-          .filter(topic -> !topic.isEmpty())
-          .ifPresent(gauges::addLog);
+      String topic = label(labels, "topic");
+      if (!topic.isEmpty()) {
+        gauges.addLog(topic);
+      }
       return;
     }
     try {

@@ -50,13 +50,9 @@ public final class PrometheusSource implements RecoverySource {
    * @param ownNames as {@code --metrics-names} has them: {@code MEANING=NAME,...}; empty where the
    *     usual names are used
    * @param user empty where no login is needed
+   * @param routes for the pages that are reached through tunnels
    * @throws InvalidOptionException if URLs or names cannot be understood
    */
-  public PrometheusSource(String urls, String ownNames, String user, String password) {
-    this(urls, ownNames, user, password, (broker, url) -> Optional.empty());
-  }
-
-  /** The same, where some pages are reached through tunnels. */
   public PrometheusSource(
       String urls, String ownNames, String user, String password, Routes routes) {
     this.routes = routes;

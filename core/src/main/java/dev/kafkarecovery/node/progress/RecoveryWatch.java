@@ -65,19 +65,11 @@ public final class RecoveryWatch implements AutoCloseable {
    * Asks nobody before {@link #watch}.
    *
    * @param sources asked in this order until one tells
+   * @param inspector is closed with the watch
    * @param interval from one request to a broker to the next
    * @param deadline within which a broker must answer
    * @param listener gets what is known of all brokers when it changes, on a thread of this watch
    */
-  public RecoveryWatch(
-      List<RecoverySource> sources,
-      Duration interval,
-      Duration deadline,
-      Consumer<Map<Integer, BrokerRecovery>> listener) {
-    this(sources, Inspector.NONE, interval, deadline, listener);
-  }
-
-  /** The same with an inspector, which is closed with the watch. */
   public RecoveryWatch(
       List<RecoverySource> sources,
       Inspector inspector,

@@ -29,10 +29,6 @@ public record SourceTrial(
   /** Once one broker has answered, the others get at most this long. */
   private static final Duration STRAGGLERS = Duration.ofSeconds(2);
 
-  public SourceTrial(SourceAddresses addresses, List<BrokerRecovery> readings) {
-    this(addresses, readings, List.of());
-  }
-
   /** Whether any broker reported its state. */
   public boolean works() {
     return addresses.kind().gauges()
@@ -45,27 +41,23 @@ public record SourceTrial(
       SourceAddresses addresses, Inspector inspector, List<Broker> brokers)
       throws InterruptedException {
     try (RecoveryWatch watch = new RecoveryWatch(List.of(), inspector, LIMIT, LIMIT, known -> {})) {
-      watch.watch(
-          brokers.stream()
-              .map(
-                  broker ->
-                      new Broker(
-                          broker.id(),
-                          broker.host(),
-                          broker.port(),
-                          broker.rack(),
-                          Broker.State.FENCED))
-              .toList());
-      return new SourceTrial(
-          addresses,
-          watch.await(node -> !node.start().pending(), LIMIT).values().stream()
-              .filter(
-                  node ->
-                      !node.start().pending()
-                          && !(node.timeLeft().isUnknown(Reason.NOT_REQUESTED)
-                              && node.start().equals(BrokerStart.NONE)))
-              .toList());
+      watch.watch(brokers.stream().map(SourceTrial::fenced).toList());
+      List<BrokerRecovery> readings = new ArrayList<>();
+      for (BrokerRecovery node : watch.await(read -> !read.start().pending(), LIMIT).values()) {
+        boolean notRequested =
+            node.timeLeft().isUnknown(Reason.NOT_REQUESTED)
+                && node.start().equals(BrokerStart.NONE);
+        if (!node.start().pending() && !notRequested) {
+          readings.add(node);
+        }
+      }
+      return new SourceTrial(addresses, List.copyOf(readings), List.of());
     }
+  }
+
+  private static Broker fenced(Broker broker) {
+    return new Broker(
+        broker.id(), broker.host(), broker.port(), broker.rack(), Broker.State.FENCED);
   }
 
   private static boolean anyState(Collection<BrokerRecovery> readings) {
@@ -81,7 +73,8 @@ public record SourceTrial(
       CompletionService<SourceTrial> trials = new ExecutorCompletionService<>(threads);
       for (Map.Entry<SourceAddresses, RecoverySource> entry : candidates.entrySet()) {
         var unused =
-            trials.submit(() -> new SourceTrial(entry.getKey(), read(entry.getValue(), brokers)));
+            trials.submit(
+                () -> new SourceTrial(entry.getKey(), read(entry.getValue(), brokers), List.of()));
       }
       List<SourceTrial> failed = new ArrayList<>();
       while (failed.size() < candidates.size()) {
@@ -103,21 +96,10 @@ public record SourceTrial(
   private static List<BrokerRecovery> read(RecoverySource source, List<Broker> brokers)
       throws InterruptedException {
     try (RecoveryWatch watch =
-        new RecoveryWatch(List.of(source), LIMIT.multipliedBy(2), LIMIT, known -> {})) {
+        new RecoveryWatch(
+            List.of(source), Inspector.NONE, LIMIT.multipliedBy(2), LIMIT, known -> {})) {
       // A broker that is live in the metadata would count as serving without any answer.
-      watch.watch(
-          brokers.stream()
-              .map(
-                  broker ->
-                      broker.live()
-                          ? new Broker(
-                              broker.id(),
-                              broker.host(),
-                              broker.port(),
-                              broker.rack(),
-                              Broker.State.FENCED)
-                          : broker)
-              .toList());
+      watch.watch(brokers.stream().map(broker -> broker.live() ? fenced(broker) : broker).toList());
       Collection<BrokerRecovery> readings;
       do {
         readings = watch.await(any -> true, STRAGGLERS).values();

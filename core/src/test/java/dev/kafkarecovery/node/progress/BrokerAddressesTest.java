@@ -38,7 +38,8 @@ final class BrokerAddressesTest {
   }
 
   private static void assertInvalidUrl(String text, String message) {
-    assertInvalid(() -> new PrometheusSource(text, "", "", ""), "--metrics-url: " + message);
+    assertInvalid(
+        () -> new PrometheusSource(text, "", "", "", Ports.direct()), "--metrics-url: " + message);
   }
 
   @Test
@@ -52,7 +53,7 @@ final class BrokerAddressesTest {
     assertInvalidUrl("http:///s3cret", "entry 1 is not of the form http://HOST:PORT/PATH");
     assertInvalidUrl("http://ops:s3cret@h:1/", "entry 1 contains a user name; use --progress-user");
     assertInvalid(
-        () -> new PrometheusSource("http://h/", "logs=x", "", ""),
+        () -> new PrometheusSource("http://h/", "logs=x", "", "", Ports.direct()),
         "--metrics-names: 'logs=x' is not MEANING=NAME with one of broker-remaining-logs, ");
   }
 }

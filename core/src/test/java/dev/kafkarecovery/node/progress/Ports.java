@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -55,5 +56,10 @@ final class Ports implements Closeable {
       one.close();
     }
     threads.shutdownNow();
+  }
+
+  /** No page is reached through a tunnel. */
+  static PrometheusSource.Routes direct() {
+    return (broker, url) -> Optional.empty();
   }
 }

@@ -25,7 +25,7 @@ final class PrometheusSourceTest {
   @AutoClose private final Ports ports = new Ports();
 
   private static Observed<RecoveryGauges> read(String url) {
-    return new PrometheusSource(url, "", "ops", "s3cret")
+    return new PrometheusSource(url, "", "ops", "s3cret", Ports.direct())
         .read(Reports.broker(1, Broker.State.FENCED), Duration.ofSeconds(3));
   }
 

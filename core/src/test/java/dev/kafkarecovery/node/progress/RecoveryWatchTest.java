@@ -30,6 +30,7 @@ final class RecoveryWatchTest {
     RecoveryWatch watch =
         new RecoveryWatch(
             List.of(sources),
+            Inspector.NONE,
             Duration.ofMillis(300),
             Duration.ofSeconds(1),
             recoveries -> {
@@ -154,7 +155,8 @@ final class RecoveryWatchTest {
           Thread.sleep(hour.toMillis());
           return Observed.unknown(Reason.UNREACHABLE, "");
         };
-    try (RecoveryWatch watch = new RecoveryWatch(List.of(silent), hour, hour, known -> {})) {
+    try (RecoveryWatch watch =
+        new RecoveryWatch(List.of(silent), Inspector.NONE, hour, hour, known -> {})) {
       watch.watch(List.of(new Broker(3, "", 0, "", Broker.State.FENCED)));
       assertThat(watch.awaitAll(any -> true, Duration.ZERO).values())
           .singleElement()
