@@ -17,7 +17,9 @@ import java.util.regex.Pattern;
 /** Reads {@code causes.txt}, whose first lines describe its format. */
 final class CauseFile {
   private static final String NAME = "causes.txt";
-  private static final Pattern SIGN = Pattern.compile("\"(.+?)\"(?: (\\w+) \"(.+)\")?");
+
+  /** The words with a pattern, or the words alone. They may hold quotes. */
+  private static final Pattern SIGN = Pattern.compile("\"(.+)\" (\\w+) \"(.+)\"|\"(.+)\"");
 
   /** One {@code key: value} of the file. */
   private record Field(String key, String value) {
@@ -123,6 +125,6 @@ final class CauseFile {
           case "path" -> Pattern.compile(sign.group(3));
           default -> throw field.invalid();
         };
-    cause.sign(sign.group(1), pattern, weight);
+    cause.sign(Objects.requireNonNullElse(sign.group(1), sign.group(4)), pattern, weight);
   }
 }

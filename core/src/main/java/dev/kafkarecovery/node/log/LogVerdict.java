@@ -64,6 +64,8 @@ public final class LogVerdict {
   }
 
   /**
+   * Judges the last start in the log.
+   *
    * @param alone no other process can hold its lock, as in a pod
    */
   public static BrokerRecovery of(
