@@ -16,7 +16,7 @@ import dev.kafkarecovery.advice.ClusterCheck;
 import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.advice.Evidence;
 import dev.kafkarecovery.advice.Step;
-import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.journal.IncidentLog;
@@ -65,7 +65,7 @@ final class AdviceArchitectureTest {
         .that()
         .resideInAnyPackage("..text..", "..screen..", "..presenter..", "..review..", "..cli..")
         .should()
-        .callCodeUnitWhere(constructs(StartVerdict.class, NextStep.class, RecoveryPlanner.class))
+        .callCodeUnitWhere(constructs(StartVerdict.class, FindingStep.class, RecoveryPlanner.class))
         .orShould()
         .dependOnClassesThat()
         .belongToAnyOf(StartRisks.class, UnsavedCheck.class)

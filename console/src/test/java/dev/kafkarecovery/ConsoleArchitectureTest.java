@@ -13,8 +13,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.PartitionHealth;
@@ -87,7 +87,7 @@ final class ConsoleArchitectureTest {
             target(
                 owner(
                     assignableTo(RepairRequest.class)
-                        .or(belongToAnyOf(NextStep.class, Consent.class)))))
+                        .or(belongToAnyOf(FindingStep.class, Consent.class)))))
         .orShould()
         .callMethodWhere(
             target(

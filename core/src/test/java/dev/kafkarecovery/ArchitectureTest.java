@@ -10,7 +10,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.Ticker;
-import dev.kafkarecovery.operation.ReaderOperation;
+import dev.kafkarecovery.operation.DebugContainerOperation;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -98,7 +98,7 @@ final class ArchitectureTest {
         .and()
         .resideOutsideOfPackage("..check.quorum")
         .and()
-        .doNotBelongToAnyOf(ReaderOperation.class)
+        .doNotBelongToAnyOf(DebugContainerOperation.class)
         .should()
         .callMethod(System.class, "nanoTime")
         .orShould()

@@ -34,7 +34,7 @@ import picocli.CommandLine.Mixin;
     },
     footer = "--bootstrap-server b1:9092 --broker-shell 'ssh {host}'")
 final class CheckCommand extends VerbCommand {
-  @Mixin private final RepairTool run = new RepairTool();
+  @Mixin private final RepairRunner run = new RepairRunner();
 
   CheckCommand(Environment environment) {
     super(environment);

@@ -14,8 +14,8 @@ import dev.kafkarecovery.node.progress.InvalidOptionException;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.text.AdviceLine;
+import dev.kafkarecovery.text.AdviceStepText;
 import dev.kafkarecovery.text.LostBrokerText;
-import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.Verb;
 import java.nio.file.Path;
@@ -125,7 +125,7 @@ final class CommandAdvice {
       throws InterruptedException {
     String options = connection.withAllSources(contexts.journals().chosen().orElse(null));
     separately(environment, connection, config, contexts, output)
-        .ifPresent(advice -> NextText.lines(advice, options).forEach(output::error));
+        .ifPresent(advice -> AdviceStepText.lines(advice, options).forEach(output::error));
   }
 
   Collector collector() {
@@ -254,7 +254,7 @@ final class CommandAdvice {
   }
 
   List<String> next(Advice advice) {
-    return NextText.lines(advice, options());
+    return AdviceStepText.lines(advice, options());
   }
 
   /** Ends a command with the next steps, unless it was told to stop. */
@@ -267,7 +267,7 @@ final class CommandAdvice {
   /** The open steps that belong before a change of this stage, for its review. */
   List<String> warningsBefore(Stage stage) throws InterruptedException {
     Advice advice = tryToReadAll();
-    return NextText.warnings(advice, advice.before(stage));
+    return AdviceStepText.warnings(advice, advice.before(stage));
   }
 
   /** The options that a printed command needs. */

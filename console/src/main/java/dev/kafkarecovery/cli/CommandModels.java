@@ -87,7 +87,7 @@ public final class CommandModels {
     if (!line.getCommandSpec().mixinStandardHelpOptions()) {
       addHelp(line, line.getCommandName());
     }
-    if (command instanceof ReleasedProgram program) {
+    if (command instanceof LegacyProgram program) {
       Map<String, Verb> commands = new TreeMap<>(program.commands());
       if (arguments.length > 0 && commands.containsKey(arguments[0])) {
         commands.keySet().retainAll(Set.of(arguments[0]));

@@ -19,7 +19,7 @@ import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.log.ElectionTraceReader;
 import dev.kafkarecovery.node.log.LiveBrokerLogs;
 import dev.kafkarecovery.node.progress.BrokerAddresses;
-import dev.kafkarecovery.node.progress.Inspector;
+import dev.kafkarecovery.node.progress.BrokerDetailsSource;
 import dev.kafkarecovery.node.progress.InvalidOptionException;
 import dev.kafkarecovery.node.progress.RecoverySource;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
@@ -423,7 +423,8 @@ final class ConnectionOptions {
     try {
       addOns().ifPresent(known -> sources.add(new AddOnClient(known)));
       progress.configured().forEach(source -> sources.add(source(source, environment.variables())));
-      Inspector inspector = new StartInspector(hosts.logs(), disks, clusters(environment));
+      BrokerDetailsSource inspector =
+          new StartInspector(hosts.logs(), disks, clusters(environment));
       return new RecoveryWatch(
           sources, inspector, progressInterval(), legacy.progressDeadline(), listener);
     } catch (InvalidOptionException e) {

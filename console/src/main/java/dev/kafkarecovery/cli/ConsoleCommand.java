@@ -2,7 +2,7 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
-import dev.kafkarecovery.operation.ReaderOperation;
+import dev.kafkarecovery.operation.DebugContainerOperation;
 import dev.kafkarecovery.operation.SalvageTarget;
 import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.store.SnapshotFile;
@@ -165,9 +165,9 @@ public final class ConsoleCommand extends VerbCommand {
                           .map(
                               pods ->
                                   why ->
-                                      new ReaderOperation(
+                                      new DebugContainerOperation(
                                           pods,
-                                          ReaderOperation.Action.ADD,
+                                          DebugContainerOperation.Action.ADD,
                                           contexts.journals(),
                                           why)),
                   Traits.detect(environment.variables(), ascii),

@@ -38,7 +38,7 @@ final class DismissCommand extends VerbCommand {
           "A salvage directory, topic, broker ID, journal, application or connector. Can be repeated.")
   private @Nullable Set<String> only;
 
-  @Mixin private final RepairTool run = new RepairTool();
+  @Mixin private final RepairRunner run = new RepairRunner();
 
   DismissCommand(Environment environment) {
     super(environment);
@@ -51,9 +51,9 @@ final class DismissCommand extends VerbCommand {
         Optional.of("dismissing findings"),
         Optional.empty(),
         new DismissRepair.Request(
-            Unfinished.valueOf(work.name().toUpperCase(Locale.ROOT)), RepairTool.given(only)),
+            Unfinished.valueOf(work.name().toUpperCase(Locale.ROOT)), RepairRunner.given(only)),
         (repair, found, output) ->
-            RepairTool.warnUnmatched(
+            RepairRunner.warnUnmatched(
                 only, any -> repair.planned() > 0, "No finding is about '%s'.", output));
   }
 }

@@ -15,8 +15,8 @@ import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryReport;
 import dev.kafkarecovery.plan.RecoveryReport.Note;
 import dev.kafkarecovery.salvage.SalvageException;
+import dev.kafkarecovery.text.AdviceStepText;
 import dev.kafkarecovery.text.KafkaTools;
-import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.RunText;
@@ -251,7 +251,7 @@ final class ElectionOutput {
     Advice advice = sources.advice();
     if (printsSteps() && !environment.stop().requested()) {
       Advice checked = advice.findings().isPresent() ? advice : sources.withFindings();
-      NextText.lines(checked, sources.options(), hasPlan).forEach(output::error);
+      AdviceStepText.lines(checked, sources.options(), hasPlan).forEach(output::error);
     }
   }
 

@@ -65,12 +65,12 @@ record Environment(
 
   /** A command under the name that the running program has for it. */
   String named(String command) {
-    return released() ? ReleasedNames.ofCommand(command) : command;
+    return released() ? LegacyCommandNames.ofCommand(command) : command;
   }
 
   /** The same for the commands in a text. */
   String withNames(String text) {
-    return released() && text.contains(Verb.PROGRAM) ? ReleasedNames.inText(text) : text;
+    return released() && text.contains(Verb.PROGRAM) ? LegacyCommandNames.inText(text) : text;
   }
 
   List<String> withNames(List<String> lines) {

@@ -5,18 +5,18 @@ import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
-import dev.kafkarecovery.check.Unread;
+import dev.kafkarecovery.check.UnreadSource;
 import dev.kafkarecovery.check.controller.ControllerCheck;
 import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.journal.repairs.FindingSummary;
 import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.text.AdviceStepText;
+import dev.kafkarecovery.text.FindingStepText;
 import dev.kafkarecovery.text.FindingText;
 import dev.kafkarecovery.text.KafkaTools;
-import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.RemedyScript;
 import dev.kafkarecovery.text.ReportText;
-import dev.kafkarecovery.text.StepText;
 import dev.kafkarecovery.text.TextTable;
 import dev.kafkarecovery.text.TextTable.Align;
 import dev.kafkarecovery.text.VerdictText;
@@ -94,7 +94,7 @@ record FindingsOutput(Advice advice, Findings findings, String connection, Kafka
     List<Row> rows = new ArrayList<>();
     for (FindingText text : texts()) {
       FindingSummary summary = text.finding().summary();
-      StepText step = step(text.finding());
+      FindingStepText step = step(text.finding());
       rows.add(
           new Row(
               summary.kind(),
@@ -131,7 +131,7 @@ record FindingsOutput(Advice advice, Findings findings, String connection, Kafka
     for (FindingText text : texts) {
       if (details
           || text.finding().is(ControllerCheck.NO_CONTROLLER)
-          || text.finding().is(Unread.UNKNOWN)) {
+          || text.finding().is(UnreadSource.UNKNOWN)) {
         printDetails(output, text);
       }
     }
@@ -147,7 +147,7 @@ record FindingsOutput(Advice advice, Findings findings, String connection, Kafka
     }
     incomplete.ifPresent(output::line);
     if (incomplete.isEmpty() || !advice.steps().isEmpty()) {
-      NextText.lines(advice, connection).forEach(output::line);
+      AdviceStepText.lines(advice, connection).forEach(output::line);
     }
   }
 
@@ -174,11 +174,11 @@ record FindingsOutput(Advice advice, Findings findings, String connection, Kafka
   List<String> sentences() {
     List<String> sentences = new ArrayList<>();
     texts().forEach(text -> sentences.add("%s: %s.".formatted(text.problem(), text.effect())));
-    sentences.addAll(NextText.lines(advice, connection));
+    sentences.addAll(AdviceStepText.lines(advice, connection));
     return sentences;
   }
 
-  private StepText step(Finding<?> finding) {
-    return new StepText(finding.step(), findings);
+  private FindingStepText step(Finding<?> finding) {
+    return new FindingStepText(finding.step(), findings);
   }
 }

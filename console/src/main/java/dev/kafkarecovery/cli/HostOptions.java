@@ -7,7 +7,7 @@ import dev.kafkarecovery.host.PerBroker;
 import dev.kafkarecovery.host.ShellCommand;
 import dev.kafkarecovery.host.Tunnel;
 import dev.kafkarecovery.node.disk.MetadataElections;
-import dev.kafkarecovery.node.log.LogSources;
+import dev.kafkarecovery.node.log.ServerLogSources;
 import dev.kafkarecovery.node.progress.InvalidOptionException;
 import dev.kafkarecovery.node.progress.SourceAddresses;
 import dev.kafkarecovery.text.Words;
@@ -144,7 +144,7 @@ final class HostOptions {
     return shells;
   }
 
-  LogSources logs() {
+  ServerLogSources logs() {
     PerBroker files = logFiles();
     PerBroker commands = parse(SourceAddresses.Kind.LOG_COMMAND, logCommands);
     if (commands
@@ -155,7 +155,7 @@ final class HostOptions {
       throw new InvalidOptionException(
           "--broker-log-command", "name the broker, as in '3=COMMAND', or use {id} or {host}");
     }
-    return new LogSources(files, commands);
+    return new ServerLogSources(files, commands);
   }
 
   /** A file of this machine that is given without an ID is for the nodes that it names. */
@@ -186,7 +186,7 @@ final class HostOptions {
 
   private static Set<Integer> nodesIn(String file) {
     try {
-      return LogSources.nodesIn(Path.of(file));
+      return ServerLogSources.nodesIn(Path.of(file));
     } catch (IOException | InvalidPathException e) {
       throw new InvalidOptionException("--broker-log", String.valueOf(e.getMessage()));
     } catch (InterruptedException e) {
@@ -205,7 +205,7 @@ final class HostOptions {
 
   /** Refuses a log that names no node, where it would have to be matched with a broker. */
   void requireNodeIds() {
-    if (logs().named().contains(LogSources.UNNAMED)) {
+    if (logs().named().contains(ServerLogSources.UNNAMED)) {
       throw new UsageException(
           "--broker-log: the log does not say whose it is: name the broker, as in 3=FILE");
     }

@@ -11,12 +11,12 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.journal.IncidentReport;
-import dev.kafkarecovery.journal.NetResult;
-import dev.kafkarecovery.node.log.LogSources;
+import dev.kafkarecovery.journal.RecordTotals;
+import dev.kafkarecovery.node.log.ServerLogSources;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.text.NetText;
-import dev.kafkarecovery.text.NextText;
+import dev.kafkarecovery.text.AdviceStepText;
+import dev.kafkarecovery.text.RecordTotalsText;
 import dev.kafkarecovery.text.StepCommands;
 import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.VerdictText;
@@ -173,7 +173,7 @@ final class JsonEnvelope {
               step.action(),
               step.finding().map(finding -> finding.kind().code()),
               step.nodes(),
-              new NextText(known, step).sentence(),
+              new AdviceStepText(known, step).sentence(),
               instructed
                   ? new StepCommands(known, step, connection.get()).instructions()
                   : List.of()));
@@ -193,13 +193,13 @@ final class JsonEnvelope {
               VerdictText.sentence(node),
               node.remedy().map(FindingsOutput.Script::of)));
     }
-    if (known.recovery().containsKey(LogSources.UNNAMED)
-        && !known.nodes().containsKey(LogSources.UNNAMED)) {
+    if (known.recovery().containsKey(ServerLogSources.UNNAMED)
+        && !known.nodes().containsKey(ServerLogSources.UNNAMED)) {
       rows.add(
           new StoppedNode(
-              LogSources.UNNAMED,
+              ServerLogSources.UNNAMED,
               /* declaredLost= */ false,
-              causes(known.start(LogSources.UNNAMED)),
+              causes(known.start(ServerLogSources.UNNAMED)),
               StartVerdict.Kind.UNKNOWN,
               "The log does not name its node.",
               Optional.empty()));
@@ -220,8 +220,8 @@ final class JsonEnvelope {
   }
 
   private Net net(IncidentReport incident) {
-    NetResult net = incident.net();
-    NetResult internal = NetResult.of(incident.topics(/* internal= */ true));
+    RecordTotals net = incident.net();
+    RecordTotals internal = RecordTotals.of(incident.topics(/* internal= */ true));
     boolean anyOffline = net.open() || internal.open();
     RecordsAtRisk offline =
         advice
@@ -235,7 +235,7 @@ final class JsonEnvelope {
             && allRead
             && advice.filter(JsonEnvelope::allSearched).isPresent();
     return new Net(
-        new NetText(net).brief(internal, offline),
+        new RecordTotalsText(net).brief(internal, offline),
         complete,
         net.upperBound() || internal.upperBound() || offline.upperBound(),
         new Counted(
@@ -248,7 +248,7 @@ final class JsonEnvelope {
             net.untracked()));
   }
 
-  private static boolean allCounted(NetResult net) {
+  private static boolean allCounted(RecordTotals net) {
     return !net.unknown() && net.allSeen() && !net.interrupted();
   }
 

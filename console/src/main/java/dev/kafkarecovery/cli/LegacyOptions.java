@@ -1,7 +1,7 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.kafka.rpc.RpcCodes;
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.SalvagedRecords;
 import dev.kafkarecovery.salvage.SavedRange;
@@ -164,7 +164,7 @@ final class LegacyOptions {
     private @Nullable String resumeAfter;
 
     /** The position to resume after. A mistyped one would skip records, so it must be saved. */
-    Optional<Position> resumeAfter(Salvage salvage) {
+    Optional<Position> resumeAfter(SalvageContents salvage) {
       if (resumeAfter == null) {
         return Optional.empty();
       }

@@ -33,7 +33,7 @@ final class MinIsrCommand extends VerbCommand {
       description = "Lower nothing; only advance high watermarks that are behind.")
   private boolean advanceOnly;
 
-  @Mixin private final RepairTool run = new RepairTool();
+  @Mixin private final RepairRunner run = new RepairRunner();
 
   MinIsrCommand(Environment environment) {
     super(environment);
@@ -45,7 +45,7 @@ final class MinIsrCommand extends VerbCommand {
       throw new UsageException(
           "--restore and --advance-only cannot be combined: run them one after the other");
     }
-    Set<String> chosen = RepairTool.given(topics);
+    Set<String> chosen = RepairRunner.given(topics);
     return run.repair(
         environment,
         Optional.of(advanceOnly ? "advancing high watermarks" : "changing min.insync.replicas"),

@@ -153,7 +153,7 @@ abstract class OfflineCommand extends VerbCommand {
       throws InterruptedException {
     BrokerDisks disks = connection.disks(environment);
     try (Cluster cluster = connection.open(environment, disks)) {
-      return new RestoreOrder(environment, options, output, report)
+      return new ReplicaOrderRun(environment, options, output, report)
           .run(cluster, disks, journal, connection, config());
     }
   }

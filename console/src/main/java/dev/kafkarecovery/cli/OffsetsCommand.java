@@ -3,7 +3,7 @@ package dev.kafkarecovery.cli;
 import dev.kafkarecovery.check.brokers.CoordinatorRepair;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.OffsetsRepair;
-import dev.kafkarecovery.check.groups.Uncertain;
+import dev.kafkarecovery.check.groups.UncertainCommitPolicy;
 import dev.kafkarecovery.journal.repairs.Rewind;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -63,7 +63,7 @@ final class OffsetsCommand extends VerbCommand {
       description = "Only make coordinators that show old commits show the latest.")
   private boolean refresh;
 
-  @Mixin private final RepairTool run = new RepairTool();
+  @Mixin private final RepairRunner run = new RepairRunner();
 
   OffsetsCommand(Environment environment) {
     super(environment);
@@ -72,7 +72,7 @@ final class OffsetsCommand extends VerbCommand {
   @Override
   public Integer call() throws InterruptedException {
     if (refresh) {
-      RepairTool.alone(
+      RepairRunner.alone(
           "--refresh-coordinators",
           skipRestored
               || toStart
@@ -102,14 +102,14 @@ final class OffsetsCommand extends VerbCommand {
     }
     if (!resets.isEmpty()) {
       Rewind.Cause cause = resets.keySet().iterator().next();
-      RepairTool.alone(resets.values().iterator().next(), resets.size() > 1 || uncertain != null);
+      RepairRunner.alone(resets.values().iterator().next(), resets.size() > 1 || uncertain != null);
       return run.repair(
           environment,
           Optional.of("changing offsets"),
           Optional.empty(),
-          new OffsetsRepair.ResetRequest(cause, RepairTool.given(groups)),
+          new OffsetsRepair.ResetRequest(cause, RepairRunner.given(groups)),
           (repair, found, output) ->
-              RepairTool.warnUnmatched(
+              RepairRunner.warnUnmatched(
                   groups,
                   group ->
                       GroupCheck.changes(found, cause).stream()
@@ -118,17 +118,17 @@ final class OffsetsCommand extends VerbCommand {
                   output));
     }
 
-    Uncertain choice =
+    UncertainCommitPolicy choice =
         uncertain == null
-            ? Uncertain.SKIP
-            : uncertain == Choice.keep ? Uncertain.KEEP : Uncertain.REWIND;
+            ? UncertainCommitPolicy.SKIP
+            : uncertain == Choice.keep ? UncertainCommitPolicy.KEEP : UncertainCommitPolicy.REWIND;
     return run.repair(
         environment,
         Optional.of("rewinding groups"),
         Optional.empty(),
-        new OffsetsRepair.RewindRequest(RepairTool.given(groups), choice),
+        new OffsetsRepair.RewindRequest(RepairRunner.given(groups), choice),
         (repair, found, output) ->
-            RepairTool.warnUnmatched(
+            RepairRunner.warnUnmatched(
                 groups,
                 group ->
                     found.subjects(GroupCheck.UNCHECKED).contains(group)

@@ -6,7 +6,7 @@ import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.kubernetes.KubernetesCluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
-import dev.kafkarecovery.operation.ReaderOperation;
+import dev.kafkarecovery.operation.DebugContainerOperation;
 import dev.kafkarecovery.text.ReaderText;
 import dev.kafkarecovery.text.Review;
 import java.nio.file.Path;
@@ -55,10 +55,10 @@ final class ReadersCommand extends VerbCommand {
     if (readOnly.isEmpty()) {
       change.checkMayChange(environment, "changing pods");
     }
-    ReaderOperation operation =
-        new ReaderOperation(
+    DebugContainerOperation operation =
+        new DebugContainerOperation(
             cluster,
-            stop ? ReaderOperation.Action.STOP : ReaderOperation.Action.ADD,
+            stop ? DebugContainerOperation.Action.STOP : DebugContainerOperation.Action.ADD,
             contexts.journals(),
             readOnly);
     output.line(

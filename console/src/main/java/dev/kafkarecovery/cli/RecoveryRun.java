@@ -12,7 +12,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.journal.RemoteCopies;
 import dev.kafkarecovery.node.disk.BrokerDisks;
-import dev.kafkarecovery.node.log.LogSources;
+import dev.kafkarecovery.node.log.ServerLogSources;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.election.BrokerWait;
@@ -25,11 +25,11 @@ import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.store.SnapshotFile;
 import dev.kafkarecovery.text.JournalText;
 import dev.kafkarecovery.text.LogRecoveryTable;
+import dev.kafkarecovery.text.LogRecoveryText;
 import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.MissingEvidenceText;
 import dev.kafkarecovery.text.PartitionReport;
 import dev.kafkarecovery.text.ProposalText;
-import dev.kafkarecovery.text.RecoveryText;
 import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.WarningText;
@@ -158,7 +158,7 @@ final class RecoveryRun {
   private void withoutCluster(CommandAdvice sources) throws InterruptedException {
     List<String> sentences = sources.withoutCluster();
     Map<Integer, BrokerRecovery> named = new TreeMap<>(sources.advice().recovery());
-    named.remove(LogSources.UNNAMED);
+    named.remove(ServerLogSources.UNNAMED);
     report.withoutCluster(named, sentences);
   }
 
@@ -280,7 +280,7 @@ final class RecoveryRun {
                 broker ->
                     broker.needsProgressSource(Optional.empty())
                         && !request.lostBrokers().contains(broker.id()))) {
-      output.line(RecoveryText.NEEDS_SOURCE);
+      output.line(LogRecoveryText.NEEDS_SOURCE);
     }
     if (request.logRecoveryTable()) {
       output.table(new LogRecoveryTable(snapshot.brokers(), decisions, recovery).table());

@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
         "${bin}kafka-repair (check | quorum | replicas | min-isr | offsets | transactions |%n         readers | dismiss | report)"
             + "%n         --bootstrap-server <host:port,...> [options]",
     sortOptions = false)
-public final class RepairCommand extends ReleasedProgram {
+public final class RepairCommand extends LegacyProgram {
   RepairCommand(Environment environment) {
     super(environment);
   }

@@ -62,7 +62,7 @@ final class ReplicasCommand extends VerbCommand {
       description = "Only delete these live brokers' stalled followers, and copy them again.")
   private @Nullable Set<Integer> recreate;
 
-  @Mixin private final RepairTool run = new RepairTool();
+  @Mixin private final RepairRunner run = new RepairRunner();
 
   ReplicasCommand(Environment environment) {
     super(environment);
@@ -72,7 +72,7 @@ final class ReplicasCommand extends VerbCommand {
   public Integer call() throws InterruptedException {
     if (recreate != null) {
       refuse("with --recreate, which saves nothing", List.of("--salvage-dir"));
-      RepairTool.alone(
+      RepairRunner.alone(
           "--recreate",
           !lost.ids().isEmpty() || internalOnly || lower || throttle != null || export != null);
       return run.repair(

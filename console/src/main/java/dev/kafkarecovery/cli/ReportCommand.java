@@ -41,7 +41,7 @@ final class ReportCommand extends VerbCommand {
           "Ask no cluster, as without --bootstrap-server. The ID is needed if the journals have incidents of several.")
   private @Nullable String fromJournals;
 
-  @Mixin private final RepairTool run = new RepairTool();
+  @Mixin private final RepairRunner run = new RepairRunner();
 
   ReportCommand(Environment environment) {
     super(environment);

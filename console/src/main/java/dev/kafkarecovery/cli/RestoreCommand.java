@@ -10,14 +10,14 @@ import dev.kafkarecovery.operation.salvage.RestorePlanner;
 import dev.kafkarecovery.operation.salvage.RestoreProgress;
 import dev.kafkarecovery.operation.salvage.RestoreProposal;
 import dev.kafkarecovery.salvage.RecordStatus;
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker;
 import dev.kafkarecovery.salvage.restore.RestoreOptions;
 import dev.kafkarecovery.salvage.restore.TopicChoices;
 import dev.kafkarecovery.salvage.topics.TopicKind;
+import dev.kafkarecovery.text.AdviceStepText;
 import dev.kafkarecovery.text.ApplicationText;
-import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.RestoreReview;
 import dev.kafkarecovery.text.RestoreText;
 import dev.kafkarecovery.text.SalvageText;
@@ -155,7 +155,7 @@ final class RestoreCommand extends VerbCommand {
   public Integer call() throws InterruptedException {
 
     Output output = new Output(environment, Output.Format.table);
-    Salvage salvage = choice.withAllBrokers(environment);
+    SalvageContents salvage = choice.withAllBrokers(environment);
     change.checkMayChange(environment, "producing records");
     checkOptions(salvage);
     connection.properties();
@@ -174,7 +174,8 @@ final class RestoreCommand extends VerbCommand {
         CommandAdvice.separately(environment, connection, config(), contexts, output)
             .ifPresent(
                 advice ->
-                    NextText.warnings(advice, advice.before(Stage.RESTORE)).forEach(output::error));
+                    AdviceStepText.warnings(advice, advice.before(Stage.RESTORE))
+                        .forEach(output::error));
       }
       if (proposal.needsNewTimestamps()
           && !change.yes()
@@ -209,7 +210,7 @@ final class RestoreCommand extends VerbCommand {
     }
   }
 
-  private void checkOptions(Salvage salvage) {
+  private void checkOptions(SalvageContents salvage) {
     if (environment.released() && !intoSource && topic == null) {
       throw new UsageException(
           "specify either --into-source-topic, to restore the records to their source"
@@ -231,7 +232,7 @@ final class RestoreCommand extends VerbCommand {
     }
   }
 
-  private TopicChoices choices(Salvage salvage, Set<String> named) {
+  private TopicChoices choices(SalvageContents salvage, Set<String> named) {
     TopicChoices choices = TopicChoices.NONE.naming(named);
     for (Map.Entry<String, String> given : kinds.entrySet()) {
       String name = given.getKey();
@@ -280,7 +281,7 @@ final class RestoreCommand extends VerbCommand {
 
   private RestoreProposal review(
       RecoveryContext context,
-      Salvage salvage,
+      SalvageContents salvage,
       RestoreOptions options,
       OperationRunner runner,
       Output output)

@@ -27,7 +27,7 @@ import picocli.CommandLine.Command;
       "       ${bin}kafka-salvage segments [options]"
     },
     sortOptions = false)
-public final class SalvageCommand extends ReleasedProgram {
+public final class SalvageCommand extends LegacyProgram {
   SalvageCommand(Environment environment) {
     super(environment);
   }

@@ -14,7 +14,7 @@ import dev.kafkarecovery.operation.salvage.SaveOperation;
 import dev.kafkarecovery.operation.salvage.SaveProposal;
 import dev.kafkarecovery.operation.salvage.SegmentOperation;
 import dev.kafkarecovery.salvage.CopiedSegments;
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.SalvageText;
 import dev.kafkarecovery.text.SaveText;
@@ -206,7 +206,7 @@ final class SaveCommand extends VerbCommand {
       return;
     }
     log.report().ifPresent(report -> Journals.writeReport(log, report, connection, output));
-    output.line(SaveText.contents(directory, SalvageText.size(Salvage.read(directory))));
+    output.line(SaveText.contents(directory, SalvageText.size(SalvageContents.read(directory))));
     if (after.alone() > 0) {
       output.line(SaveText.withoutLiveReplica(after.alone()));
     }

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cli.v1.SalvageJsonV1;
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.text.SalvageText;
 import java.util.List;
@@ -41,7 +41,7 @@ final class SavedListCommand extends VerbCommand {
   @Override
   public Integer call() {
     Output output = new Output(environment, format);
-    Salvage salvage = choice.read(environment);
+    SalvageContents salvage = choice.read(environment);
     output.lines(SalvageText.table(salvage));
     output.line(
         "%s, from cluster %s"

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cli.v1.SalvageJsonV1;
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecords;
@@ -44,7 +44,7 @@ final class SavedPrintCommand extends VerbCommand {
   @Override
   public Integer call() {
     Output output = new Output(environment, Output.Format.json);
-    Salvage salvage = choice.read(environment);
+    SalvageContents salvage = choice.read(environment);
 
     int status = ExitStatus.FINE;
     for (SavedRange saved : salvage.ranges()) {

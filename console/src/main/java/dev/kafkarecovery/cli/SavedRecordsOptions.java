@@ -1,7 +1,7 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.TruncatedRange;
 import dev.kafkarecovery.text.SalvageText;
@@ -43,8 +43,8 @@ final class SavedRecordsOptions {
   @Option(names = "--broker", paramLabel = "<id>", description = "Only records from this broker.")
   private @Nullable Integer broker;
 
-  Salvage read(Environment environment) {
-    Salvage all = Salvage.readAll(directory);
+  SalvageContents read(Environment environment) {
+    SalvageContents all = SalvageContents.readAll(directory);
     all.unexpectedFolders().stream()
         .map(SalvageText::notIncluded)
         .forEach(new Output(environment, Output.Format.table)::error);
@@ -76,12 +76,12 @@ final class SavedRecordsOptions {
   }
 
   /** Other replicas of the chosen partitions tell how transactions ended, and what is abandoned. */
-  Salvage withAllBrokers(Environment environment) {
+  SalvageContents withAllBrokers(Environment environment) {
     Set<TopicPartition> chosen =
         read(environment).ranges().stream()
             .map(saved -> saved.range().partition())
             .collect(Collectors.toSet());
-    Salvage all = Salvage.readAll(directory);
+    SalvageContents all = SalvageContents.readAll(directory);
     return all.with(
         all.ranges().stream()
             .filter(saved -> chosen.contains(saved.range().partition()))

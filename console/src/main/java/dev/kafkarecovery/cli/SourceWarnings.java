@@ -2,7 +2,7 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Observed.Reason;
-import dev.kafkarecovery.text.RecoveryText;
+import dev.kafkarecovery.text.LogRecoveryText;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -32,7 +32,7 @@ final class SourceWarnings implements Consumer<Map<Integer, BrokerRecovery>> {
           && broker.sourceFailed()
           && printed.add(
               new Problem(broker.broker(), broker.timeLeft().why().orElseThrow().reason()))) {
-        RecoveryText.problem(broker).ifPresent(output::error);
+        LogRecoveryText.problem(broker).ifPresent(output::error);
       }
     }
   }

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.check.transactions.AbandonRepair;
+import dev.kafkarecovery.check.transactions.AbandonedIdsRepair;
 import dev.kafkarecovery.check.transactions.ProducerEpochRepair;
 import dev.kafkarecovery.check.transactions.TransactionCheck;
 import dev.kafkarecovery.check.transactions.TransactionsRepair;
@@ -34,7 +34,7 @@ final class TransactionsCommand extends VerbCommand {
       description = "Only fence the IDs that were rolled back, until their producers can write.")
   private boolean raise;
 
-  @Mixin private final RepairTool run = new RepairTool();
+  @Mixin private final RepairRunner run = new RepairRunner();
 
   TransactionsCommand(Environment environment) {
     super(environment);
@@ -43,7 +43,7 @@ final class TransactionsCommand extends VerbCommand {
   @Override
   public Integer call() throws InterruptedException {
     if (raise) {
-      RepairTool.alone("--raise-epochs", fence != null || abandon != null);
+      RepairRunner.alone("--raise-epochs", fence != null || abandon != null);
       return run.repair(
           environment,
           Optional.of("fencing producers"),
@@ -60,15 +60,15 @@ final class TransactionsCommand extends VerbCommand {
         Optional.of("aborting transactions"),
         Optional.empty(),
         abandon == null
-            ? new TransactionsRepair.Request(RepairTool.given(fence))
-            : new AbandonRepair.Request(abandon),
+            ? new TransactionsRepair.Request(RepairRunner.given(fence))
+            : new AbandonedIdsRepair.Request(abandon),
         (repair, found, output) -> {
-          RepairTool.warnUnmatched(
+          RepairRunner.warnUnmatched(
               abandon,
               found.subjects(TransactionCheck.STUCK_IDS)::contains,
               "'%s' is not listed as stuck.",
               output);
-          RepairTool.warnUnmatched(
+          RepairRunner.warnUnmatched(
               fence,
               id ->
                   found.openTransactions().stream()

@@ -18,7 +18,7 @@ public record BrokerRow(
   }
 
   public String state() {
-    return RecoveryText.state(broker, recovery);
+    return LogRecoveryText.state(broker, recovery);
   }
 
   /** Present while the broker is on its way back. */

@@ -4,7 +4,7 @@ import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.elections.ElectionCheck.OldLeader;
-import dev.kafkarecovery.check.elections.StorageCheck;
+import dev.kafkarecovery.check.elections.UnservedRecordsCheck;
 import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.StorageTraces.NewDisk;
 import dev.kafkarecovery.cluster.StorageTraces.Stray;
@@ -52,13 +52,13 @@ final class ElectionFindingText {
             "A partition of `__consumer_offsets` got a leader without any record, so any group that was stored there has lost all its commits.",
             ElectionFindingText::destroyed),
         new KindText<>(
-            StorageCheck.STRAY_LOGS,
+            UnservedRecordsCheck.STRAY_LOGS,
             "partition",
             "in stray folders",
             "A live broker has [set aside a log](foreign-elections.md#losses-without-an-election) whose partition is offline, or whose topic the cluster has forgotten.",
             ElectionFindingText::strays),
         new KindText<>(
-            StorageCheck.LED_FROM_NEW_DISK,
+            UnservedRecordsCheck.LED_FROM_NEW_DISK,
             "partition",
             "led from a new disk",
             "The only in-sync replica returned with [another log directory](foreign-elections.md#losses-without-an-election), and the partition began again at offset 0.",

@@ -12,8 +12,8 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * The words for every kind of finding. Its step is in {@link StepText}, and its repair in {@link
- * RepairReviews}.
+ * The words for every kind of finding. Its step is in {@link FindingStepText}, and its repair in
+ * {@link RepairReviews}.
  */
 public final class FindingTexts {
   /**

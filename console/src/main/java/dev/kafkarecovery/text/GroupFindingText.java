@@ -2,7 +2,7 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.Unread;
+import dev.kafkarecovery.check.UnreadSource;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.LostCommits;
 import dev.kafkarecovery.cluster.PartitionHealth;
@@ -119,7 +119,7 @@ final class GroupFindingText {
     List<String> unread =
         GroupCheck.unreadCommits(all).stream().map(TopicPartition::toString).toList();
     boolean truncated = all.history().anyElection() || !GroupCheck.rewinds(all).isEmpty();
-    List<String> unknown = all.unread(Unread.Source.CHECK);
+    List<String> unknown = all.unread(UnreadSource.Source.CHECK);
     if (truncated && unread.isEmpty() && !unknown.isEmpty()) {
       return Optional.of(
           "MORE GROUPS MAY NEED A REWIND, and could skip new records: keep unchecked groups stopped. The check is incomplete: "

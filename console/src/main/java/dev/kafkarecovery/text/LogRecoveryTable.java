@@ -54,7 +54,7 @@ public final class LogRecoveryTable {
           row.recovery().filter(node -> node.state() != BrokerRecovery.State.UNKNOWN);
       table.row(
           String.valueOf(row.broker().id()),
-          RecoveryText.state(row.broker(), row.recovery()),
+          LogRecoveryText.state(row.broker(), row.recovery()),
           known
               .filter(node -> node.logsLeft().isPresent())
               .map(node -> Words.number(node.logsLeft().getAsInt()))

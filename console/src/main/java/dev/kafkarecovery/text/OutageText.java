@@ -124,7 +124,7 @@ public final class OutageText {
     }
     String when = savesFirst() ? ", after saving" : "";
     if (!all.controllersRan()) {
-      return "Start order%s: %s; then %s.".formatted(when, NextText.CONTROLLERS, starts);
+      return "Start order%s: %s; then %s.".formatted(when, AdviceStepText.CONTROLLERS, starts);
     }
     return "Start order of the rest%s: %s.".formatted(when, starts);
   }

@@ -2,8 +2,8 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.journal.IncidentReport;
-import dev.kafkarecovery.journal.NetResult;
 import dev.kafkarecovery.journal.Outage;
+import dev.kafkarecovery.journal.RecordTotals;
 import dev.kafkarecovery.journal.SalvageBalance;
 import dev.kafkarecovery.journal.WriteAccess;
 import dev.kafkarecovery.plan.Impact;
@@ -20,7 +20,7 @@ import java.util.Optional;
  *
  * @param day times on this day are given without their date
  */
-record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
+record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
   /** When the topic could not be read and written. Nothing if it had no outage. */
   List<String> outage(WriteAccess.Seen writes, int named) {
 
@@ -112,7 +112,7 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
   }
 
   /** What restored records mean for consumers, and what the owners have to do. */
-  static List<String> advice(NetResult net) {
+  static List<String> advice(RecordTotals net) {
     List<String> advice = new ArrayList<>();
     if (net.restored() > 0) {
       advice.add(

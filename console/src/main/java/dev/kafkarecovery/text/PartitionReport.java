@@ -177,7 +177,7 @@ public final class PartitionReport {
   private static String line(BrokerRow row) {
     String state =
         row.progress()
-            .map(node -> RecoveryText.state(node) + ", " + RecoveryText.timeLeft(node))
+            .map(node -> LogRecoveryText.state(node) + ", " + LogRecoveryText.timeLeft(node))
             .orElseGet(() -> row.state() + row.fault().map(why -> ": " + why).orElse(""));
     String benefit = row.benefit(row.progress().isPresent());
     return "broker %d: %s%s".formatted(row.id(), state, benefit.isEmpty() ? "" : "; " + benefit);

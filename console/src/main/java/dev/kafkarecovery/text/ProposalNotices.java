@@ -35,7 +35,7 @@ public final class ProposalNotices {
   }
 
   private List<Notice> earlierSteps() {
-    return NextText.notices(advice, advice.before(proposal));
+    return AdviceStepText.notices(advice, advice.before(proposal));
   }
 
   /** What needs attention besides the loss. */

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.NodePod;
-import dev.kafkarecovery.operation.ReaderOperation;
+import dev.kafkarecovery.operation.DebugContainerOperation;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,8 +12,8 @@ public final class ReaderText {
 
   private ReaderText() {}
 
-  public static Review review(ReaderOperation operation, boolean withCommands) {
-    boolean adding = operation.action() == ReaderOperation.Action.ADD;
+  public static Review review(DebugContainerOperation operation, boolean withCommands) {
+    boolean adding = operation.action() == DebugContainerOperation.Action.ADD;
     String title =
         (adding ? "Add a reader to " : "End the reader of ")
             + Words.count(operation.pods().size(), "pod");
@@ -40,20 +40,21 @@ public final class ReaderText {
   }
 
   /** What the operation runs, for a shell. */
-  public static List<String> commands(ReaderOperation operation) {
+  public static List<String> commands(DebugContainerOperation operation) {
     List<String> lines = new ArrayList<>();
     for (NodePod pod : operation.pods()) {
       String line = new PodCommands(pod).kubectl(operation.arguments(pod));
       lines.add(
-          operation.action() == ReaderOperation.Action.ADD
+          operation.action() == DebugContainerOperation.Action.ADD
               ? "printf %%s %s | %s".formatted(Words.shell(pod.helper().readOnly()), line)
               : line);
     }
     return lines;
   }
 
-  public static String result(ReaderOperation.Action action, ReaderOperation.Result result) {
-    boolean adding = action == ReaderOperation.Action.ADD;
+  public static String result(
+      DebugContainerOperation.Action action, DebugContainerOperation.Result result) {
+    boolean adding = action == DebugContainerOperation.Action.ADD;
     return result.problem().isEmpty()
         ? (adding ? "The pod %s has a reader." : "The reader of %s has ended.")
             .formatted(result.pod().name())

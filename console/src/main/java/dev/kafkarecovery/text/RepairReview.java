@@ -13,7 +13,7 @@ import java.util.List;
 public record RepairReview(
     Repair repair, String action, List<String> warnings, List<String> remarks) {
   public static RepairReview of(Repair repair) {
-    return RepairReviews.of(repair);
+    return RepairReviewText.of(repair);
   }
 
   /** For a move whose other topics wait for the rewinds. */

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.MoveProgress;
-import dev.kafkarecovery.check.Unread;
+import dev.kafkarecovery.check.UnreadSource;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.journal.IncidentReport;
 import dev.kafkarecovery.journal.repairs.FindingSummary;
@@ -161,10 +161,10 @@ public final class RepairText {
   }
 
   private static String subject(FindingSummary finding, String stored) {
-    if (!finding.kind().equals(Unread.UNKNOWN.code())) {
+    if (!finding.kind().equals(UnreadSource.UNKNOWN.code())) {
       return stored;
     }
-    return Unread.gapOf(stored)
+    return UnreadSource.gapOf(stored)
         .map(gap -> (word(gap.kind()) + " " + gap.subject()).strip())
         .orElse(stored);
   }

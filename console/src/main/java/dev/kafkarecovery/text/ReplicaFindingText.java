@@ -2,8 +2,8 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.FindingAction;
+import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck.Affected;
 import dev.kafkarecovery.check.replicas.StalledFollower;
@@ -100,7 +100,7 @@ final class ReplicaFindingText {
   }
 
   private static String tooFewInSync(Finding<Affected> finding, Findings all) {
-    NextStep step = finding.step();
+    FindingStep step = finding.step();
     if (step.action() == FindingAction.CONTINUE_MOVE) {
       return MOVE_BEGUN;
     }
@@ -127,7 +127,7 @@ final class ReplicaFindingText {
         : "These replicas are live, but outside the ISR and not advancing, so waiting does not help.";
   }
 
-  private static boolean followersAreStalled(NextStep step) {
+  private static boolean followersAreStalled(FindingStep step) {
     return step.action() == FindingAction.FIX_FOLLOWERS || step.action() == FindingAction.RECREATE;
   }
 

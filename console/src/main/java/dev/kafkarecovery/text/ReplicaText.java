@@ -51,13 +51,13 @@ public final class ReplicaText {
     }
     Optional<BrokerRecovery> node = Optional.ofNullable(recovery.get(replica.broker()));
     if (node.isPresent() && node.get().comingBack()) {
-      return RecoveryText.state(node.get());
+      return LogRecoveryText.state(node.get());
     }
     if (replica.log().isUnknown(Reason.NO_REPLICA)) {
       return "down, log gone";
     }
     return replica.state() == Replica.State.FENCED
-        ? RecoveryText.state(new Broker(replica.broker(), "", 0, "", Broker.State.FENCED), node)
+        ? LogRecoveryText.state(new Broker(replica.broker(), "", 0, "", Broker.State.FENCED), node)
         : state(replica.state());
   }
 

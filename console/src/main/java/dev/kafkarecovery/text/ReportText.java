@@ -5,8 +5,8 @@ import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentReport;
 import dev.kafkarecovery.journal.IncidentReport.Topic;
-import dev.kafkarecovery.journal.NetResult;
 import dev.kafkarecovery.journal.Outage;
+import dev.kafkarecovery.journal.RecordTotals;
 import dev.kafkarecovery.journal.WriteAccess;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.journal.repairs.RepairResult;
@@ -93,11 +93,11 @@ public record ReportText(IncidentReport report, String cluster) {
   }
 
   /** What the sums do not cover. */
-  public List<String> limits(NetResult net) {
+  public List<String> limits(RecordTotals net) {
     List<String> limits = new ArrayList<>();
     recreated().ifPresent(limits::add);
     internalLoss().ifPresent(limits::add);
-    new NetText(net).unverified().ifPresent(limits::add);
+    new RecordTotalsText(net).unverified().ifPresent(limits::add);
     silence().ifPresent(limits::add);
     if (!report.unread().isEmpty()) {
       limits.add("The report is incomplete: see its notes.");
@@ -133,7 +133,7 @@ public record ReportText(IncidentReport report, String cluster) {
   }
 
   private Optional<String> internalLoss() {
-    NetResult internal = NetResult.of(report.topics(/* internal= */ true));
+    RecordTotals internal = RecordTotals.of(report.topics(/* internal= */ true));
     if (!internal.anyLoss()) {
       return Optional.empty();
     }
@@ -160,7 +160,7 @@ public record ReportText(IncidentReport report, String cluster) {
 
   /** What became of the records, in a few lines. */
   public List<String> records() {
-    NetText sum = new NetText(report.net());
+    RecordTotalsText sum = new RecordTotalsText(report.net());
     List<String> lines = new ArrayList<>();
     if (!report.topics(/* internal= */ false).isEmpty()) {
       lines.add(sum.sentence());
@@ -177,7 +177,7 @@ public record ReportText(IncidentReport report, String cluster) {
     return lines;
   }
 
-  private List<String> state(NetResult net) {
+  private List<String> state(RecordTotals net) {
     List<String> state = new ArrayList<>(limits(net));
     state.add(status());
     if (report.recoveredAt().isPresent()) {
@@ -189,7 +189,7 @@ public record ReportText(IncidentReport report, String cluster) {
   }
 
   /** What is left to do, and is no finding of a check. */
-  public List<String> reminders(NetResult net) {
+  public List<String> reminders(RecordTotals net) {
     List<String> reminders = new ArrayList<>();
     if (net.needsRemoteCopy()) {
       reminders.add(
@@ -230,8 +230,8 @@ public record ReportText(IncidentReport report, String cluster) {
 
   private List<String> whole(List<String> remarks, int named, boolean markdown) {
     List<String> lines = new ArrayList<>(List.of("# " + escaped(title(), markdown)));
-    NetResult net = report.net();
-    NetText sum = new NetText(net);
+    RecordTotals net = report.net();
+    RecordTotalsText sum = new RecordTotalsText(net);
     if (!report.topics(/* internal= */ false).isEmpty()) {
       lines.addAll(List.of("", escaped(sum.sentence(), markdown)));
     }
@@ -272,7 +272,7 @@ public record ReportText(IncidentReport report, String cluster) {
   public List<String> forOwners(boolean markdown) {
     List<String> lines = new ArrayList<>(List.of("# " + escaped(title(), markdown)));
     topics(lines, report.topics(), Integer.MAX_VALUE, markdown);
-    List<String> advice = new ArrayList<>(new NetText(report.net()).details());
+    List<String> advice = new ArrayList<>(new RecordTotalsText(report.net()).details());
     advice.addAll(OwnerText.advice(report.net()));
     section(lines, "## For the owners", advice, markdown);
     List<String> notes = new ArrayList<>(List.of(TIMES));

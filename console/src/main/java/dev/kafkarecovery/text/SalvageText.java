@@ -1,6 +1,6 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import dev.kafkarecovery.salvage.SavedRange;
@@ -22,7 +22,7 @@ public final class SalvageText {
   private SalvageText() {}
 
   /** {@code 3 ranges with 5,120 records, 1.2 GiB}. */
-  public static String size(Salvage salvage) {
+  public static String size(SalvageContents salvage) {
     return "%s with %s, %s"
         .formatted(
             Words.count(salvage.ranges().size(), "range"),
@@ -31,7 +31,7 @@ public final class SalvageText {
   }
 
   /** A line for each range. */
-  public static List<String> table(Salvage salvage) {
+  public static List<String> table(SalvageContents salvage) {
     TextTable table =
         new TextTable()
             .column("PARTITION", Align.LEFT)

@@ -72,7 +72,7 @@ public final class SourceText {
                 node.broker(),
                 node.state() == BrokerRecovery.State.UNKNOWN || node.sourceFailed()
                     ? node.detail()
-                    : RecoveryText.state(node));
+                    : LogRecoveryText.state(node));
   }
 
   public static String offerToSave(Path file) {

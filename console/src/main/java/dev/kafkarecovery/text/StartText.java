@@ -9,7 +9,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
-import dev.kafkarecovery.node.log.LogSources;
+import dev.kafkarecovery.node.log.ServerLogSources;
 import dev.kafkarecovery.plan.StartAdvice;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -58,10 +58,10 @@ public record StartText(Advice advice, String connection) {
       return "will not start: " + recovery.start().why();
     }
     if (recovery.comingBack()) {
-      return RecoveryText.state(recovery) + ", " + RecoveryText.timeLeft(recovery);
+      return LogRecoveryText.state(recovery) + ", " + LogRecoveryText.timeLeft(recovery);
     }
     if (!recovery.timeLeft().isUnknown(Observed.Reason.NOT_REQUESTED)) {
-      return RecoveryText.state(recovery)
+      return LogRecoveryText.state(recovery)
           + (recovery.detail().isEmpty() ? "" : " (%s)".formatted(recovery.detail()));
     }
     return recovery.start().diskChecked() ? "down; its disk shows no fault" : unknown(recovery);
@@ -75,7 +75,7 @@ public record StartText(Advice advice, String connection) {
   public List<AdviceLine> withoutCluster() {
     List<AdviceLine> lines = new ArrayList<>();
     for (BrokerRecovery broker : advice.recovery().values()) {
-      if (broker.broker() == LogSources.UNNAMED) {
+      if (broker.broker() == ServerLogSources.UNNAMED) {
         lines.addAll(ofUnnamed(broker));
       } else {
         lines.add(

@@ -108,8 +108,9 @@ public record StepCommands(Advice advice, Step step, String connection) {
               ? run("Run", Verb.CHECK.command())
               : List.of(line("Once a broker answers", checkAgain()), withDisks(checkAgain()));
       case FINDING -> {
-        StepText text =
-            new StepText(step.finding().orElseThrow().step(), advice.findings().orElseThrow());
+        FindingStepText text =
+            new FindingStepText(
+                step.finding().orElseThrow().step(), advice.findings().orElseThrow());
         yield List.of(text.instruction(connection));
       }
       case RESTORE_ORDER ->

@@ -3,8 +3,8 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentReport;
 import dev.kafkarecovery.journal.IncidentReport.Topic;
-import dev.kafkarecovery.journal.NetResult;
 import dev.kafkarecovery.journal.Outage;
+import dev.kafkarecovery.journal.RecordTotals;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.salvage.RecordSpan;
@@ -51,7 +51,7 @@ record TopicDetails(IncidentReport report) {
 
   /** The counts that are not part of the net result, and why they differ from it. */
   private static void otherCounts(Topic topic, List<String> facts) {
-    NetResult net = NetResult.of(List.of(topic));
+    RecordTotals net = RecordTotals.of(List.of(topic));
     List<DataLoss> losses = TopicText.impacts(topic).map(Impact::loss).toList();
     DataLoss counted = TopicText.counted(topic);
     if (losses.stream().anyMatch(loss -> !loss.none())) {
@@ -61,7 +61,7 @@ record TopicDetails(IncidentReport report) {
       }
       facts.add(
           "Counted when the leaders were elected, before any restore: %s.%s"
-              .formatted(amount, new NetText(net).gap().map(gap -> " " + gap).orElse("")));
+              .formatted(amount, new RecordTotalsText(net).gap().map(gap -> " " + gap).orElse("")));
     }
     if (net.others() > 0) {
       facts.add(

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.Stage;
-import dev.kafkarecovery.check.Unread;
+import dev.kafkarecovery.check.UnreadSource;
 import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
@@ -9,8 +9,8 @@ import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentReport;
 import dev.kafkarecovery.journal.IncidentReport.Topic;
-import dev.kafkarecovery.journal.NetResult;
 import dev.kafkarecovery.journal.Outage;
+import dev.kafkarecovery.journal.RecordTotals;
 import dev.kafkarecovery.journal.WriteAccess;
 import dev.kafkarecovery.journal.repairs.RepairChange;
 import dev.kafkarecovery.plan.DataLoss;
@@ -41,12 +41,12 @@ record TopicText(IncidentReport report) {
           ReplicaCheck.INTERNAL_BELOW_MIN_ISR.code(),
           BrokerCheck.COORDINATOR_UNAVAILABLE.code(),
           GroupCheck.UNCHECKED.code(),
-          Unread.UNKNOWN.code());
+          UnreadSource.UNKNOWN.code());
 
   /** What its owners need, with the net result first. */
   List<String> facts(Topic topic, WriteAccess writes, Map<String, Set<String>> rewound, int named) {
-    NetResult net = report.net(topic);
-    NetText sums = new NetText(net);
+    RecordTotals net = report.net(topic);
+    RecordTotalsText sums = new RecordTotalsText(net);
     OwnerText owners = new OwnerText(topic, net, report.begunAt());
     List<String> facts = new ArrayList<>(List.of(sums.sentence()));
 
@@ -135,7 +135,7 @@ record TopicText(IncidentReport report) {
         impacts(topic).map(Impact::loss).filter(loss -> loss.lost().isPresent()).toList());
   }
 
-  private static void otherEffects(Topic topic, NetResult net, List<String> facts) {
+  private static void otherEffects(Topic topic, RecordTotals net, List<String> facts) {
     List<Impact> all = impacts(topic).toList();
     DataLoss counted = counted(topic);
     long proven = all.stream().mapToLong(impact -> impact.atLeast().orElse(0)).sum();
@@ -144,7 +144,7 @@ record TopicText(IncidentReport report) {
           "Committed offsets prove at least %s truncated."
               .formatted(Words.count(proven, "offset")));
     }
-    new NetText(net).unverified().ifPresent(facts::add);
+    new RecordTotalsText(net).unverified().ifPresent(facts::add);
     ImpactText.revived(counted).ifPresent(facts::add);
     if (counted.abandoned() > 0) {
       facts.add(

@@ -3,7 +3,7 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.Unread;
+import dev.kafkarecovery.check.UnreadSource;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.LogTail;
@@ -43,7 +43,7 @@ final class UnfinishedFindingText {
             "This tool has lowered a minimum ISR or set a throttle, and has not restored it.",
             UnfinishedFindingText::settings),
         new KindText<>(
-            Unread.UNKNOWN,
+            UnreadSource.UNKNOWN,
             "check",
             "incomplete",
             "Something could not be read, in the cluster or in a journal, and may hide other findings.",
@@ -102,13 +102,13 @@ final class UnfinishedFindingText {
         dismissal("To leave them as they are", Unfinished.SETTINGS));
   }
 
-  private static Description unread(Finding<Unread> finding, Findings all) {
+  private static Description unread(Finding<UnreadSource> finding, Findings all) {
     List<String> lines = new ArrayList<>();
-    if (!all.unread(Unread.Source.GAP).isEmpty()) {
+    if (!all.unread(UnreadSource.Source.GAP).isEmpty()) {
       lines.addAll(MissingEvidenceText.sentences(all.health().cluster()));
     }
-    lines.addAll(all.unread(Unread.Source.CHECK));
-    List<String> journals = all.unread(Unread.Source.JOURNAL);
+    lines.addAll(all.unread(UnreadSource.Source.CHECK));
+    List<String> journals = all.unread(UnreadSource.Source.JOURNAL);
     journals.forEach(what -> lines.add(JournalText.unread(what)));
     return new Description(
         "unknown",

@@ -17,7 +17,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.plan.UnsavedRecords;
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.store.SnapshotFile;
 import dev.kafkarecovery.text.ShellWord;
@@ -82,7 +82,7 @@ final class DownBrokersTest {
             "HOST:PORT");
 
     assertThat(collect.status()).as(collect.err()).isZero();
-    assertThat(Salvage.read(saved).ranges())
+    assertThat(SalvageContents.read(saved).ranges())
         .extracting(one -> List.of((long) one.range().broker(), one.range().from(), one.records()))
         .containsExactly(List.of(1L, 50L, 10L), List.of(2L, 50L, 50L));
     assertThat(rig.run(RepairCommand::new, "check", disks).out())
@@ -108,7 +108,9 @@ final class DownBrokersTest {
         "--differences",
         "--log-dirs=1=%1$s/1,2=%1$s/2".formatted(folder));
 
-    assertThat(Salvage.read(saved).ranges()).extracting(SavedRange::records).containsExactly(100L);
+    assertThat(SalvageContents.read(saved).ranges())
+        .extracting(SavedRange::records)
+        .containsExactly(100L);
   }
 
   @Test

@@ -6,7 +6,7 @@ import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.journal.file.JournalReader;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.PlannedElection;
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SalvagedRecords;
 import dev.kafkarecovery.store.FileException;
@@ -144,7 +144,7 @@ final class MutatedFilesTest {
   }
 
   private Set<String> records() {
-    Salvage salvage = Salvage.read(folder.resolve("salvage"));
+    SalvageContents salvage = SalvageContents.read(folder.resolve("salvage"));
     Set<String> all = new HashSet<>();
     try (SalvagedRecords records = new SalvagedRecords(salvage, salvage.ranges())) {
       records.forEachRemaining(

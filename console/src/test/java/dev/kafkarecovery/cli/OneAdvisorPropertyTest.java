@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.text.AdviceStepText;
 import dev.kafkarecovery.text.FindingText;
-import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ final class OneAdvisorPropertyTest {
               next(
                   console
                       .currentStep()
-                      .map(step -> "Next: " + new NextText(advice, step).sentence())
+                      .map(step -> "Next: " + new AdviceStepText(advice, step).sentence())
                       .orElse(""));
           console.stopWatching();
           Map<Integer, StartVerdict.Kind> verdicts = new TreeMap<>();

@@ -12,7 +12,7 @@ import dev.kafkarecovery.check.replicas.MinIsrRepair;
 import dev.kafkarecovery.check.replicas.MoveRepair;
 import dev.kafkarecovery.check.replicas.RecreateRepair;
 import dev.kafkarecovery.check.replicas.SettingsRepair;
-import dev.kafkarecovery.check.transactions.AbandonRepair;
+import dev.kafkarecovery.check.transactions.AbandonedIdsRepair;
 import dev.kafkarecovery.check.transactions.ProducerEpochRepair;
 import dev.kafkarecovery.check.transactions.TransactionsRepair;
 import dev.kafkarecovery.check.unfinished.DismissRepair;
@@ -132,7 +132,7 @@ enum OperationCase {
         incident.rig.recover("--journal", OperationCase.JOURNAL);
       }),
   ABANDON(
-      AbandonRepair.class,
+      AbandonedIdsRepair.class,
       "kafka-recovery repair transactions --abandon=payouts",
       "stuck transactional ID",
       "abandon 1",

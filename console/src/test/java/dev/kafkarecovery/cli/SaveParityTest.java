@@ -8,7 +8,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.DiskFolder;
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
@@ -117,7 +117,7 @@ final class SaveParityTest {
   }
 
   private static List<String> saved(OperationRig rig) {
-    return Salvage.read(rig.folder().resolve(RUN)).ranges().stream()
+    return SalvageContents.read(rig.folder().resolve(RUN)).ranges().stream()
         .map(SavedRange::range)
         .map(range -> "%s on %d from %d".formatted(range.partition(), range.broker(), range.from()))
         .toList();

@@ -156,6 +156,7 @@ final class VerbLineTest {
       restore 'a b' --into-source-topic | kafka-salvage produce 'a b' --into-source-topic --skip-abandoned --skip-possibly-resent --skip-open-transactions
       """)
   void released_json_has_the_released_command(String verb, String released) {
-    assertThat(ReleasedNames.ofCommand("bin/kafka-recovery " + verb)).isEqualTo("bin/" + released);
+    assertThat(LegacyCommandNames.ofCommand("bin/kafka-recovery " + verb))
+        .isEqualTo("bin/" + released);
   }
 }

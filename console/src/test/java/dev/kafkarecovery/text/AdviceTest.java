@@ -52,7 +52,7 @@ final class AdviceTest {
             PartitionReport.brokers(snapshot, decisions, Map.of(), advice.nodes()),
             PartitionReport.summary(decisions, Map.of()).lines(),
             PartitionReport.reasons(decisions, Map.of()).lines(),
-            NextText.warnings(advice, advice.before(Advised.proposal(advice))))
+            AdviceStepText.warnings(advice, advice.before(Advised.proposal(advice))))
         .flatMap(List::stream)
         .collect(Collectors.joining("\n"));
   }

@@ -11,7 +11,7 @@ import dev.kafkarecovery.check.applications.ApplicationCheck;
 import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.controller.ControllerCheck;
 import dev.kafkarecovery.check.elections.ElectionCheck;
-import dev.kafkarecovery.check.elections.StorageCheck;
+import dev.kafkarecovery.check.elections.UnservedRecordsCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.transactions.TransactionCheck;
@@ -79,7 +79,7 @@ public final class ClusterCheck implements RepairInput.Recheck {
             new BrokerCheck(context, search),
             replicas,
             new ElectionCheck(),
-            new StorageCheck(context),
+            new UnservedRecordsCheck(context),
             new ApplicationCheck(context),
             new UnfinishedCheck(context));
   }

@@ -2,7 +2,7 @@ package dev.kafkarecovery.advice;
 
 import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.FindingAction;
-import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.DataLoss;
@@ -99,7 +99,7 @@ public record Step(
     if (finding.isEmpty()) {
       return action != Action.RESTORE_ORDER && action != Action.CHECK;
     }
-    NextStep next = finding.get().step();
+    FindingStep next = finding.get().step();
     return next.action().allowsLaterSteps() || (due() && next.waits());
   }
 }

@@ -7,7 +7,7 @@ import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.node.causes.Causes;
-import dev.kafkarecovery.node.log.LogSources;
+import dev.kafkarecovery.node.log.ServerLogSources;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.plan.UnsavedRecords;
@@ -35,7 +35,7 @@ final class Verdicts {
 
   private static Set<Integer> nodes(Evidence evidence) {
     Set<Integer> nodes = new TreeSet<>(evidence.nodes().keySet());
-    nodes.remove(LogSources.UNNAMED);
+    nodes.remove(ServerLogSources.UNNAMED);
     evidence.unsaved().open().forEach(tail -> nodes.add(tail.broker()));
     Optional<ClusterSnapshot> cluster = evidence.cluster().asOptional();
     if (cluster.isPresent()) {

@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param evidence never empty
  */
-public record Finding<E>(FindingKind<E> kind, List<E> evidence, NextStep step) {
+public record Finding<E>(FindingKind<E> kind, List<E> evidence, FindingStep step) {
   public Severity severity() {
     return kind.severity();
   }

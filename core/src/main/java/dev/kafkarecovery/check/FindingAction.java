@@ -1,6 +1,6 @@
 package dev.kafkarecovery.check;
 
-/** What the {@link NextStep} of a finding does. */
+/** What the {@link FindingStep} of a finding does. */
 public enum FindingAction {
   // The controller and its quorum.
 

@@ -20,7 +20,7 @@ public final class FindingList {
   private final List<RepairEvent> events = new ArrayList<>();
 
   /** Adds a finding if there is evidence for it. Only then is its step chosen. */
-  public <E> void add(FindingKind<E> kind, List<E> evidence, Function<List<E>, NextStep> step) {
+  public <E> void add(FindingKind<E> kind, List<E> evidence, Function<List<E>, FindingStep> step) {
     if (!evidence.isEmpty()) {
       findings.add(new Finding<>(kind, evidence, step.apply(evidence)));
     }
@@ -28,7 +28,7 @@ public final class FindingList {
 
   /** The same for a finding whose step is always this one, and is no repair. */
   public <E> void add(FindingKind<E> kind, List<E> evidence, FindingAction action) {
-    add(kind, evidence, any -> NextStep.manual(action));
+    add(kind, evidence, any -> FindingStep.manual(action));
   }
 
   /** That of an earlier finding; none if it was not found. */
@@ -83,18 +83,18 @@ public final class FindingList {
   /** Everything so far, in the order of the stages, with one finding for all that is unread. */
   public Findings toFindings(CheckInput evidence, FindingAction ifUnread) {
     ClusterSnapshot cluster = evidence.health().cluster();
-    List<Unread> unread = new ArrayList<>();
+    List<UnreadSource> unread = new ArrayList<>();
     // Without a controller, that finding carries the gaps, since most of them follow from it.
     if (!cluster.has(MissingEvidence.Kind.CONTROLLER)) {
-      cluster.gaps().forEach(gap -> unread.add(Unread.of(gap)));
+      cluster.gaps().forEach(gap -> unread.add(UnreadSource.of(gap)));
     }
-    unknown.forEach(what -> unread.add(new Unread(Unread.Source.CHECK, what)));
+    unknown.forEach(what -> unread.add(new UnreadSource(UnreadSource.Source.CHECK, what)));
     for (String what : evidence.incident().unreadable()) {
-      unread.add(new Unread(Unread.Source.JOURNAL, what));
+      unread.add(new UnreadSource(UnreadSource.Source.JOURNAL, what));
     }
     List<Finding<?>> all = new ArrayList<>(findings);
     if (!unread.isEmpty()) {
-      all.add(new Finding<>(Unread.UNKNOWN, unread, NextStep.manual(ifUnread)));
+      all.add(new Finding<>(UnreadSource.UNKNOWN, unread, FindingStep.manual(ifUnread)));
     }
     all.sort(Comparator.comparing(finding -> finding.kind().stage()));
     return new Findings(

@@ -88,15 +88,15 @@ public record Findings(
   }
 
   /** What could not be read from this source. */
-  public List<String> unread(Unread.Source source) {
-    return evidence(Unread.UNKNOWN).stream()
+  public List<String> unread(UnreadSource.Source source) {
+    return evidence(UnreadSource.UNKNOWN).stream()
         .filter(unread -> unread.source() == source)
-        .map(Unread::what)
+        .map(UnreadSource::what)
         .toList();
   }
 
   public boolean anyUnread() {
-    return !health.cluster().gaps().isEmpty() || has(Unread.UNKNOWN);
+    return !health.cluster().gaps().isEmpty() || has(UnreadSource.UNKNOWN);
   }
 
   /** Whether nothing blocks applications and nothing is unknown. */

@@ -64,7 +64,7 @@ final class HistoryReader {
     String clusterId = "";
     String by = "";
     boolean hasEvents;
-    EarlyRun early = new EarlyRun(/* emptyReplicas= */ false);
+    LegacyRunEvents early = new LegacyRunEvents(/* emptyReplicas= */ false);
   }
 
   private final Path journal;
@@ -246,7 +246,7 @@ final class HistoryReader {
         line.path("events").forEach(json -> events.add(Json.value(json, IncidentEvent.class)));
       }
       case JournalReader.MEMORY -> memory = true;
-      case "run-started" -> run.early = new EarlyRun(line.has("emptyReplicas"));
+      case "run-started" -> run.early = new LegacyRunEvents(line.has("emptyReplicas"));
       case "salvage-begun" -> run.early.salvaging(line);
       case "elect-sent" -> {
         sent = Set.copyOf(JournalReader.byPartition(line.path("designatedLeaders")).keySet());

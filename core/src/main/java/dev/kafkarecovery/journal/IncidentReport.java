@@ -88,14 +88,14 @@ public record IncidentReport(
   }
 
   /** What became of the records of all topics but Kafka's own, which are never restored. */
-  public NetResult net() {
-    boolean internalLoss = NetResult.of(topics(/* internal= */ true)).anyLoss();
-    return NetResult.of(topics(/* internal= */ false), silence.isPresent(), internalLoss);
+  public RecordTotals net() {
+    boolean internalLoss = RecordTotals.of(topics(/* internal= */ true)).anyLoss();
+    return RecordTotals.of(topics(/* internal= */ false), silence.isPresent(), internalLoss);
   }
 
   /** The same for one topic. */
-  public NetResult net(Topic topic) {
-    return NetResult.of(List.of(topic), silence.isPresent(), /* internalLoss= */ false);
+  public RecordTotals net(Topic topic) {
+    return RecordTotals.of(List.of(topic), silence.isPresent(), /* internalLoss= */ false);
   }
 
   /** When the last of these outages ended; empty if one has not. */

@@ -5,7 +5,7 @@ import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.Unfinished;
 import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.salvage.RecordStatus;
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.salvage.StatusRange;
 import dev.kafkarecovery.salvage.Unrestored;
@@ -332,7 +332,7 @@ public final class SalvageLedger {
             all.stream()
                 .collect(Collectors.groupingBy(SalvageLedger::root, Collectors.counting())));
     // A parent that also holds an earlier incident would restore too much.
-    siblings.keySet().removeIf(root -> !all.containsAll(Salvage.runFolders(root)));
+    siblings.keySet().removeIf(root -> !all.containsAll(SalvageContents.runFolders(root)));
     Map<Path, Map<TopicPartition, Long>> pending = new LinkedHashMap<>();
     for (var entry : pending().entrySet()) {
       Path root = root(entry.getKey());
@@ -384,7 +384,7 @@ public final class SalvageLedger {
 
   private static Path root(Path directory) {
     Path parent = directory.getParent();
-    return parent != null && Salvage.isRunFolder(directory) ? parent : directory;
+    return parent != null && SalvageContents.isRunFolder(directory) ? parent : directory;
   }
 
   /** The directory with this partition's records that are restored only if their topic is named. */

@@ -2,7 +2,7 @@ package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.TruncatedRange;
@@ -19,7 +19,7 @@ public final class SavedRanges {
   public SavedRanges(IncidentHistory history) {
     for (Path directory : history.salvage().directories()) {
       try {
-        for (SavedRange saved : Salvage.read(directory).ranges()) {
+        for (SavedRange saved : SalvageContents.read(directory).ranges()) {
           if (saved.files().stream()
               .allMatch(
                   file ->

@@ -19,9 +19,9 @@ import dev.kafkarecovery.node.disk.DiskCheck;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import dev.kafkarecovery.node.log.BrokerRun;
 import dev.kafkarecovery.node.log.LogFeed;
-import dev.kafkarecovery.node.log.LogSources;
 import dev.kafkarecovery.node.log.LogVerdict;
 import dev.kafkarecovery.node.log.ServerLog;
+import dev.kafkarecovery.node.log.ServerLogSources;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.time.Duration;
@@ -49,7 +49,7 @@ final class BrokerInspection implements AutoCloseable {
   private static final Duration LOG_WAIT = Duration.ofSeconds(10);
 
   private final Broker broker;
-  private final LogSources logs;
+  private final ServerLogSources logs;
   private final BrokerDisks disks;
   private final DiskInspection inspection;
   private final List<Thread> threads =
@@ -74,7 +74,7 @@ final class BrokerInspection implements AutoCloseable {
   private OptionalLong logOwner = OptionalLong.empty();
 
   BrokerInspection(
-      Broker broker, LogSources logs, BrokerDisks disks, StartInspector.Clusters clusters) {
+      Broker broker, ServerLogSources logs, BrokerDisks disks, StartInspector.Clusters clusters) {
     this.broker = broker;
     this.logs = logs;
     this.disks = disks;

@@ -9,8 +9,8 @@ import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.node.disk.BrokerDisks;
-import dev.kafkarecovery.node.log.LogSources;
-import dev.kafkarecovery.node.progress.Inspector;
+import dev.kafkarecovery.node.log.ServerLogSources;
+import dev.kafkarecovery.node.progress.BrokerDetailsSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Adds to the gauges of brokers what their logs and disks tell. */
-public final class StartInspector implements Inspector {
+public final class StartInspector implements BrokerDetailsSource {
   /** Opens the cluster that a stopped node is compared with. */
   public interface Clusters {
     Clusters NONE = disks -> Optional.empty();
@@ -28,14 +28,14 @@ public final class StartInspector implements Inspector {
     Optional<Cluster> open(BrokerDisks disks);
   }
 
-  private final LogSources logs;
+  private final ServerLogSources logs;
   private final BrokerDisks disks;
   private final Clusters clusters;
   private final Map<Integer, BrokerInspection> inspections = new HashMap<>();
   private final Map<Integer, String> hosts = new HashMap<>();
   private boolean closed;
 
-  public StartInspector(LogSources logs, BrokerDisks disks, Clusters clusters) {
+  public StartInspector(ServerLogSources logs, BrokerDisks disks, Clusters clusters) {
     this.logs = logs;
     this.disks = disks;
     this.clusters = clusters;

@@ -4,7 +4,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.node.disk.BrokerDisks;
-import dev.kafkarecovery.node.log.LogSources;
+import dev.kafkarecovery.node.log.ServerLogSources;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,7 +41,7 @@ public record StoppedCluster(
   /** Without the node whose log does not give its ID. */
   public StoppedCluster named() {
     return new StoppedCluster(
-        brokers.stream().filter(broker -> broker.id() != LogSources.UNNAMED).toList(),
+        brokers.stream().filter(broker -> broker.id() != ServerLogSources.UNNAMED).toList(),
         behind,
         controllers,
         problems,

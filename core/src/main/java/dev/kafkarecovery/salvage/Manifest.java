@@ -3,7 +3,7 @@ package dev.kafkarecovery.salvage;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import dev.kafkarecovery.salvage.Salvage.Header;
+import dev.kafkarecovery.salvage.SalvageContents.Header;
 import dev.kafkarecovery.salvage.SavedRange.SavedFile;
 import dev.kafkarecovery.store.Json;
 import dev.kafkarecovery.store.TextFile;
@@ -46,10 +46,11 @@ final class Manifest implements AutoCloseable {
       throw unusable(e);
     }
     try {
-      Optional<Salvage> existing = ManifestReader.read(directory);
+      Optional<SalvageContents> existing = ManifestReader.read(directory);
       file =
           new RandomAccessFile(
-              PrivateFiles.createIfMissing(directory.resolve(Salvage.MANIFEST)).toFile(), "rw");
+              PrivateFiles.createIfMissing(directory.resolve(SalvageContents.MANIFEST)).toFile(),
+              "rw");
       if (existing.isEmpty()) {
         append(new Header(Header.FORMAT, clusterId));
       } else {
@@ -103,7 +104,7 @@ final class Manifest implements AutoCloseable {
   }
 
   private static void checkContent(Path directory, String clusterId) throws IOException {
-    Optional<Salvage> existing = ManifestReader.read(directory);
+    Optional<SalvageContents> existing = ManifestReader.read(directory);
     if (existing.isPresent()) {
       String known = existing.get().clusterId();
       // Without a cluster ID, the topic ID in each replica's directory keeps clusters apart.
@@ -118,9 +119,9 @@ final class Manifest implements AutoCloseable {
       if (files.anyMatch(
           other ->
               !other.endsWith(LOCK)
-                  && !other.endsWith(Salvage.MANIFEST)
+                  && !other.endsWith(SalvageContents.MANIFEST)
                   && !other.endsWith("lost+found")
-                  && !Salvage.isRunFolder(other))) {
+                  && !SalvageContents.isRunFolder(other))) {
         throw new SalvageException(
             "%s contains other files: use a new or empty directory".formatted(directory));
       }

@@ -40,8 +40,8 @@ final class ManifestReader {
    *
    * @throws SalvageException if the manifest is damaged, too large or of a newer version
    */
-  static Optional<Salvage> read(Path directory) {
-    ManifestReader reader = new ManifestReader(directory.resolve(Salvage.MANIFEST));
+  static Optional<SalvageContents> read(Path directory) {
+    ManifestReader reader = new ManifestReader(directory.resolve(SalvageContents.MANIFEST));
     if (Files.exists(reader.file)) {
       try {
         FileContent.of(reader.file, FileKind.MANIFEST).forEachLine(reader::take);
@@ -51,7 +51,7 @@ final class ManifestReader {
     }
     return reader.header.map(
         first ->
-            new Salvage(
+            new SalvageContents(
                 directory,
                 first.path("clusterId").asText(),
                 Optional.ofNullable(first.path("created").textValue()),

@@ -11,7 +11,7 @@ final class RangeReader extends AbstractIterator<SalvagedRecord> implements Auto
   private final BatchRecords records;
 
   /** Compares the files with the manifest first. */
-  RangeReader(Salvage salvage, SavedRange saved) {
+  RangeReader(SalvageContents salvage, SavedRange saved) {
     this(salvage.directory(), saved);
     salvage.requireIntact(saved);
   }

@@ -39,7 +39,7 @@ public final class SalvagedEvidence {
   public SalvagedEvidence(Collection<Path> directories) {
     for (Path directory : directories) {
       try {
-        for (SavedRange saved : Salvage.read(directory).ranges()) {
+        for (SavedRange saved : SalvageContents.read(directory).ranges()) {
           sources
               .computeIfAbsent(saved.range().partition(), any -> new ArrayList<>())
               .add(new Source(directory, saved));

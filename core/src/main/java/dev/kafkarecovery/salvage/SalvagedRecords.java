@@ -26,7 +26,7 @@ public final class SalvagedRecords extends AbstractIterator<SalvagedRecord>
   private long duplicates;
 
   /** Compares each range with the manifest before reading it. */
-  public SalvagedRecords(Salvage salvage, List<SavedRange> ranges) {
+  public SalvagedRecords(SalvageContents salvage, List<SavedRange> ranges) {
     this(ranges, saved -> new RangeReader(salvage, saved));
   }
 
@@ -42,7 +42,7 @@ public final class SalvagedRecords extends AbstractIterator<SalvagedRecord>
   }
 
   /** Reads ranges that were compared with the manifest before. */
-  public static SalvagedRecords ofVerified(Salvage salvage) {
+  public static SalvagedRecords ofVerified(SalvageContents salvage) {
     return new SalvagedRecords(
         salvage.ranges(), saved -> new RangeReader(salvage.directory(), saved));
   }

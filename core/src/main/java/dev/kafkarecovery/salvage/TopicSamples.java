@@ -34,7 +34,7 @@ public final class TopicSamples {
   }
 
   /** Adds the truncated records of one range, whatever became of their transactions. */
-  public void addSaved(Salvage salvage, SavedRange saved) {
+  public void addSaved(SalvageContents salvage, SavedRange saved) {
     try (SavedBatches batches = new SavedBatches(salvage.directory(), saved)) {
       while (batches.hasNext() && hasRoom()) {
         add(saved.range().partition(), batches.next(), saved.range().from(), saved.range().to());

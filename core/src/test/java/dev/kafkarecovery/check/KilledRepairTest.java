@@ -5,7 +5,7 @@ import static dev.kafkarecovery.check.RepairRig.apply;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kafkarecovery.check.groups.Uncertain;
+import dev.kafkarecovery.check.groups.UncertainCommitPolicy;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;
@@ -35,7 +35,7 @@ final class KilledRepairTest {
       for (Proposer step :
           List.<Proposer>of(
               rig::minIsr,
-              () -> rig.offsets(Uncertain.SKIP),
+              () -> rig.offsets(UncertainCommitPolicy.SKIP),
               () -> rig.move(true, OptionalLong.of(4096)),
               () -> rig.transactions("gone"))) {
         killed += killed(rig, step.propose(), at) ? 1 : 0;

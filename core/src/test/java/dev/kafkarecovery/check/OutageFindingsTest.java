@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.check.groups.GroupCheck;
-import dev.kafkarecovery.check.groups.Uncertain;
+import dev.kafkarecovery.check.groups.UncertainCommitPolicy;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.replicas.StalledFollower;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
@@ -77,7 +77,7 @@ final class OutageFindingsTest {
     assertThat(rig.kinds()).extracting(FindingKind::code).containsExactly(code);
     FindingKind<?> kind = rig.kinds().get(0);
     assertThat(rig.check().finished()).isTrue();
-    assertThat(rig.offsets(Uncertain.REWIND).planned()).isZero();
+    assertThat(rig.offsets(UncertainCommitPolicy.REWIND).planned()).isZero();
     assertThat(rig.step(kind).consent().words()).contains(consent);
     apply(rig.step(kind));
     assertThat(committed()).isEqualTo(reset);
@@ -247,7 +247,7 @@ final class OutageFindingsTest {
     rig.cluster.put(
         (leavingInSync ? lagging.alive(3, "0:100").isr(1, 3) : lagging.isr(1))
             .reassigning(List.of(), leavingInSync ? List.of(3, 4) : List.of(4)));
-    NextStep step = RepairRig.step(rig.watched(), ReplicaCheck.REPLICAS_OUT_OF_SYNC);
+    FindingStep step = RepairRig.step(rig.watched(), ReplicaCheck.REPLICAS_OUT_OF_SYNC);
     assertThat(step.action()).isEqualTo(FindingAction.RECREATE);
     assertThat(step.waits()).isEqualTo(waits);
     assertThat(rig.step(ReplicaCheck.REPLICAS_OUT_OF_SYNC).changes())

@@ -3,7 +3,7 @@ package dev.kafkarecovery.check;
 import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.OffsetsRepair;
-import dev.kafkarecovery.check.groups.Uncertain;
+import dev.kafkarecovery.check.groups.UncertainCommitPolicy;
 import dev.kafkarecovery.check.replicas.MinIsrRepair;
 import dev.kafkarecovery.check.replicas.MoveRepair;
 import dev.kafkarecovery.check.replicas.MoveRequest;
@@ -82,7 +82,7 @@ public final class RepairRig {
         .propose(found, step(found, kind).repair().orElseThrow(), Set.of());
   }
 
-  public static NextStep step(Findings found, FindingKind<?> kind) {
+  public static FindingStep step(Findings found, FindingKind<?> kind) {
     return found.get(kind).orElseThrow().step();
   }
 
@@ -122,7 +122,7 @@ public final class RepairRig {
         Set.of());
   }
 
-  public OffsetsRepair offsets(Uncertain uncertain) throws InterruptedException {
+  public OffsetsRepair offsets(UncertainCommitPolicy uncertain) throws InterruptedException {
     return (OffsetsRepair)
         Advised.collector(context())
             .propose(check(), new OffsetsRepair.RewindRequest(Set.of(), uncertain), Set.of());

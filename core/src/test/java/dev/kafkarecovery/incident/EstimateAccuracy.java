@@ -9,7 +9,7 @@ import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.Scenario;
 import dev.kafkarecovery.node.StartInspector;
 import dev.kafkarecovery.node.disk.BrokerDisks;
-import dev.kafkarecovery.node.log.LogSources;
+import dev.kafkarecovery.node.log.ServerLogSources;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -68,8 +68,8 @@ final class EstimateAccuracy {
             new BrokerShells(),
             List.of(),
             Optional.empty());
-    LogSources logs =
-        new LogSources(
+    ServerLogSources logs =
+        new ServerLogSources(
             PerBroker.parse(List.of(broker + "=" + lab.serverLog(broker))), PerBroker.NONE);
     RecoveryWatch watch =
         new RecoveryWatch(

@@ -14,7 +14,7 @@ import dev.kafkarecovery.lab.LogBatch;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.LocalDisks;
 import dev.kafkarecovery.node.log.ElectionTraceReader;
-import dev.kafkarecovery.node.log.LogSources;
+import dev.kafkarecovery.node.log.ServerLogSources;
 import dev.kafkarecovery.operation.ElectionSearch;
 import dev.kafkarecovery.operation.ExecutionSettings;
 import dev.kafkarecovery.operation.RecoveryContext;
@@ -81,7 +81,8 @@ final class RandomForeignElections {
     if (given.contains(Evidence.BROKER_LOGS_AND_DISKS)) {
       RandomHistory.BROKERS.forEach(id -> logs.put(id, lab.serverLog(id).toString()));
     }
-    LogSources files = new LogSources(new PerBroker(logs, Optional.empty()), PerBroker.NONE);
+    ServerLogSources files =
+        new ServerLogSources(new PerBroker(logs, Optional.empty()), PerBroker.NONE);
     List<Path> metadata =
         given.contains(Evidence.METADATA_LOG)
             ? List.of(lab.metadataLog(Lab.CONTROLLER_ID))

@@ -4,19 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.check.FindingKind;
+import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.Repair;
 import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.RepairRig;
 import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.OffsetsRepair;
-import dev.kafkarecovery.check.groups.Uncertain;
+import dev.kafkarecovery.check.groups.UncertainCommitPolicy;
 import dev.kafkarecovery.check.replicas.MinIsrRepair;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
-import dev.kafkarecovery.check.transactions.AbandonRepair;
+import dev.kafkarecovery.check.transactions.AbandonedIdsRepair;
 import dev.kafkarecovery.check.transactions.TransactionCheck;
 import dev.kafkarecovery.check.transactions.TransactionsRepair;
 import dev.kafkarecovery.cluster.Cluster;
@@ -176,7 +176,8 @@ final class RandomRepair {
     abandoned.addAll(found.subjects(TransactionCheck.STUCK_IDS));
     found =
         apply(
-            (context, now) -> new AbandonRepair(context, now.subjects(TransactionCheck.STUCK_IDS)),
+            (context, now) ->
+                new AbandonedIdsRepair(context, now.subjects(TransactionCheck.STUCK_IDS)),
             found);
     found = awaitFollowers(found);
     assertThat(found.evidence(GroupCheck.BEFORE_LOG_START)).isEmpty();
@@ -212,7 +213,7 @@ final class RandomRepair {
   }
 
   private Findings rewind(Findings found) throws Exception {
-    RepairRequest request = new OffsetsRepair.RewindRequest(Set.of(), Uncertain.REWIND);
+    RepairRequest request = new OffsetsRepair.RewindRequest(Set.of(), UncertainCommitPolicy.REWIND);
     return apply(
         (context, now) -> Advised.collector(context).propose(now, request, Set.of()), found);
   }
@@ -224,7 +225,7 @@ final class RandomRepair {
             .get(kind)
             .map(one -> one.step())
             .filter(step -> !step.waits())
-            .flatMap(NextStep::repair);
+            .flatMap(FindingStep::repair);
     return request.isEmpty()
         ? found
         : apply(

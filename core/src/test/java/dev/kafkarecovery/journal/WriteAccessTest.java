@@ -2,7 +2,7 @@ package dev.kafkarecovery.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kafkarecovery.check.Unread;
+import dev.kafkarecovery.check.UnreadSource;
 import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.controller.ControllerCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
@@ -86,7 +86,7 @@ final class WriteAccessTest {
     for (FindingSummary hiding :
         List.of(
             belowMinIsr(101, "other-0"),
-            new FindingSummary(Unread.UNKNOWN.code(), 1, List.of()),
+            new FindingSummary(UnreadSource.UNKNOWN.code(), 1, List.of()),
             new FindingSummary(ControllerCheck.NO_CONTROLLER.code(), 1, List.of()))) {
       assertThat(writableAt(check(111, hiding))).isEmpty();
       assertThat(writableAt(check(111), check(120, hiding))).contains(111L);

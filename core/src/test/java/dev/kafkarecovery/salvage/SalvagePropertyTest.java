@@ -53,7 +53,7 @@ final class SalvagePropertyTest {
       save(logs, directory, fileBytes, offset, () -> false);
 
       assertThat(bytes(directory)).isEqualTo(logs.log(P, 2).bytesFrom(offset));
-      Salvage salvage = Salvage.read(directory);
+      SalvageContents salvage = SalvageContents.read(directory);
       assertThat(salvage.ranges()).hasSize(1);
       assertThat(salvage.verify(salvage.ranges().get(0))).isEmpty();
     } finally {
@@ -102,7 +102,7 @@ final class SalvagePropertyTest {
     Path directory = Files.createTempDirectory("salvage");
     try {
       save(logs, directory, 3_000, 0, () -> false);
-      Salvage salvage = Salvage.read(directory);
+      SalvageContents salvage = SalvageContents.read(directory);
       assertThat(new SalvagedRecords(salvage, salvage.ranges()))
           .toIterable()
           .extracting(SalvagedRecord::kind)

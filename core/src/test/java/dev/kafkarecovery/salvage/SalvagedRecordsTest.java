@@ -47,7 +47,7 @@ final class SalvagedRecordsTest {
         log.end(), 1_000, 0, producer, (short) 0, new EndTransactionMarker(type, 0));
   }
 
-  private Salvage save(long truncationOffset, int... brokers) throws InterruptedException {
+  private SalvageContents save(long truncationOffset, int... brokers) throws InterruptedException {
     try (Salvager salvager = Salvager.open(directory, "c", logs)) {
       assertThat(
               salvager
@@ -55,7 +55,7 @@ final class SalvagedRecordsTest {
                   .failed())
           .isEmpty();
     }
-    return Salvage.read(directory);
+    return SalvageContents.read(directory);
   }
 
   private static String value(SalvagedRecord record) {
@@ -77,7 +77,7 @@ final class SalvagedRecordsTest {
     three.batch(common);
     three.batch(batch(three, 5, "x")).batch(batch(three, 5, "y"));
 
-    Salvage salvage = save(1, 2, 3);
+    SalvageContents salvage = save(1, 2, 3);
     SalvagedRecords records = new SalvagedRecords(salvage, salvage.ranges());
     assertThat(values(records)).containsExactly("a", "b", "c", "d", "x", "y");
     assertThat(records.duplicates()).isEqualTo(3);
@@ -92,7 +92,7 @@ final class SalvagedRecordsTest {
     }
     three.batch(marker(three, 7, /* abort= */ true));
 
-    Salvage salvage = save(0, 2, 3);
+    SalvageContents salvage = save(0, 2, 3);
 
     SalvagedRecords printed = new SalvagedRecords(salvage, salvage.ranges());
     assertThat(printed)
@@ -105,7 +105,7 @@ final class SalvagedRecordsTest {
   void nothing_is_read_of_a_range_with_a_damaged_file() throws Exception {
     FakeLogs.Log log = logs.log(P, 2);
     log.batch(batch(log, 4, "a"));
-    Salvage salvage = save(0, 2);
+    SalvageContents salvage = save(0, 2);
     Path file = directory.resolve("broker-2/payments-3/00000000000000000000.log");
     byte[] content = Files.readAllBytes(file);
     content[content.length - 1] ^= 1;

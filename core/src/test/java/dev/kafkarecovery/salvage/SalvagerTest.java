@@ -92,7 +92,7 @@ final class SalvagerTest {
     assertThat(files().get(0).resolveSibling("partition.metadata"))
         .hasContent("version: 0\ntopic_id: " + FakeLogs.TOPIC_ID);
 
-    Salvage salvage = Salvage.read(temp.resolve("saved"));
+    SalvageContents salvage = SalvageContents.read(temp.resolve("saved"));
     assertThat(salvage.clusterId()).isEqualTo("cluster-1");
     SavedRange saved = salvage.ranges().get(0);
     assertThat(saved.range())
@@ -113,7 +113,7 @@ final class SalvagerTest {
     reopen();
     assertThat(save(50).wrote()).as("another leader has less").isTrue();
     assertThat(savedBytes()).isEqualTo(log.bytesFrom(50));
-    assertThat(Salvage.read(temp.resolve("saved")).ranges())
+    assertThat(SalvageContents.read(temp.resolve("saved")).ranges())
         .extracting(saved -> saved.range().from())
         .containsExactly(50L);
   }
@@ -127,7 +127,7 @@ final class SalvagerTest {
 
     save(100);
 
-    assertThat(Salvage.read(temp.resolve("saved")).ranges())
+    assertThat(SalvageContents.read(temp.resolve("saved")).ranges())
         .singleElement()
         .extracting(SavedRange::election)
         .isEqualTo(Optional.empty());
@@ -150,7 +150,7 @@ final class SalvagerTest {
             "payments-3: broker 2 has deleted the offsets 130 to 149, or they are damaged");
     assertThat(save(100).notes()).isEmpty();
     assertThat(savedBytes()).endsWith(log.bytesFrom(150));
-    SavedRange saved = Salvage.read(temp.resolve("saved")).ranges().get(0);
+    SavedRange saved = SalvageContents.read(temp.resolve("saved")).ranges().get(0);
     assertThat(saved.deleted()).containsExactly(new Offsets(130, 150));
     assertThat(saved.records()).isEqualTo(180);
   }
@@ -247,7 +247,7 @@ final class SalvagerTest {
   void damaged_files_are_found_and_not_continued() throws Exception {
     logs.log(P, 2).fill(1, 600);
     save(100);
-    Salvage salvage = Salvage.read(temp.resolve("saved"));
+    SalvageContents salvage = SalvageContents.read(temp.resolve("saved"));
     List<Path> files = files();
     flip(files.get(0), 50);
     Files.write(files.get(1), new byte[60], StandardOpenOption.APPEND);

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.cli.v1;
 
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.TruncatedRange;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class SalvageJsonV1 {
   private SalvageJsonV1() {}
 
-  public static Object listing(Salvage salvage, boolean verified, List<String> faults) {
+  public static Object listing(SalvageContents salvage, boolean verified, List<String> faults) {
     String absent = "not recorded in the manifest";
     return new FieldsV1()
         .observed(

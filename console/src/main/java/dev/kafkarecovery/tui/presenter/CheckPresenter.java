@@ -11,13 +11,13 @@ import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.common.Ticker;
 import dev.kafkarecovery.journal.IncidentReport;
-import dev.kafkarecovery.journal.NetResult;
+import dev.kafkarecovery.journal.RecordTotals;
 import dev.kafkarecovery.salvage.RecordStatus;
+import dev.kafkarecovery.text.FindingStepText;
 import dev.kafkarecovery.text.FindingText;
-import dev.kafkarecovery.text.NetText;
+import dev.kafkarecovery.text.RecordTotalsText;
 import dev.kafkarecovery.text.ReportText;
 import dev.kafkarecovery.text.RunText;
-import dev.kafkarecovery.text.StepText;
 import dev.kafkarecovery.tui.widget.Jobs;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -48,7 +48,7 @@ public final class CheckPresenter {
    * @param internal that of Kafka's own topics
    * @param remarks what the sums do not cover
    */
-  public record Result(NetResult net, NetResult internal, List<String> remarks) {
+  public record Result(RecordTotals net, RecordTotals internal, List<String> remarks) {
     /** Abandoned records are left out by default, although they may have been acknowledged. */
     public boolean whole() {
       return net.nothingMissing()
@@ -150,7 +150,7 @@ public final class CheckPresenter {
     List<FindingRow> steps = new ArrayList<>();
     for (Finding<?> finding : findings.all()) {
       FindingText text = FindingText.of(finding, findings, "");
-      String label = new StepText(finding.step(), findings).label();
+      String label = new FindingStepText(finding.step(), findings).label();
       steps.add(
           new FindingRow(
               finding,
@@ -172,11 +172,11 @@ public final class CheckPresenter {
   }
 
   private static Result resultOf(IncidentReport report) {
-    NetResult net = report.net();
+    RecordTotals net = report.net();
     ReportText text = new ReportText(report, "");
     List<String> remarks = text.limits(net);
     text.reminders(net).forEach(reminder -> remarks.add("To do: " + reminder));
-    return new Result(net, NetResult.of(report.topics(/* internal= */ true)), remarks);
+    return new Result(net, RecordTotals.of(report.topics(/* internal= */ true)), remarks);
   }
 
   /** Empty without an incident. */
@@ -198,8 +198,8 @@ public final class CheckPresenter {
             .isEmpty()) {
       return "counting ...";
     }
-    NetResult none = NetResult.of(List.of());
-    return new NetText(result().map(Result::net).orElse(none))
+    RecordTotals none = RecordTotals.of(List.of());
+    return new RecordTotalsText(result().map(Result::net).orElse(none))
             .brief(result().map(Result::internal).orElse(none), offline)
         + (last.filter(Checked::salvageMissing).isPresent() ? "; A SALVAGE FOLDER IS MISSING" : "");
   }
@@ -236,7 +236,8 @@ public final class CheckPresenter {
         .findFirst()
         .map(
             step ->
-                new StepText(step.finding().step(), findings().orElseThrow()).forShell(connection))
+                new FindingStepText(step.finding().step(), findings().orElseThrow())
+                    .forShell(connection))
         .filter(lines -> !lines.isEmpty());
   }
 

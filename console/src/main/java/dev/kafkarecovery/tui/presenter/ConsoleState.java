@@ -22,7 +22,7 @@ import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.StartBenefit;
-import dev.kafkarecovery.text.NextText;
+import dev.kafkarecovery.text.AdviceStepText;
 import dev.kafkarecovery.text.OverrideText;
 import dev.kafkarecovery.text.StatusText;
 import java.util.ArrayList;
@@ -157,7 +157,7 @@ public final class ConsoleState {
   /** What a review says of these steps, by all that its proposal has read. */
   List<String> warnings(Function<Advice, List<Step>> earlier) {
     evidenceChanged();
-    return NextText.warnings(advice(), earlier.apply(advice()));
+    return AdviceStepText.warnings(advice(), earlier.apply(advice()));
   }
 
   /** Whether to start a broker; empty if it is live. */

@@ -3,8 +3,8 @@ package dev.kafkarecovery.tui.presenter;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingKind;
+import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.MoveProgress;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.Repair;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.OffsetsRepair;
@@ -115,7 +115,7 @@ public final class RepairPresenter {
   }
 
   private StepRow row(CheckPresenter.FindingRow step) {
-    NextStep next = step.finding().step();
+    FindingStep next = step.finding().step();
     List<String> details =
         new ArrayList<>(List.of("%s: %s.".formatted(Words.capital(step.problem()), step.effect())));
     details.addAll(step.details());

@@ -11,7 +11,7 @@ import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.OffsetsRepair;
-import dev.kafkarecovery.check.groups.Uncertain;
+import dev.kafkarecovery.check.groups.UncertainCommitPolicy;
 import dev.kafkarecovery.check.replicas.MinIsrRepair;
 import dev.kafkarecovery.check.replicas.MoveRepair;
 import dev.kafkarecovery.check.replicas.MoveRequest;
@@ -205,7 +205,7 @@ record RepairReviews(
     }
     if (kind.equals(GroupCheck.UNCERTAIN)
         && request instanceof OffsetsRepair.RewindRequest offsets) {
-      boolean keep = offsets.uncertain() == Uncertain.KEEP;
+      boolean keep = offsets.uncertain() == UncertainCommitPolicy.KEEP;
       return List.of(
           instead(
               ReviewKey.KEEP,
@@ -214,7 +214,8 @@ record RepairReviews(
                   open(
                       kind,
                       new OffsetsRepair.RewindRequest(
-                          offsets.groups(), keep ? Uncertain.REWIND : Uncertain.KEEP),
+                          offsets.groups(),
+                          keep ? UncertainCommitPolicy.REWIND : UncertainCommitPolicy.KEEP),
                       only)),
           only(ReviewKey.ONLY_GROUP, "group", name -> open(kind, request, name)));
     }

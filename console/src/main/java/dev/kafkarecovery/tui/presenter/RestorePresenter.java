@@ -12,16 +12,16 @@ import dev.kafkarecovery.operation.salvage.RestorePlanner;
 import dev.kafkarecovery.operation.salvage.RestoreProgress;
 import dev.kafkarecovery.operation.salvage.RestoreProposal;
 import dev.kafkarecovery.salvage.RecordStatus;
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.Unrestored;
 import dev.kafkarecovery.salvage.restore.RestoreOptions;
+import dev.kafkarecovery.text.FindingStepText;
 import dev.kafkarecovery.text.FindingText;
 import dev.kafkarecovery.text.RestoreReview;
 import dev.kafkarecovery.text.RestoreText;
 import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.RunText;
-import dev.kafkarecovery.text.StepText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.tui.widget.Binding;
 import dev.kafkarecovery.tui.widget.Screen;
@@ -115,7 +115,7 @@ public final class RestorePresenter {
     Finding<?> finding = step.get().finding();
     String cost =
         finding.step().waits()
-            ? "after " + StepText.earlier(finding.step())
+            ? "after " + FindingStepText.earlier(finding.step())
             : "puts them back at new offsets";
     return List.of(
         operations.withFailure(
@@ -176,7 +176,7 @@ public final class RestorePresenter {
       BooleanSupplier stop)
       throws InterruptedException {
     RestorePlanner planner = new RestorePlanner(context);
-    Optional<Salvage> salvage =
+    Optional<SalvageContents> salvage =
         planner.incidentSalvage(why -> warnings.add("Not included: " + why + "."));
     if (salvage.isEmpty()) {
       return () -> TextScreen.of(console.app(), RunText.NOTHING_TO_SEND, warnings);

@@ -11,8 +11,8 @@ import dev.kafkarecovery.node.progress.LoadingRate;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.text.BrokerRow;
 import dev.kafkarecovery.text.JournalText;
+import dev.kafkarecovery.text.LogRecoveryText;
 import dev.kafkarecovery.text.PodText;
-import dev.kafkarecovery.text.RecoveryText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.terminal.Canvas;
@@ -288,7 +288,8 @@ final class BrokersPane {
         gauge(canvas.part(x, y, width, 1), loaded);
         canvas.put(x + width + 1, y, "%3d %%".formatted((int) (loaded * 100)), Role.TEXT);
       }
-      canvas.put(loaded < 0 ? x : x + width + 8, y, RecoveryText.timeLeft(progress), Role.WAITING);
+      canvas.put(
+          loaded < 0 ? x : x + width + 8, y, LogRecoveryText.timeLeft(progress), Role.WAITING);
     }
     if (lost && coming) {
       canvas.putRight(canvas.width(), y, "declared lost (b: undo)", Role.LOSS);

@@ -3,9 +3,9 @@ package dev.kafkarecovery.tui.screen;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.text.ConnectionText;
+import dev.kafkarecovery.text.LogRecoveryText;
 import dev.kafkarecovery.text.MissingEvidenceText;
 import dev.kafkarecovery.text.QuorumText;
-import dev.kafkarecovery.text.RecoveryText;
 import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
@@ -87,7 +87,7 @@ final class DiagnosisPane {
       lines.addAll(session.progress().stopped().problems());
     }
     for (BrokerRecovery broker : new TreeMap<>(state.recovery()).values()) {
-      RecoveryText.problem(broker).ifPresent(lines::add);
+      LogRecoveryText.problem(broker).ifPresent(lines::add);
     }
     return lines.isEmpty()
         ? List.of("The last snapshot recorded no connection or permission problem.")

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.tui.screen;
 
 import dev.kafkarecovery.cluster.NodePod;
-import dev.kafkarecovery.operation.ReaderOperation;
+import dev.kafkarecovery.operation.DebugContainerOperation;
 import dev.kafkarecovery.text.ReaderText;
 import dev.kafkarecovery.text.RemedyScript;
 import dev.kafkarecovery.text.Review;
@@ -30,13 +30,13 @@ public final class ReaderStep {
      *
      * @param readOnly why nothing may be changed; empty if it may
      */
-    ReaderOperation propose(Optional<String> readOnly);
+    DebugContainerOperation propose(Optional<String> readOnly);
   }
 
   private final ConsoleContext console;
   private final Operations operations;
   private final Optional<Proposer> proposer;
-  private final List<ReaderOperation> applied = new CopyOnWriteArrayList<>();
+  private final List<DebugContainerOperation> applied = new CopyOnWriteArrayList<>();
 
   ReaderStep(ConsoleContext console, Operations operations, Optional<Proposer> proposer) {
     this.console = console;
@@ -46,7 +46,7 @@ public final class ReaderStep {
 
   /** Whether a broker that is down can only be read through a reader. */
   boolean needed() {
-    return !operations.running(ReaderOperation.class)
+    return !operations.running(DebugContainerOperation.class)
         && console.state().recovery().values().stream()
             .flatMap(node -> node.start().pod().stream())
             .anyMatch(NodePod::needsReader);
@@ -65,12 +65,12 @@ public final class ReaderStep {
         "Looking at the pods ...",
         stop ->
             () -> {
-              ReaderOperation operation = proposer.orElseThrow().propose(readOnly);
+              DebugContainerOperation operation = proposer.orElseThrow().propose(readOnly);
               return () -> screen(operation, readOnly);
             });
   }
 
-  private Screen screen(ReaderOperation operation, Optional<String> readOnly) {
+  private Screen screen(DebugContainerOperation operation, Optional<String> readOnly) {
     App app = console.app();
     Review review =
         ReaderText.review(operation, /* withCommands= */ readOnly.isPresent())
@@ -103,7 +103,7 @@ public final class ReaderStep {
     };
   }
 
-  private void apply(ReaderOperation operation) {
+  private void apply(DebugContainerOperation operation) {
     applied.add(operation);
     console.app().say("Adding the readers ...");
     var unused =
@@ -117,7 +117,7 @@ public final class ReaderStep {
   }
 
   private static List<String> sentences(
-      ReaderOperation operation, ReaderOperation.Readers done, boolean failed) {
+      DebugContainerOperation operation, DebugContainerOperation.Readers done, boolean failed) {
     return done.results().stream()
         .filter(result -> result.problem().isEmpty() != failed)
         .map(result -> ReaderText.result(operation.action(), result))
@@ -126,6 +126,6 @@ public final class ReaderStep {
 
   /** Blocks. From any thread. */
   void cleanUp() {
-    applied.forEach(ReaderOperation::cleanUp);
+    applied.forEach(DebugContainerOperation::cleanUp);
   }
 }

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.tui.screen;
 
-import dev.kafkarecovery.text.NetText;
+import dev.kafkarecovery.text.RecordTotalsText;
 import dev.kafkarecovery.tui.presenter.CheckPresenter;
 import dev.kafkarecovery.tui.terminal.Role;
 import dev.kafkarecovery.tui.terminal.Text;
@@ -14,8 +14,8 @@ final class ResultLines {
 
   /** A line for each term of the sum, with the numbers below each other. */
   static List<Line> of(CheckPresenter.Result result, int width) {
-    NetText text = new NetText(result.net());
-    List<NetText.Part> parts = text.parts();
+    RecordTotalsText text = new RecordTotalsText(result.net());
+    List<RecordTotalsText.Part> parts = text.parts();
     List<Line> lines = new ArrayList<>();
     boolean onlyUnknown = parts.isEmpty() && result.net().alarming();
     add(
@@ -24,10 +24,10 @@ final class ResultLines {
         text.headline() + (parts.isEmpty() ? "." : ":"),
         onlyUnknown ? Role.LOSS : Role.STRONG,
         width);
-    int digits = Text.widest(parts, NetText.Part::amount);
-    for (NetText.Part part : parts) {
+    int digits = Text.widest(parts, RecordTotalsText.Part::amount);
+    for (RecordTotalsText.Part part : parts) {
       String amount = " ".repeat(digits - part.amount().length()) + part.amount() + " ";
-      boolean alarm = part.kind() == NetText.Part.Kind.MISSING;
+      boolean alarm = part.kind() == RecordTotalsText.Part.Kind.MISSING;
       add(
           lines,
           (alarm ? "▲ " : "  ") + amount,

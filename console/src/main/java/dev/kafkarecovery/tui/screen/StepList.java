@@ -10,9 +10,9 @@ import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.operation.salvage.SaveOperation;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.OfflineCase;
+import dev.kafkarecovery.text.AdviceStepText;
 import dev.kafkarecovery.text.CostText;
 import dev.kafkarecovery.text.DecisionText;
-import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.tui.presenter.CheckPresenter;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
@@ -143,7 +143,7 @@ final class StepList {
       if (automatic || (offered && step.action() == Action.DECLARE_LOST)) {
         continue;
       }
-      NextText text = new NextText(advice, step);
+      AdviceStepText text = new AdviceStepText(advice, step);
       String caveat = text.caveat() + StepKeys.hint(advice, step);
       if (step.action() != Action.DECLARE_LOST && !Collections.disjoint(step.nodes(), mayBeLost)) {
         offered = true;

@@ -5,8 +5,8 @@ import dev.kafkarecovery.check.CheckInput;
 import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
+import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.groups.GroupCheck;
@@ -21,9 +21,9 @@ import dev.kafkarecovery.journal.repairs.Rewind;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.salvage.topics.LostChanges;
 import dev.kafkarecovery.salvage.topics.Recognition;
+import dev.kafkarecovery.salvage.topics.TopicApplication;
 import dev.kafkarecovery.salvage.topics.TopicKind;
 import dev.kafkarecovery.salvage.topics.TopicSigns;
-import dev.kafkarecovery.salvage.topics.TopicUser;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -85,7 +85,7 @@ public final class ApplicationCheck implements Check {
    * @param divergences the first offset that differs, by partition
    */
   public record Position(
-      TopicUser user, SortedMap<TopicPartition, Long> divergences, boolean possiblyResent) {
+      TopicApplication user, SortedMap<TopicPartition, Long> divergences, boolean possiblyResent) {
     public String subject() {
       return "%s %s on %s"
           .formatted(user.mirror() ? "mirror" : "connector", user.name(), user.topic());
@@ -93,7 +93,7 @@ public final class ApplicationCheck implements Check {
   }
 
   private final RecoveryContext context;
-  private final RepeatSearch search;
+  private final RereadingGroupSearch search;
   private ApplicationTopics topics = ApplicationTopics.empty();
 
   /** What {@link #topics} was read for. */
@@ -101,7 +101,7 @@ public final class ApplicationCheck implements Check {
 
   public ApplicationCheck(RecoveryContext context) {
     this.context = context;
-    search = new RepeatSearch(context);
+    search = new RereadingGroupSearch(context);
   }
 
   /** What can be marked as done. State that still needs a command of this tool has to be named. */
@@ -127,7 +127,7 @@ public final class ApplicationCheck implements Check {
     readTopics(evidence, losses, found);
     ApplicationLedger ledger = evidence.incident().salvage().applications();
     // Without the topics, it is unknown whose state a skip would make wrong.
-    Map<String, RepeatSearch.Repeats> repeats =
+    Map<String, RereadingGroupSearch.Repeats> repeats =
         state.isEmpty() ? new TreeMap<>() : search.run(evidence, losses, found);
     List<Recognition> waiting = new ArrayList<>();
     List<TruncatedTopic> truncated = new ArrayList<>();
@@ -182,7 +182,7 @@ public final class ApplicationCheck implements Check {
         TRUNCATED,
         truncated,
         all ->
-            NextStep.manual(
+            FindingStep.manual(
                 all.stream().anyMatch(topic -> topic.restoreFrom().isPresent())
                     ? FindingAction.RESTORE_POSITIONS
                     : FindingAction.FOLLOW_AND_MARK));
@@ -312,10 +312,10 @@ public final class ApplicationCheck implements Check {
     return needsRewind || used(application, own, evidence).stream().anyMatch(losses::open);
   }
 
-  private static NextStep streamsStep(List<StreamsState> applications) {
+  private static FindingStep streamsStep(List<StreamsState> applications) {
     if (applications.stream()
         .anyMatch(state -> state.advice() == StreamsState.Advice.RESTORE_STATE)) {
-      return NextStep.manual(FindingAction.RESTORE_STATE);
+      return FindingStep.manual(FindingAction.RESTORE_STATE);
     }
     List<String> groups =
         applications.stream()
@@ -323,12 +323,12 @@ public final class ApplicationCheck implements Check {
             .map(StreamsState::name)
             .toList();
     return groups.isEmpty()
-        ? NextStep.manual(FindingAction.FOLLOW_AND_MARK)
+        ? FindingStep.manual(FindingAction.FOLLOW_AND_MARK)
         : skip(FindingAction.SKIP_INPUT, groups);
   }
 
-  private static NextStep skip(FindingAction step, List<String> groups) {
-    return NextStep.repair(
+  private static FindingStep skip(FindingAction step, List<String> groups) {
+    return FindingStep.repair(
         step, new OffsetsRepair.ResetRequest(Rewind.Cause.RESTORED, new TreeSet<>(groups)));
   }
 
@@ -336,7 +336,7 @@ public final class ApplicationCheck implements Check {
     Set<String> groups = new HashSet<>();
     evidence.groups().groups().forEach(group -> groups.add(group.name()));
     List<Position> positions = new ArrayList<>();
-    for (TopicUser user : topics.users()) {
+    for (TopicApplication user : topics.users()) {
       String topic = user.topic();
       // A sink is a consumer group, and is rewound like any other.
       boolean source = !user.mirror() && !groups.contains("connect-" + user.name());

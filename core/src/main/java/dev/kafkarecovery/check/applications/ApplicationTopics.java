@@ -9,15 +9,15 @@ import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.journal.SalvageLedger;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.operation.salvage.TopicRecognizer;
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.TopicSamples;
 import dev.kafkarecovery.salvage.topics.LostChanges;
 import dev.kafkarecovery.salvage.topics.Recognition;
+import dev.kafkarecovery.salvage.topics.TopicApplication;
 import dev.kafkarecovery.salvage.topics.TopicKind;
 import dev.kafkarecovery.salvage.topics.TopicRecord;
 import dev.kafkarecovery.salvage.topics.TopicSigns;
-import dev.kafkarecovery.salvage.topics.TopicUser;
 import dev.kafkarecovery.store.FileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -50,7 +50,7 @@ record ApplicationTopics(
     SortedMap<String, Recognition> recognized,
     List<Recognition> ofStreams,
     Map<String, LostChanges> changes,
-    Set<TopicUser> users,
+    Set<TopicApplication> users,
     Set<String> partlyRead,
     Set<String> unread) {
   /** Of one topic that is known to be an application's. */
@@ -149,7 +149,7 @@ record ApplicationTopics(
     return health.partitions().keySet().stream()
         .filter(id -> id.partition() == 0)
         .map(TopicPartition::topic)
-        .filter(TopicUser::mayBeListedIn)
+        .filter(TopicApplication::mayBeListedIn)
         .sorted(
             Comparator.comparing(
                     (String topic) ->
@@ -160,11 +160,11 @@ record ApplicationTopics(
         .collect(Collectors.toSet());
   }
 
-  private static List<Salvage> salvages(SalvageLedger ledger) {
-    List<Salvage> salvages = new ArrayList<>();
+  private static List<SalvageContents> salvages(SalvageLedger ledger) {
+    List<SalvageContents> salvages = new ArrayList<>();
     for (Path directory : ledger.directories()) {
       try {
-        salvages.add(Salvage.read(directory));
+        salvages.add(SalvageContents.read(directory));
       } catch (SalvageException | FileException e) {
         // The findings then name no connector and no schema.
       }
@@ -197,7 +197,7 @@ record ApplicationTopics(
   }
 
   private void addUsers(Recognition list, TopicSamples sample) {
-    users.addAll(TopicUser.listedIn(list, sample.records()));
+    users.addAll(TopicApplication.listedIn(list, sample.records()));
     if (!sample.complete()) {
       partlyRead.add(list.topic());
     }

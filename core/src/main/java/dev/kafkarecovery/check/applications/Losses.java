@@ -5,7 +5,7 @@ import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentReport;
-import dev.kafkarecovery.journal.NetResult;
+import dev.kafkarecovery.journal.RecordTotals;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.ExternalElection;
@@ -37,7 +37,7 @@ final class Losses {
   private final CheckInput evidence;
   private final SortedMap<String, List<PartitionHealth>> diverged = new TreeMap<>();
   private final Set<String> open = new TreeSet<>();
-  private @Nullable Map<String, NetResult> results;
+  private @Nullable Map<String, RecordTotals> results;
 
   Losses(CheckInput evidence) {
     this.evidence = evidence;
@@ -151,7 +151,7 @@ final class Losses {
     if (diverged(topic).isEmpty()) {
       return true;
     }
-    Optional<NetResult> net = result(topic);
+    Optional<RecordTotals> net = result(topic);
     if (net.isEmpty() || !net.get().nothingMissing()) {
       return false;
     }
@@ -159,12 +159,12 @@ final class Losses {
         .allMatch(status -> SETTLED.contains(status) || alsoAccepted.contains(status));
   }
 
-  private Optional<NetResult> result(String topic) {
+  private Optional<RecordTotals> result(String topic) {
     if (results == null) {
       results = new HashMap<>();
       for (IncidentReport.Topic reported :
           evidence.incident().report().map(IncidentReport::topics).orElse(List.of())) {
-        results.put(reported.topic(), NetResult.of(List.of(reported)));
+        results.put(reported.topic(), RecordTotals.of(List.of(reported)));
       }
     }
     return Optional.ofNullable(results.get(topic));

@@ -47,7 +47,7 @@ public record StreamsState(
       Set<String> used,
       CheckInput evidence,
       Losses losses,
-      Optional<RepeatSearch.Repeats> repeats) {
+      Optional<RereadingGroupSearch.Repeats> repeats) {
     Optional<ConsumerGroups.Group> group =
         evidence.groups().groups().stream()
             .filter(listed -> listed.name().equals(name))
@@ -57,7 +57,7 @@ public record StreamsState(
         group.isEmpty()
             || used.stream().anyMatch(losses::unexamined)
             || commitsLost(name, evidence)
-            || repeats.filter(RepeatSearch.Repeats::unavoidable).isPresent();
+            || repeats.filter(RereadingGroupSearch.Repeats::unavoidable).isPresent();
     for (String topic : used) {
       // Its state may have the results of that input, and gets them again if the input is resent.
       boolean hadRead = evidence.history().affectedGroups().pastTruncation(topic).contains(name);

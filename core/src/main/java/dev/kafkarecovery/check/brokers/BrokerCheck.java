@@ -6,7 +6,7 @@ import dev.kafkarecovery.check.FaultSearch;
 import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
-import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.Broker;
@@ -113,14 +113,15 @@ public final class BrokerCheck implements Check {
         .toList();
   }
 
-  private static NextStep coordinatorStep(List<UnavailableCoordinator> unavailable) {
+  private static FindingStep coordinatorStep(List<UnavailableCoordinator> unavailable) {
     Set<CoordinatorFault> faults = EnumSet.noneOf(CoordinatorFault.class);
     unavailable.forEach(coordinator -> faults.add(coordinator.fault()));
     if (faults.contains(CoordinatorFault.BEHIND)) {
-      return NextStep.repair(FindingAction.REFRESH_COORDINATORS, new CoordinatorRepair.Request());
+      return FindingStep.repair(
+          FindingAction.REFRESH_COORDINATORS, new CoordinatorRepair.Request());
     }
     boolean loading = faults.equals(Set.of(CoordinatorFault.LOADING));
-    return NextStep.manual(
+    return FindingStep.manual(
         loading ? FindingAction.AWAIT_COORDINATORS : FindingAction.FIX_COORDINATORS);
   }
 

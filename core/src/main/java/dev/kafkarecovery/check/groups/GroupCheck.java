@@ -7,12 +7,12 @@ import dev.kafkarecovery.check.FaultSearch;
 import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
+import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
-import dev.kafkarecovery.check.Unread;
+import dev.kafkarecovery.check.UnreadSource;
 import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.brokers.UnavailableCoordinator;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -100,7 +100,7 @@ public final class GroupCheck implements Check {
 
   /** Whether the check has read all that could show a group in need of a rewind. */
   public static boolean allRead(Findings findings) {
-    return !findings.has(Unread.UNKNOWN) && unreadCommits(findings).isEmpty();
+    return !findings.has(UnreadSource.UNKNOWN) && unreadCommits(findings).isEmpty();
   }
 
   /** The changes that this cause calls for. */
@@ -143,11 +143,12 @@ public final class GroupCheck implements Check {
         certain.stream().anyMatch(Rewind::active)
             ? FindingAction.STOP_AND_REWIND
             : FindingAction.REWIND;
-    found.add(WILL_SKIP, certain, all -> rewind(certainStep, Uncertain.SKIP, all, health));
+    found.add(
+        WILL_SKIP, certain, all -> rewind(certainStep, UncertainCommitPolicy.SKIP, all, health));
     found.add(
         UNCERTAIN,
         uncertain,
-        all -> rewind(FindingAction.REWIND_OR_KEEP, Uncertain.REWIND, all, health));
+        all -> rewind(FindingAction.REWIND_OR_KEEP, UncertainCommitPolicy.REWIND, all, health));
     addUnchecked(evidence, search, found);
 
     CommitPositions.Unreadable unreadable = positions.check(health, groups, logs);
@@ -164,27 +165,30 @@ public final class GroupCheck implements Check {
     found.add(OLD_EPOCH, audit.oldEpochs(), all -> reset(FindingAction.RESET_TO_EPOCH_END, all));
   }
 
-  private static NextStep rewind(
-      FindingAction step, Uncertain choice, List<Rewind> rewinds, ClusterHealth health) {
+  private static FindingStep rewind(
+      FindingAction step,
+      UncertainCommitPolicy choice,
+      List<Rewind> rewinds,
+      ClusterHealth health) {
     boolean commitsRefused =
         rewinds.stream().allMatch(rewind -> rewind.unwritable(health).isPresent());
-    return NextStep.repair(step, new OffsetsRepair.RewindRequest(Set.of(), choice))
+    return FindingStep.repair(step, new OffsetsRepair.RewindRequest(Set.of(), choice))
         .after(Stage.INTERNAL_TOPICS, commitsRefused);
   }
 
   /** A skip covers all commits of a group, so it waits until none of them has an intact copy. */
-  private static NextStep passCorruptBatches(List<CorruptCommit> commits) {
+  private static FindingStep passCorruptBatches(List<CorruptCommit> commits) {
     boolean anyIntact =
         commits.stream().anyMatch(commit -> !commit.batch().intactCopies().isEmpty());
     return anyIntact
-        ? NextStep.manual(FindingAction.MOVE_LEADERSHIP)
+        ? FindingStep.manual(FindingAction.MOVE_LEADERSHIP)
         : reset(FindingAction.SKIP_CORRUPT_BATCH, skips(commits));
   }
 
-  private static NextStep reset(FindingAction step, List<Rewind> resets) {
+  private static FindingStep reset(FindingAction step, List<Rewind> resets) {
     Set<String> groups = new TreeSet<>();
     resets.forEach(rewind -> groups.add(rewind.group()));
-    return NextStep.repair(step, new OffsetsRepair.ResetRequest(resets.get(0).cause(), groups));
+    return FindingStep.repair(step, new OffsetsRepair.ResetRequest(resets.get(0).cause(), groups));
   }
 
   /** They are a finding only after an election. */
@@ -201,8 +205,9 @@ public final class GroupCheck implements Check {
     if (evidence.history().anyElection()) {
       List<UncheckedGroup> groups = new ArrayList<>();
       types.forEach((name, type) -> groups.add(new UncheckedGroup(name, type)));
-      RepairRequest accept = new OffsetsRepair.RewindRequest(types.keySet(), Uncertain.KEEP);
-      found.add(UNCHECKED, groups, all -> NextStep.repair(FindingAction.ACCEPT, accept));
+      RepairRequest accept =
+          new OffsetsRepair.RewindRequest(types.keySet(), UncertainCommitPolicy.KEEP);
+      found.add(UNCHECKED, groups, all -> FindingStep.repair(FindingAction.ACCEPT, accept));
     } else if (!types.isEmpty()) {
       found.limit(
           "Not checked: the positions of %d groups whose type or offsets cannot be read."

@@ -38,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 /** Rewinds consumer groups to the offset where the histories diverge. */
 public final class OffsetsRepair implements Repair {
   /** Rewinds the groups whose commits belong to truncated records. */
-  public record RewindRequest(Set<String> groups, Uncertain uncertain) implements RepairRequest {
+  public record RewindRequest(Set<String> groups, UncertainCommitPolicy uncertain)
+      implements RepairRequest {
     @Override
     public Repair propose(RepairInput input) {
       Findings found = input.findings();
@@ -66,7 +67,7 @@ public final class OffsetsRepair implements Repair {
     /** Whether to risk repeating records or skipping them is a decision. */
     @Override
     public Optional<RepairRequest> unattended() {
-      return uncertain == Uncertain.SKIP ? Optional.of(this) : Optional.empty();
+      return uncertain == UncertainCommitPolicy.SKIP ? Optional.of(this) : Optional.empty();
     }
 
     @Override
@@ -93,7 +94,7 @@ public final class OffsetsRepair implements Repair {
           GroupCheck.changes(input.findings(), cause).stream()
               .filter(rewind -> chosen.test(rewind.group()))
               .toList();
-      return new OffsetsRepair(input, resets, List.of(), Uncertain.REWIND);
+      return new OffsetsRepair(input, resets, List.of(), UncertainCommitPolicy.REWIND);
     }
 
     @Override
@@ -126,18 +127,18 @@ public final class OffsetsRepair implements Repair {
       RepairInput input,
       List<Rewind> chosen,
       List<GroupCheck.UncheckedGroup> unchecked,
-      Uncertain uncertain) {
+      UncertainCommitPolicy uncertain) {
     context = input.context();
     recheck = input.recheck();
     findings = input.findings();
     for (Rewind rewind : chosen) {
-      if (rewind.certain() || uncertain == Uncertain.REWIND) {
+      if (rewind.certain() || uncertain == UncertainCommitPolicy.REWIND) {
         Optional<String> blocker = blocker(rewind, findings.health());
         changes.add(blocker.map(rewind.planned()::skipped).orElse(rewind.planned()));
         if (blocker.isEmpty()) {
           rewinds.add(rewind);
         }
-      } else if (uncertain == Uncertain.KEEP) {
+      } else if (uncertain == UncertainCommitPolicy.KEEP) {
         changes.add(RepairResult.planned(new KeepCommit(rewind)));
         kept.add(
             new RepairEvent.CommitClosed(
@@ -156,10 +157,10 @@ public final class OffsetsRepair implements Repair {
     for (GroupCheck.UncheckedGroup group : unchecked) {
       RepairResult change = RepairResult.planned(new AcceptGroup(group.type(), group.name()));
       changes.add(
-          uncertain == Uncertain.KEEP
+          uncertain == UncertainCommitPolicy.KEEP
               ? change
               : change.skipped("check it with its own tool, then accept it with --uncertain keep"));
-      if (uncertain == Uncertain.KEEP) {
+      if (uncertain == UncertainCommitPolicy.KEEP) {
         kept.add(new RepairEvent.Accepted(group.name()));
       }
     }

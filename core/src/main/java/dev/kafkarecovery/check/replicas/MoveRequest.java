@@ -4,7 +4,7 @@ import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.Repair;
 import dev.kafkarecovery.check.RepairInput;
 import dev.kafkarecovery.check.RepairRequest;
-import dev.kafkarecovery.check.Unread;
+import dev.kafkarecovery.check.UnreadSource;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -76,6 +76,6 @@ public record MoveRequest(
   @Override
   public boolean mayMissWork(Findings findings) {
     return !findings.health().cluster().gaps().isEmpty()
-        || !findings.unread(Unread.Source.JOURNAL).isEmpty();
+        || !findings.unread(UnreadSource.Source.JOURNAL).isEmpty();
   }
 }

@@ -6,8 +6,8 @@ import dev.kafkarecovery.check.FaultSearch;
 import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
+import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
@@ -129,7 +129,8 @@ public final class ReplicaCheck implements Check {
     found.add(
         REPLICAS_SWAPPED,
         where(all, partition -> isSwapped(partition, history)),
-        any -> NextStep.repair(FindingAction.SWAP_BACK, new MinIsrRepair.AdvanceRequest(Set.of())));
+        any ->
+            FindingStep.repair(FindingAction.SWAP_BACK, new MinIsrRepair.AdvanceRequest(Set.of())));
     found.add(
         REPLICAS_OFFLINE,
         where(all, partition -> !partition.offline() && !partition.down().isEmpty()),

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.check.replicas;
 
 import dev.kafkarecovery.check.FindingAction;
-import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.replicas.ReplicaCheck.Affected;
@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 
 /** Chooses the next step for partitions that lack replicas. */
 final class ReplicaSteps {
-  private static final NextStep CONTINUE_MOVE =
-      NextStep.repair(FindingAction.CONTINUE_MOVE, MoveRequest.CONTINUE);
+  private static final FindingStep CONTINUE_MOVE =
+      FindingStep.repair(FindingAction.CONTINUE_MOVE, MoveRequest.CONTINUE);
 
   private final ClusterHealth health;
   private final RepairHistory history;
@@ -31,17 +31,18 @@ final class ReplicaSteps {
     live = health.liveBrokers();
   }
 
-  NextStep internalBelowMinIsr(List<Affected> affected) {
+  FindingStep internalBelowMinIsr(List<Affected> affected) {
     return belowMinIsr(
         affected, ReplicaCheck.lowerInternalMinIsr(affected), /* internalOnly= */ true);
   }
 
-  NextStep belowMinIsr(List<Affected> affected) {
+  FindingStep belowMinIsr(List<Affected> affected) {
     return belowMinIsr(
         affected, new MinIsrRepair.LowerRequest(Set.of()), /* internalOnly= */ false);
   }
 
-  private NextStep belowMinIsr(List<Affected> affected, RepairRequest lower, boolean internalOnly) {
+  private FindingStep belowMinIsr(
+      List<Affected> affected, RepairRequest lower, boolean internalOnly) {
     if (moving(affected)) {
       return CONTINUE_MOVE;
     }
@@ -50,7 +51,7 @@ final class ReplicaSteps {
     }
     // With every replica live, the minimum is above the replica count.
     return allLive(affected)
-        ? NextStep.repair(FindingAction.LOWER_MIN_ISR, lower)
+        ? FindingStep.repair(FindingAction.LOWER_MIN_ISR, lower)
         : move(affected, internalOnly);
   }
 
@@ -60,11 +61,11 @@ final class ReplicaSteps {
         || liveReplicas >= partition.minIsr().orElse(1);
   }
 
-  NextStep offlineReplicas(List<Affected> affected) {
+  FindingStep offlineReplicas(List<Affected> affected) {
     return moving(affected) ? CONTINUE_MOVE : move(affected, /* internalOnly= */ false);
   }
 
-  NextStep followers(List<Affected> affected) {
+  FindingStep followers(List<Affected> affected) {
     Set<Integer> failed = new TreeSet<>();
     boolean anyStalled = false;
     boolean anyRecreatableNow = false;
@@ -80,30 +81,30 @@ final class ReplicaSteps {
       }
     }
     if (!failed.isEmpty()) {
-      return NextStep.repair(FindingAction.RECREATE, new RecreateRepair.Request(failed))
+      return FindingStep.repair(FindingAction.RECREATE, new RecreateRepair.Request(failed))
           .after(Stage.OFFLINE_REPLICAS, !anyRecreatableNow);
     }
     if (anyStalled) {
-      return NextStep.manual(FindingAction.FIX_FOLLOWERS);
+      return FindingStep.manual(FindingAction.FIX_FOLLOWERS);
     }
-    return NextStep.manual(
+    return FindingStep.manual(
         all(affected, partition -> !partition.served())
             ? FindingAction.AWAIT_LEADERS
             : FindingAction.AWAIT_FOLLOWERS);
   }
 
-  NextStep highWatermarks(List<Affected> affected) {
+  FindingStep highWatermarks(List<Affected> affected) {
     if (moving(affected)) {
-      return NextStep.manual(FindingAction.AWAIT_WRITE);
+      return FindingStep.manual(FindingAction.AWAIT_WRITE);
     }
     for (Affected partition : affected) {
       if (partition.partition().watermarkStuck()
           && !history.failed(new RepairChange.Advance(partition.id()))) {
-        return NextStep.repair(FindingAction.ADVANCE, new MinIsrRepair.AdvanceRequest(Set.of()));
+        return FindingStep.repair(FindingAction.ADVANCE, new MinIsrRepair.AdvanceRequest(Set.of()));
       }
     }
     return allLive(affected)
-        ? NextStep.manual(FindingAction.AWAIT_WRITE)
+        ? FindingStep.manual(FindingAction.AWAIT_WRITE)
         : move(affected, /* internalOnly= */ false);
   }
 
@@ -135,14 +136,14 @@ final class ReplicaSteps {
             follower -> follower.adding() || partition.partition().heldUpBy(follower.broker()));
   }
 
-  private NextStep move(List<Affected> affected, boolean internalOnly) {
+  private FindingStep move(List<Affected> affected, boolean internalOnly) {
     if (all(affected, ReplicaSteps::leavesDownBrokers)) {
       boolean stalled = affected.stream().anyMatch(ReplicaSteps::moveIsStalled);
-      return NextStep.manual(
+      return FindingStep.manual(
           stalled ? FindingAction.FIX_FOLLOWERS : FindingAction.AWAIT_REASSIGNMENT);
     }
     boolean tooFewBrokers = !all(affected, this::hasEnoughBrokers);
-    return NextStep.repair(
+    return FindingStep.repair(
         FindingAction.MOVE,
         new MoveRequest(health.downBrokers(), internalOnly, tooFewBrokers, OptionalLong.empty()));
   }

@@ -7,7 +7,7 @@ import dev.kafkarecovery.check.RepairInput;
 import dev.kafkarecovery.check.RepairOutcome;
 import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.RepairRun;
-import dev.kafkarecovery.check.Unread;
+import dev.kafkarecovery.check.UnreadSource;
 import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.transactions.TransactionCheck.RolledBackId;
 import dev.kafkarecovery.cluster.Answer;
@@ -112,7 +112,7 @@ public final class ProducerEpochRepair implements Repair {
     Findings after = recheck.confirmed();
     boolean allRead =
         !after.has(BrokerCheck.COORDINATOR_UNAVAILABLE)
-            && after.unread(Unread.Source.CHECK).isEmpty();
+            && after.unread(UnreadSource.Source.CHECK).isEmpty();
     Set<String> left = new HashSet<>(after.subjects(TransactionCheck.EPOCHS_ROLLED_BACK));
     left.addAll(after.subjects(TransactionCheck.STUCK_IDS));
     List<RepairResult> results = new ArrayList<>();

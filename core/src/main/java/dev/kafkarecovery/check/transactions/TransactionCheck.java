@@ -5,7 +5,7 @@ import dev.kafkarecovery.check.CheckInput;
 import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
-import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -97,7 +97,7 @@ public final class TransactionCheck implements Check {
     found.add(
         LONG_RUNNING,
         longRunning,
-        all -> NextStep.repair(FindingAction.FENCE, new TransactionsRepair.Request(names(all))));
+        all -> FindingStep.repair(FindingAction.FENCE, new TransactionsRepair.Request(names(all))));
   }
 
   /** An unread partition is unknown only if it may have an open transaction. */
@@ -125,18 +125,19 @@ public final class TransactionCheck implements Check {
     return names;
   }
 
-  private static NextStep end(
+  private static FindingStep end(
       FindingAction step, List<BlockingTransaction> open, ClusterHealth health) {
     Set<String> fence = names(open.stream().filter(BlockingTransaction::mayBeLive).toList());
     boolean markersRefused =
         open.stream().allMatch(transaction -> transaction.unwritable(health).isPresent());
-    return NextStep.repair(step, new TransactionsRepair.Request(fence))
+    return FindingStep.repair(step, new TransactionsRepair.Request(fence))
         .after(Stage.WRITES, markersRefused);
   }
 
-  private static NextStep raiseEpochs(List<RolledBackId> ids, List<BlockingTransaction> hanging) {
+  private static FindingStep raiseEpochs(
+      List<RolledBackId> ids, List<BlockingTransaction> hanging) {
     boolean blocked = ids.stream().allMatch(producer -> producer.blocker().isPresent());
-    return NextStep.repair(FindingAction.RAISE_EPOCHS, new ProducerEpochRepair.Request())
+    return FindingStep.repair(FindingAction.RAISE_EPOCHS, new ProducerEpochRepair.Request())
         .after(hanging.isEmpty() ? Stage.WRITES : Stage.TRANSACTIONS, blocked);
   }
 
@@ -159,13 +160,13 @@ public final class TransactionCheck implements Check {
     return Optional.empty();
   }
 
-  private static NextStep free(List<StuckId> stuck) {
+  private static FindingStep free(List<StuckId> stuck) {
     Set<String> lost = new TreeSet<>();
     stuck.stream()
         .filter(stuckId -> !stuckId.freedByRetry())
         .forEach(stuckId -> lost.add(stuckId.name()));
     return lost.isEmpty()
-        ? NextStep.manual(FindingAction.RELOAD_COORDINATORS)
-        : NextStep.repair(FindingAction.ABANDON, new AbandonRepair.Request(lost));
+        ? FindingStep.manual(FindingAction.RELOAD_COORDINATORS)
+        : FindingStep.repair(FindingAction.ABANDON, new AbandonedIdsRepair.Request(lost));
   }
 }

@@ -8,7 +8,7 @@ import dev.kafkarecovery.check.RepairInput;
 import dev.kafkarecovery.check.RepairOutcome;
 import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.RepairRun;
-import dev.kafkarecovery.check.Unread;
+import dev.kafkarecovery.check.UnreadSource;
 import dev.kafkarecovery.check.applications.ApplicationCheck;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.cluster.LogTail;
@@ -115,7 +115,7 @@ public final class DismissRepair implements Repair {
         }
       }
       case JOURNALS -> {
-        for (String what : found.unread(Unread.Source.JOURNAL)) {
+        for (String what : found.unread(UnreadSource.Source.JOURNAL)) {
           if (chosen(
               only, name -> what.contains(name) || what.contains(absolute(name).toString()))) {
             add(what, "go on without it");

@@ -5,11 +5,11 @@ import dev.kafkarecovery.check.CheckInput;
 import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
+import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
-import dev.kafkarecovery.check.Unread;
+import dev.kafkarecovery.check.UnreadSource;
 import dev.kafkarecovery.check.applications.ApplicationCheck;
 import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
@@ -62,7 +62,8 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
       return Optional.of(Unfinished.APPLICATIONS);
     }
     boolean damagedJournal =
-        kind.equals(Unread.UNKNOWN) && !findings.unread(Unread.Source.JOURNAL).isEmpty();
+        kind.equals(UnreadSource.UNKNOWN)
+            && !findings.unread(UnreadSource.Source.JOURNAL).isEmpty();
     return damagedJournal ? Optional.of(Unfinished.JOURNALS) : Optional.empty();
   }
 
@@ -79,16 +80,16 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
     found.add(TemporarySettings.IN_FORCE, settings, all -> restoreSettings(all, health, found));
   }
 
-  private static NextStep save(List<LogTail> tails, ClusterHealth health) {
+  private static FindingStep save(List<LogTail> tails, ClusterHealth health) {
     boolean allStarted =
         health.liveBrokers().containsAll(tails.stream().map(LogTail::broker).toList());
     return allStarted
-        ? NextStep.repair(
+        ? FindingStep.repair(
             FindingAction.ACCEPT_LOSS, new DismissRepair.Request(Unfinished.UNSAVED, Set.of()))
-        : NextStep.manual(FindingAction.COLLECT);
+        : FindingStep.manual(FindingAction.COLLECT);
   }
 
-  private static NextStep restoreRecords(
+  private static FindingStep restoreRecords(
       List<Unrestored> unrestored, CheckInput evidence, FindingList found) {
     Set<TopicPartition> ids = new HashSet<>();
     unrestored.forEach(saved -> ids.addAll(saved.partitions()));
@@ -110,7 +111,7 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
         !GroupCheck.unreadCommits(
                 evidence.health(), found.evidence(BrokerCheck.COORDINATOR_UNAVAILABLE))
             .isEmpty();
-    return NextStep.manual(FindingAction.RESTORE_RECORDS)
+    return FindingStep.manual(FindingAction.RESTORE_RECORDS)
         .after(Stage.ELECTIONS, offline)
         .after(Stage.REWINDS, groupsWouldSkip)
         .after(Stage.WRITES, writesRefused)
@@ -119,24 +120,24 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
   }
 
   /** Only a move removes a throttle, and it restores the minimum ISR too. */
-  private static NextStep restoreSettings(
+  private static FindingStep restoreSettings(
       List<Setting> settings, ClusterHealth health, FindingList found) {
     List<Setting> lowered = settings.stream().filter(setting -> setting.key().isMinIsr()).toList();
     boolean throttled = lowered.size() < settings.size();
     boolean replicasOffline = !found.evidence(ReplicaCheck.REPLICAS_OFFLINE).isEmpty();
     if (lowered.isEmpty() || (throttled && !replicasOffline)) {
-      return NextStep.repair(FindingAction.RESTORE_SETTINGS, MoveRequest.CONTINUE)
+      return FindingStep.repair(FindingAction.RESTORE_SETTINGS, MoveRequest.CONTINUE)
           .after(Stage.OFFLINE_REPLICAS, replicasOffline);
     }
-    NextStep restore =
-        NextStep.repair(FindingAction.RESTORE_SETTINGS, new SettingsRepair.Request(Set.of()));
+    FindingStep restore =
+        FindingStep.repair(FindingAction.RESTORE_SETTINGS, new SettingsRepair.Request(Set.of()));
     if (replicasOffline) {
       return restore.after(Stage.OFFLINE_REPLICAS, replicasOffline);
     }
     if (lowered.stream().allMatch(setting -> canNeverBeMet(setting, health))) {
       Set<String> topics = new TreeSet<>();
       lowered.forEach(setting -> topics.add(setting.key().name()));
-      return NextStep.repair(
+      return FindingStep.repair(
           FindingAction.KEEP_SETTINGS, new DismissRepair.Request(Unfinished.SETTINGS, topics));
     }
     List<Affected> lagging = found.evidence(ReplicaCheck.REPLICAS_OUT_OF_SYNC);

@@ -44,7 +44,7 @@ final class DiskLog {
   private final DiskFile folder;
   private final Role role;
   private final DirectoryCheckpoints checkpoints;
-  private final PlainLog plain;
+  private final LogFlawCollector plain;
   private final Set<String> damage = new ConcurrentSkipListSet<>();
   private final Set<String> ignored = new ConcurrentSkipListSet<>();
   private final Map<Long, OptionalLong> verified = new ConcurrentHashMap<>();
@@ -59,7 +59,7 @@ final class DiskLog {
     this.folder = folder;
     this.role = role;
     this.checkpoints = role == Role.CURRENT ? checkpoints : DirectoryCheckpoints.NONE;
-    plain = new PlainLog(id, folder, this.checkpoints);
+    plain = new LogFlawCollector(id, folder, this.checkpoints);
   }
 
   /** The log in this folder, by its name; empty if Kafka does not take it for a partition's. */
@@ -115,7 +115,7 @@ final class DiskLog {
     return OptionalLong.empty();
   }
 
-  PlainLog plain() {
+  LogFlawCollector plain() {
     return plain;
   }
 

@@ -34,7 +34,7 @@ final class LogScan {
   private final DirectoryCheckpoints directory;
   private final Checkpoint epochFile;
   private final Set<String> damage;
-  private final PlainLog plain;
+  private final LogFlawCollector plain;
 
   /**
    * @param damage takes each sign that the log held more than can be read
@@ -46,7 +46,7 @@ final class LogScan {
       DirectoryCheckpoints directory,
       Checkpoint epochFile,
       Set<String> damage,
-      PlainLog plain) {
+      LogFlawCollector plain) {
     this.plain = plain;
     this.id = id;
     this.folder = folder;

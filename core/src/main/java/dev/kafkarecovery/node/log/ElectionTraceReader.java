@@ -68,7 +68,7 @@ public final class ElectionTraceReader implements ElectionSources {
 
   private record Reading(List<Object> state, ElectionTraces traces, Deadline rest) {}
 
-  private final Supplier<LogSources> logs;
+  private final Supplier<ServerLogSources> logs;
   private final BrokerDisks disks;
   private final List<Path> metadataLogs;
   private final boolean throughShells;
@@ -83,7 +83,7 @@ public final class ElectionTraceReader implements ElectionSources {
    * @param throughShells whether to search the files that nobody named, which can take long
    */
   public ElectionTraceReader(
-      Supplier<LogSources> logs,
+      Supplier<ServerLogSources> logs,
       BrokerDisks disks,
       List<Path> metadataLogs,
       boolean throughShells) {
@@ -266,7 +266,7 @@ public final class ElectionTraceReader implements ElectionSources {
         Path beside = file.orElseThrow().resolveSibling(name);
         if (site.host().stat(beside).isPresent()) {
           Observed<ElectionTraces> found =
-              LogSources.readOnce(
+              ServerLogSources.readOnce(
                   new LogFile(site.host(), beside),
                   all -> all.of(node.id()).map(log -> log.elections(node.id())));
           found

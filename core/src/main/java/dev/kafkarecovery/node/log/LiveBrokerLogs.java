@@ -22,11 +22,11 @@ public final class LiveBrokerLogs implements ErrorLog {
 
   private record Reading(Observed<List<Entry>> errors, Deadline kept) {}
 
-  private final LogSources sources;
+  private final ServerLogSources sources;
   private final BrokerDisks disks;
   private final Map<Integer, Reading> readings = new ConcurrentHashMap<>();
 
-  public LiveBrokerLogs(LogSources sources, BrokerDisks disks) {
+  public LiveBrokerLogs(ServerLogSources sources, BrokerDisks disks) {
     this.sources = sources;
     this.disks = disks;
   }

@@ -50,7 +50,7 @@ final class LogStream implements LogFeed {
   /** Whether this file of this machine is read as a pipe. */
   static boolean isPipe(Path file) {
     try {
-      return file.equals(LogSources.STANDARD_INPUT)
+      return file.equals(ServerLogSources.STANDARD_INPUT)
           || Files.readAttributes(file, BasicFileAttributes.class).isOther();
     } catch (IOException e) {
       return false;
@@ -72,7 +72,9 @@ final class LogStream implements LogFeed {
   private void follow(Path file) {
     Optional<IOException> failed = Optional.empty();
     try (InputStream in =
-        file.equals(LogSources.STANDARD_INPUT) ? System.in : new FileInputStream(file.toFile())) {
+        file.equals(ServerLogSources.STANDARD_INPUT)
+            ? System.in
+            : new FileInputStream(file.toFile())) {
       copy(in, this::add);
     } catch (IOException e) {
       failed = Optional.of(e);

@@ -102,7 +102,9 @@ public final class LogVerdict {
               .formatted(span(age)));
     }
     List<String> containers = reading.logs().unnamedFailures();
-    if (broker == LogSources.UNNAMED && !containers.isEmpty() && !containers.get(0).isEmpty()) {
+    if (broker == ServerLogSources.UNNAMED
+        && !containers.isEmpty()
+        && !containers.get(0).isEmpty()) {
       verdict.notes.add("This is container %s.".formatted(containers.get(0)));
       containers.stream()
           .skip(1)

@@ -116,14 +116,16 @@ public final class NodeLogs {
     return nodes;
   }
 
-  /** The IDs of the nodes, with {@link LogSources#UNNAMED} if a log that matters names none. */
+  /**
+   * The IDs of the nodes, with {@link ServerLogSources#UNNAMED} if a log that matters names none.
+   */
   Set<Integer> nodes() {
     Set<Integer> nodes = new TreeSet<>();
     for (ServerLog log : ofNodes().values()) {
       nodes.addAll(log.probableNodes());
     }
     if (nodes.isEmpty() || unnamedFailure().isPresent()) {
-      nodes.add(LogSources.UNNAMED);
+      nodes.add(ServerLogSources.UNNAMED);
     }
     return nodes;
   }
@@ -170,7 +172,7 @@ public final class NodeLogs {
   public Observed<ServerLog> of(int node) {
     Map<String, ServerLog> nodes = ofNodes();
     ServerLog first = nodes.values().stream().findFirst().orElseGet(ServerLog::new);
-    if (node == LogSources.UNNAMED) {
+    if (node == ServerLogSources.UNNAMED) {
       return Observed.known(unnamedFailure().orElse(first));
     }
     List<ServerLog> own =

@@ -35,7 +35,7 @@ public final class RecoveryWatch implements AutoCloseable {
   private static final Duration GRACE = Duration.ofMillis(500);
 
   private final List<RecoverySource> sources;
-  private final Inspector inspector;
+  private final BrokerDetailsSource inspector;
   private final Duration interval;
   private final Duration deadline;
   private final Consumer<Map<Integer, BrokerRecovery>> listener;
@@ -51,7 +51,7 @@ public final class RecoveryWatch implements AutoCloseable {
 
   /** What is known of one broker. */
   private static final class Watched {
-    private final RecoveryHistory history = new RecoveryHistory();
+    private final LogRecoveryHistory history = new LogRecoveryHistory();
     private Optional<BrokerRecovery> recovery = Optional.empty();
     private boolean pending;
     private long requestedNanos;
@@ -72,7 +72,7 @@ public final class RecoveryWatch implements AutoCloseable {
    */
   public RecoveryWatch(
       List<RecoverySource> sources,
-      Inspector inspector,
+      BrokerDetailsSource inspector,
       Duration interval,
       Duration deadline,
       Consumer<Map<Integer, BrokerRecovery>> listener) {
@@ -131,7 +131,7 @@ public final class RecoveryWatch implements AutoCloseable {
         Observed.unknown(
             Reason.NOT_RESPONDING, "no response within %d s".formatted(timeLimit.toSeconds()));
     brokers.forEach(
-        (id, broker) -> all.putIfAbsent(id, new RecoveryHistory().add(broker, silence, 0)));
+        (id, broker) -> all.putIfAbsent(id, new LogRecoveryHistory().add(broker, silence, 0)));
     return all;
   }
 

@@ -38,7 +38,7 @@ public record SourceTrial(
 
   /** Takes a first reading of logs or disks, and closes the inspector. */
   public static SourceTrial inspect(
-      SourceAddresses addresses, Inspector inspector, List<Broker> brokers)
+      SourceAddresses addresses, BrokerDetailsSource inspector, List<Broker> brokers)
       throws InterruptedException {
     try (RecoveryWatch watch = new RecoveryWatch(List.of(), inspector, LIMIT, LIMIT, known -> {})) {
       watch.watch(brokers.stream().map(SourceTrial::fenced).toList());
@@ -97,7 +97,7 @@ public record SourceTrial(
       throws InterruptedException {
     try (RecoveryWatch watch =
         new RecoveryWatch(
-            List.of(source), Inspector.NONE, LIMIT.multipliedBy(2), LIMIT, known -> {})) {
+            List.of(source), BrokerDetailsSource.NONE, LIMIT.multipliedBy(2), LIMIT, known -> {})) {
       // A broker that is live in the metadata would count as serving without any answer.
       watch.watch(brokers.stream().map(broker -> broker.live() ? fenced(broker) : broker).toList());
       Collection<BrokerRecovery> readings;

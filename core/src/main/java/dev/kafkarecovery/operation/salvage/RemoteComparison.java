@@ -13,7 +13,7 @@ import dev.kafkarecovery.salvage.CopiedSegments;
 import dev.kafkarecovery.salvage.JoinedLog;
 import dev.kafkarecovery.salvage.RemoteMetadata;
 import dev.kafkarecovery.salvage.RemoteSegment;
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
@@ -60,7 +60,7 @@ public final class RemoteComparison {
 
   private void addSaved(Path directory) {
     try {
-      Salvage salvage = Salvage.read(directory);
+      SalvageContents salvage = SalvageContents.read(directory);
       for (SavedRange range : salvage.ranges()) {
         Path folder = range.directory(directory);
         if (range.files().stream()

@@ -11,7 +11,7 @@ import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.operation.RecoveryContext;
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.TruncatedRange;
@@ -56,9 +56,10 @@ public record RestorePlanner(RecoveryContext context) {
    * @throws SalvageException if the records are of another cluster, or are being restored
    * @throws ClusterException if the topics cannot be described
    */
-  public RestoreProposal propose(Salvage salvage, RestoreOptions options, BooleanSupplier stop)
+  public RestoreProposal propose(
+      SalvageContents salvage, RestoreOptions options, BooleanSupplier stop)
       throws InterruptedException {
-    Salvage wanted =
+    SalvageContents wanted =
         salvage.with(
             salvage.ranges().stream()
                 .filter(
@@ -126,7 +127,10 @@ public record RestorePlanner(RecoveryContext context) {
   }
 
   private List<RestoreTask> tasks(
-      Salvage salvage, RestoreOptions options, IncidentHistory history, BooleanSupplier stop)
+      SalvageContents salvage,
+      RestoreOptions options,
+      IncidentHistory history,
+      BooleanSupplier stop)
       throws InterruptedException {
     Map<TopicPartition, List<SavedRange>> ranges =
         salvage.ranges().stream()
@@ -193,7 +197,7 @@ public record RestorePlanner(RecoveryContext context) {
   }
 
   private Map<String, Recognition> recognize(
-      Salvage salvage,
+      SalvageContents salvage,
       Set<String> names,
       Map<String, TopicInfo> topics,
       RestoreOptions options,
@@ -250,7 +254,7 @@ public record RestorePlanner(RecoveryContext context) {
         });
   }
 
-  private void checkCluster(Salvage salvage, Map<String, TopicInfo> topics) {
+  private void checkCluster(SalvageContents salvage, Map<String, TopicInfo> topics) {
     String cluster = context.log().clusterId();
     if (salvage.clusterId().isEmpty()) {
       for (SavedRange saved : salvage.ranges()) {
@@ -275,11 +279,11 @@ public record RestorePlanner(RecoveryContext context) {
    *
    * @param unreadable told why a directory is left out
    */
-  public Optional<Salvage> incidentSalvage(Consumer<String> unreadable) {
-    List<Salvage> parts = new ArrayList<>();
+  public Optional<SalvageContents> incidentSalvage(Consumer<String> unreadable) {
+    List<SalvageContents> parts = new ArrayList<>();
     for (Path directory : context.log().history().salvage().restorable()) {
       try {
-        Salvage salvage = Salvage.read(directory);
+        SalvageContents salvage = SalvageContents.read(directory);
         if (ofThisCluster(salvage)) {
           parts.add(salvage);
         }
@@ -287,10 +291,12 @@ public record RestorePlanner(RecoveryContext context) {
         unreadable.accept(String.valueOf(e.getMessage()));
       }
     }
-    return parts.stream().findFirst().map(first -> Salvage.combine(first.directory(), parts));
+    return parts.stream()
+        .findFirst()
+        .map(first -> SalvageContents.combine(first.directory(), parts));
   }
 
-  private boolean ofThisCluster(Salvage salvage) {
+  private boolean ofThisCluster(SalvageContents salvage) {
     return salvage.clusterId().isEmpty() || salvage.clusterId().equals(context.log().clusterId());
   }
 

@@ -3,7 +3,7 @@ package dev.kafkarecovery.operation.salvage;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.TopicSamples;
 import dev.kafkarecovery.salvage.topics.Recognition;
@@ -22,7 +22,7 @@ public final class TopicRecognizer {
 
   private final TopicClient client;
   private final Map<String, TopicKind> corrections;
-  private final Map<String, List<Salvage>> saved = new HashMap<>();
+  private final Map<String, List<SalvageContents>> saved = new HashMap<>();
 
   /**
    * Reads nothing yet.
@@ -30,10 +30,10 @@ public final class TopicRecognizer {
    * @param corrections what the operator has said, by topic
    */
   public TopicRecognizer(
-      TopicClient client, List<Salvage> salvages, Map<String, TopicKind> corrections) {
+      TopicClient client, List<SalvageContents> salvages, Map<String, TopicKind> corrections) {
     this.client = client;
     this.corrections = corrections;
-    for (Salvage salvage : salvages) {
+    for (SalvageContents salvage : salvages) {
       for (SavedRange range : salvage.ranges()) {
         saved
             .computeIfAbsent(range.range().partition().topic(), any -> new ArrayList<>())
@@ -67,10 +67,10 @@ public final class TopicRecognizer {
 
   /** The first salvaged records of a topic, replica by replica, with the longest last. */
   public TopicSamples lost(String topic, int limit) {
-    List<Salvage> ranges = new ArrayList<>(saved.getOrDefault(topic, List.of()));
+    List<SalvageContents> ranges = new ArrayList<>(saved.getOrDefault(topic, List.of()));
     ranges.sort(Comparator.comparingLong(salvage -> salvage.ranges().get(0).range().to()));
     TopicSamples sample = new TopicSamples(limit);
-    for (Salvage salvage : ranges) {
+    for (SalvageContents salvage : ranges) {
       sample.addSaved(salvage, salvage.ranges().get(0));
     }
     return sample;

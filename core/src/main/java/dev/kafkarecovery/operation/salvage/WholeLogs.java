@@ -8,7 +8,7 @@ import dev.kafkarecovery.node.disk.BrokerSite;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import dev.kafkarecovery.node.disk.NodeLayout;
 import dev.kafkarecovery.node.disk.StorageDirectory;
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.Salvager;
 import dev.kafkarecovery.salvage.SavedRange;
@@ -132,7 +132,7 @@ public final class WholeLogs {
   public static Map<Integer, Set<String>> saved(Path directory, Collection<NodeDisk> disks) {
     List<TruncatedRange> ranges;
     try {
-      ranges = Salvage.read(directory).ranges().stream().map(SavedRange::range).toList();
+      ranges = SalvageContents.read(directory).ranges().stream().map(SavedRange::range).toList();
     } catch (SalvageException e) {
       // Records in a directory that is missing or damaged count as not saved.
       return Map.of();

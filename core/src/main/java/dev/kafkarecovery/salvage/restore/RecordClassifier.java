@@ -19,7 +19,7 @@ final class RecordClassifier implements AutoCloseable {
   private final RestoreTask.Source source;
   private final TargetLog log;
   private final boolean home;
-  private final Abandonment abandonment;
+  private final EarlierDroppedRecords abandonment;
 
   /** A record can be saved twice if it was resent or restored in a later leader epoch. */
   private final boolean severalEpochs;
@@ -35,7 +35,7 @@ final class RecordClassifier implements AutoCloseable {
     this.log = log;
     home = task.home().equals(Optional.of(source));
     abandonment =
-        new Abandonment(
+        new EarlierDroppedRecords(
             ranges, source.outages(), home ? log.epochEnds.navigableKeySet() : new TreeSet<>());
     severalEpochs =
         ranges.stream().flatMap(range -> range.epochEnds.keySet().stream()).distinct().count() > 1;

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.salvage.RecordStatus;
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import dev.kafkarecovery.salvage.SalvagedRecords;
@@ -15,7 +15,7 @@ final class Resends implements AutoCloseable {
   /** A tally counts salvaged records in its upper half, and the leader's in its lower half. */
   private static final long SALVAGED = 1L << Integer.SIZE;
 
-  private final Salvage salvage;
+  private final SalvageContents salvage;
   private final Runnable checkStop;
 
   /** Holds only content that was salvaged, however much the leader has received since. */
@@ -30,7 +30,7 @@ final class Resends implements AutoCloseable {
   private boolean indexed;
   private boolean matched;
 
-  Resends(Salvage salvage, Runnable checkStop) {
+  Resends(SalvageContents salvage, Runnable checkStop) {
     this.salvage = salvage;
     this.checkStop = checkStop;
   }

@@ -2,7 +2,7 @@ package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.cluster.TopicClient.TopicInfo;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.StatusRange;
@@ -39,7 +39,10 @@ public record RestoreTask(
    * @param restored what earlier runs wrote to the target topic
    */
   public record Source(
-      TopicPartition id, Salvage salvage, Set<Integer> outages, List<StatusRange> restored) {
+      TopicPartition id,
+      SalvageContents salvage,
+      Set<Integer> outages,
+      List<StatusRange> restored) {
     public List<Path> directories() {
       return salvage.ranges().stream()
           .map(saved -> saved.home(salvage.directory()).toAbsolutePath())
@@ -107,7 +110,7 @@ public record RestoreTask(
   RestoreTask verified() {
     List<Source> checked = new ArrayList<>();
     for (Source source : sources) {
-      Salvage salvage = source.salvage();
+      SalvageContents salvage = source.salvage();
       List<SavedRange> ranges =
           new ArrayList<>(
               salvage.ranges().stream().filter(saved -> selects(saved.range().broker())).toList());

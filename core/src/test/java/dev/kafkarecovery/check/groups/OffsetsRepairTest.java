@@ -70,7 +70,7 @@ final class OffsetsRepairTest {
     rig.elect();
     timePasses();
     assertThat(rig.check().applicationsWork()).isEqualTo(offset == expected);
-    apply(rig.offsets(Uncertain.SKIP));
+    apply(rig.offsets(UncertainCommitPolicy.SKIP));
     assertThat(committed()).isEqualTo(expected);
     assertThat(rig.check().applicationsWork()).isTrue();
   }
@@ -79,7 +79,7 @@ final class OffsetsRepairTest {
   void commits_of_the_new_history_stay() throws InterruptedException {
     committedBefore(150, OptionalInt.empty());
     rig.elect();
-    apply(rig.offsets(Uncertain.SKIP));
+    apply(rig.offsets(UncertainCommitPolicy.SKIP));
     timePasses();
     rig.kafka.committed("g", ORDERS, 150);
     rig.kafka.committed("new", ORDERS, 110);
@@ -90,7 +90,7 @@ final class OffsetsRepairTest {
   void a_commit_that_changes_after_the_review_stays_and_is_reported() throws InterruptedException {
     committedBefore(150, OptionalInt.empty());
     rig.elect();
-    OffsetsRepair reviewed = rig.offsets(Uncertain.SKIP);
+    OffsetsRepair reviewed = rig.offsets(UncertainCommitPolicy.SKIP);
     timePasses();
     rig.kafka.committed("g", ORDERS, 180);
     apply(reviewed);
@@ -114,8 +114,8 @@ final class OffsetsRepairTest {
 
   @ParameterizedTest
   @CsvSource({"SKIP,150,false", "KEEP,150,true", "REWIND,100,true"})
-  void a_commit_first_seen_late_needs_a_decision(Uncertain choice, long expected, boolean clear)
-      throws InterruptedException {
+  void a_commit_first_seen_late_needs_a_decision(
+      UncertainCommitPolicy choice, long expected, boolean clear) throws InterruptedException {
     rig.elect();
     timePasses();
     rig.kafka.committed("g", ORDERS, 150);
@@ -152,7 +152,7 @@ final class OffsetsRepairTest {
     rig.kafka.active.add("g");
     rig.kafka.unchecked.put("queue", "share");
     rig.elect();
-    assertThat(apply(rig.offsets(Uncertain.SKIP)).toString())
+    assertThat(apply(rig.offsets(UncertainCommitPolicy.SKIP)).toString())
         .contains("SKIPPED group g", "stop all its consumers", "SKIPPED share group queue");
     assertThat(rig.kafka.sent).isEmpty();
   }
@@ -162,7 +162,7 @@ final class OffsetsRepairTest {
     committedBefore(150, OptionalInt.empty());
     rig.elect();
     rig.kafka.refuse("UNKNOWN_MEMBER_ID");
-    assertThat(apply(rig.offsets(Uncertain.SKIP)))
+    assertThat(apply(rig.offsets(UncertainCommitPolicy.SKIP)))
         .singleElement()
         .asString()
         .startsWith("FAILED")
@@ -212,7 +212,7 @@ final class OffsetsRepairTest {
       throws InterruptedException {
     rig.cluster.put(partition("orders", 0).alive(1, "0:50000").isr(1).leader(1));
     rig.kafka.committed("g", ORDERS, 50_001);
-    apply(rig.offsets(Uncertain.SKIP));
+    apply(rig.offsets(UncertainCommitPolicy.SKIP));
     assertThat(committed()).isEqualTo(50_001);
     assertThat(rig.rewinds())
         .extracting(Rewind::to, Rewind::certain, Rewind::again)
@@ -252,7 +252,7 @@ final class OffsetsRepairTest {
     committedBefore(150, OptionalInt.empty());
     rig.kafka.shares.add("g");
     rig.elect();
-    apply(rig.offsets(Uncertain.SKIP));
+    apply(rig.offsets(UncertainCommitPolicy.SKIP));
     assertThat(rig.kafka.sent).containsExactly("start g");
     assertThat(committed()).isEqualTo(100);
   }
@@ -263,10 +263,10 @@ final class OffsetsRepairTest {
     committedBefore(90, OptionalInt.empty());
     rig.kafka.shares.add("g");
     rig.elect();
-    apply(rig.offsets(Uncertain.SKIP));
+    apply(rig.offsets(UncertainCommitPolicy.SKIP));
     assertThat(rig.kafka.sent).isEmpty();
     assertThat(rig.rewinds()).extracting(Rewind::again).containsExactly(30L);
-    apply(rig.offsets(Uncertain.REWIND));
+    apply(rig.offsets(UncertainCommitPolicy.REWIND));
     assertThat(rig.kafka.sent).containsExactly("start g");
     assertThat(committed()).isEqualTo(90);
     assertThat(rig.rewinds()).isEmpty();

@@ -12,7 +12,7 @@ import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.MoveProgress;
 import dev.kafkarecovery.check.Repair;
 import dev.kafkarecovery.check.RepairRig;
-import dev.kafkarecovery.check.Unread;
+import dev.kafkarecovery.check.UnreadSource;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.DiskUsage;
@@ -203,7 +203,7 @@ final class MoveRepairTest {
   void an_unreadable_minimum_is_no_all_clear() throws InterruptedException {
     rig.kafka.defaultMinIsr = OptionalInt.empty();
     assertThat(rig.check().applicationsWork()).isFalse();
-    assertThat(rig.check().unread(Unread.Source.CHECK))
+    assertThat(rig.check().unread(UnreadSource.Source.CHECK))
         .singleElement()
         .asString()
         .contains("DESCRIBE_CONFIGS", "orders-0.");

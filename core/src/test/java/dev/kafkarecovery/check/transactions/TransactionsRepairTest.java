@@ -120,7 +120,7 @@ final class TransactionsRepairTest {
         one ->
             one.with(Observed.known(one.coordinated().map(OpenTransaction.Coordinated::asStuck))));
     assertThat(rig.kinds()).containsExactly(TransactionCheck.HANGING, TransactionCheck.STUCK_IDS);
-    apply(new AbandonRepair(rig.context(), rig.check().subjects(TransactionCheck.STUCK_IDS)));
+    apply(new AbandonedIdsRepair(rig.context(), rig.check().subjects(TransactionCheck.STUCK_IDS)));
     assertThat(rig.kinds()).containsExactly(TransactionCheck.HANGING);
   }
 

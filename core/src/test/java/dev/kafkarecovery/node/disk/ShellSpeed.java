@@ -19,7 +19,7 @@ import dev.kafkarecovery.node.Diagnosis;
 import dev.kafkarecovery.node.StartInspector;
 import dev.kafkarecovery.node.causes.ClusterView;
 import dev.kafkarecovery.node.causes.ProbeInput;
-import dev.kafkarecovery.node.log.LogSources;
+import dev.kafkarecovery.node.log.ServerLogSources;
 import dev.kafkarecovery.node.progress.SourceAddresses;
 import dev.kafkarecovery.node.progress.SourceTrial;
 import dev.kafkarecovery.plan.PlannedElection;
@@ -241,7 +241,8 @@ final class ShellSpeed {
         out.write(lines);
       }
     }
-    LogSources logs = new LogSources(PerBroker.parse(List.of("3=" + file)), PerBroker.NONE);
+    ServerLogSources logs =
+        new ServerLogSources(PerBroker.parse(List.of("3=" + file)), PerBroker.NONE);
     System.out.printf(
         "1 GiB of broker log: opened in %.2f s%n",
         seconds(

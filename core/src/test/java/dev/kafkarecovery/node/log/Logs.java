@@ -29,7 +29,7 @@ public final class Logs {
   }
 
   static ServerLog only(String... lines) {
-    return read(String.join("\n", lines)).of(LogSources.UNNAMED).asOptional().orElseThrow();
+    return read(String.join("\n", lines)).of(ServerLogSources.UNNAMED).asOptional().orElseThrow();
   }
 
   static String sample(String cause) throws IOException {

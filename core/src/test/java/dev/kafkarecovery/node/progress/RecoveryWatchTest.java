@@ -30,7 +30,7 @@ final class RecoveryWatchTest {
     RecoveryWatch watch =
         new RecoveryWatch(
             List.of(sources),
-            Inspector.NONE,
+            BrokerDetailsSource.NONE,
             Duration.ofMillis(300),
             Duration.ofSeconds(1),
             recoveries -> {
@@ -156,7 +156,7 @@ final class RecoveryWatchTest {
           return Observed.unknown(Reason.UNREACHABLE, "");
         };
     try (RecoveryWatch watch =
-        new RecoveryWatch(List.of(silent), Inspector.NONE, hour, hour, known -> {})) {
+        new RecoveryWatch(List.of(silent), BrokerDetailsSource.NONE, hour, hour, known -> {})) {
       watch.watch(List.of(new Broker(3, "", 0, "", Broker.State.FENCED)));
       assertThat(watch.awaitAll(any -> true, Duration.ZERO).values())
           .singleElement()

@@ -32,7 +32,7 @@ final class TimeLeftPropertyTest {
       logs.add(new double[] {end, size});
     }
     double total = Collections.max(free);
-    RecoveryHistory history = new RecoveryHistory();
+    LogRecoveryHistory history = new LogRecoveryHistory();
     double good = 0;
     double all = 0;
     for (double now = 0; now < total - 5; now += Math.max(1, total / 200)) {

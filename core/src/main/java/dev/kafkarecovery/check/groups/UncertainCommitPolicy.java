@@ -1,7 +1,7 @@
 package dev.kafkarecovery.check.groups;
 
 /** What to do with commits that may belong to either history, and with unchecked groups. */
-public enum Uncertain {
+public enum UncertainCommitPolicy {
   SKIP,
   REWIND,
   KEEP

@@ -29,7 +29,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Finds the stopped groups that stand right before restored records which they had read. */
-final class RepeatSearch {
+final class RereadingGroupSearch {
   private record Run(TopicPartition id, long commit, long readUpTo, List<StatusRange> restored) {}
 
   /**
@@ -45,7 +45,7 @@ final class RepeatSearch {
   /** Kept because finding them reads records. */
   private final Map<Run, OptionalLong> ends = new HashMap<>();
 
-  RepeatSearch(RecoveryContext context) {
+  RereadingGroupSearch(RecoveryContext context) {
     this.context = context;
   }
 

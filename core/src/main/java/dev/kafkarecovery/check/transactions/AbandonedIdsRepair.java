@@ -17,13 +17,13 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Journals that applications no longer use transactional IDs that are stuck. Sends nothing. */
-public record AbandonRepair(RecoveryContext context, List<String> transactionalIds)
+public record AbandonedIdsRepair(RecoveryContext context, List<String> transactionalIds)
     implements Repair {
   /** Records that exactly these stuck transactional IDs are no longer used. */
   public record Request(Set<String> ids) implements RepairRequest {
     @Override
     public Repair propose(RepairInput input) {
-      return new AbandonRepair(
+      return new AbandonedIdsRepair(
           input.context(),
           input.findings().subjects(TransactionCheck.STUCK_IDS).stream()
               .filter(ids::contains)

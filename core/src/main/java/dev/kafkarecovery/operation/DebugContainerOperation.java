@@ -23,7 +23,8 @@ import java.util.function.Consumer;
  * Adds a container that reads a pod's volumes while Kafka's does not run, or ends such readers.
  * Kubernetes keeps an ended one in the pod's status until the pod is replaced.
  */
-public final class ReaderOperation implements Operation<Void, ReaderOperation.Readers> {
+public final class DebugContainerOperation
+    implements Operation<Void, DebugContainerOperation.Readers> {
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
   /** What to do. */
@@ -59,7 +60,7 @@ public final class ReaderOperation implements Operation<Void, ReaderOperation.Re
    *
    * @param readOnly why nothing may be changed; empty if it may
    */
-  public ReaderOperation(
+  public DebugContainerOperation(
       KubernetesCluster cluster, Action action, JournalStore journals, Optional<String> readOnly) {
     this.cluster = cluster;
     this.action = action;

@@ -12,7 +12,7 @@ import java.util.TreeSet;
  * Tells which salvaged records of a partition an earlier election had dropped: those that the
  * newest log at the time of their outage did not have.
  */
-final class Abandonment {
+final class EarlierDroppedRecords {
   /** Up to which offset each epoch's records were current. */
   private final Map<Integer, Long> currentEnds = new HashMap<>();
 
@@ -20,7 +20,7 @@ final class Abandonment {
    * @param journalled the leader epochs at which the partition was seen offline
    * @param leaderEpochs the epochs in which the leader's log was written after the logs diverged
    */
-  Abandonment(
+  EarlierDroppedRecords(
       List<RangeOutline> ranges, Set<Integer> journalled, NavigableSet<Integer> leaderEpochs) {
     NavigableSet<Integer> outages = new TreeSet<>(journalled);
     ranges.forEach(

@@ -6,11 +6,11 @@ import dev.kafkarecovery.cluster.Observed.Reason;
 import java.util.Optional;
 
 /** How far a broker is on its way back. */
-public final class RecoveryText {
+public final class LogRecoveryText {
   public static final String NEEDS_SOURCE =
       "Log recovery progress needs a source: add --jmx 9999 or --metrics-url 'http://{host}:9404/metrics', with your brokers' port. Their logs need no port: --broker-shell 'ssh {host}' or --broker-log ID=FILE.";
 
-  private RecoveryText() {}
+  private LogRecoveryText() {}
 
   /** {@code recovering 90 %}. */
   static String state(BrokerRecovery recovery) {

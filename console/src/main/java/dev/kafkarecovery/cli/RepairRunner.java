@@ -8,7 +8,7 @@ import dev.kafkarecovery.check.MoveProgress;
 import dev.kafkarecovery.check.Repair;
 import dev.kafkarecovery.check.RepairOutcome;
 import dev.kafkarecovery.check.RepairRequest;
-import dev.kafkarecovery.check.Unread;
+import dev.kafkarecovery.check.UnreadSource;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
@@ -17,9 +17,9 @@ import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.SalvageTarget;
 import dev.kafkarecovery.store.FileException;
+import dev.kafkarecovery.text.AdviceStepText;
 import dev.kafkarecovery.text.FindingText;
 import dev.kafkarecovery.text.JournalText;
-import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.RepairText;
 import dev.kafkarecovery.text.Review;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** What the check, the report and the repairs share: a picocli mixin with their options. */
-final class RepairTool {
+final class RepairRunner {
 
   private static final int GAUGE = 20;
 
@@ -97,7 +97,7 @@ final class RepairTool {
     ClusterSnapshot cluster = context.log().lastSeen().brokers(found.health().cluster());
     List<String> notices =
         new ArrayList<>(
-            found.unread(Unread.Source.JOURNAL).stream().map(JournalText::unread).toList());
+            found.unread(UnreadSource.Source.JOURNAL).stream().map(JournalText::unread).toList());
     if (!lost.containsAll(found.health().downBrokers())) {
       Journals.declaredEarlier(context.log().history(), cluster, lost).ifPresent(notices::add);
     }
@@ -156,7 +156,7 @@ final class RepairTool {
       changes = repair.changes();
       RepairReview review = RepairReview.of(repair);
       List<Step> earlier = repair.planned() == 0 ? List.of() : advice.before(request);
-      Review shown = review.on(name()).warning(NextText.warnings(advice, earlier));
+      Review shown = review.on(name()).warning(AdviceStepText.warnings(advice, earlier));
       warnings.addAll(shown.warnings());
       runner.show(shown);
       if (repair.planned() == 0) {

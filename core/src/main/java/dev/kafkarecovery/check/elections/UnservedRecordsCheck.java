@@ -28,7 +28,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** Finds the records that live brokers lost without an election, and says where it cannot. */
-public final class StorageCheck implements Check {
+public final class UnservedRecordsCheck implements Check {
   public static final FindingKind<Stray> STRAY_LOGS =
       new FindingKind<>("STRAY_LOGS", Severity.PENDING, Stage.UNSAVED_RECORDS, Stray::id);
   public static final FindingKind<NewDisk> LED_FROM_NEW_DISK =
@@ -36,7 +36,7 @@ public final class StorageCheck implements Check {
 
   private final RecoveryContext context;
 
-  public StorageCheck(RecoveryContext context) {
+  public UnservedRecordsCheck(RecoveryContext context) {
     this.context = context;
   }
 

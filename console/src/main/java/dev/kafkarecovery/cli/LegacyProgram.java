@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /** A released program whose commands are verbs now, some under other names. */
-abstract class ReleasedProgram extends VerbCommand {
-  ReleasedProgram(Environment environment) {
+abstract class LegacyProgram extends VerbCommand {
+  LegacyProgram(Environment environment) {
     super(environment);
   }
 

@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  * @param ranges in the order in which they were saved. Of ranges of one replica that overlap, only
  *     the newest
  */
-public record Salvage(
+public record SalvageContents(
     Path directory, String clusterId, Optional<String> created, List<SavedRange> ranges) {
   static final String MANIFEST = "manifest.jsonl";
 
@@ -29,7 +29,7 @@ public record Salvage(
     static final String FORMAT = "kafka-salvage-2";
   }
 
-  public Salvage {
+  public SalvageContents {
     ranges = List.copyOf(ranges);
   }
 
@@ -38,7 +38,7 @@ public record Salvage(
    *
    * @throws SalvageException if there is none, or it is damaged
    */
-  public static Salvage read(Path directory) {
+  public static SalvageContents read(Path directory) {
     return ManifestReader.read(directory)
         .orElseThrow(
             () ->
@@ -53,11 +53,11 @@ public record Salvage(
    *
    * @throws SalvageException as {@link #read}, and if the cluster is ambiguous
    */
-  public static Salvage readAll(Path directory) {
-    List<Salvage> parts = new ArrayList<>();
+  public static SalvageContents readAll(Path directory) {
+    List<SalvageContents> parts = new ArrayList<>();
     ManifestReader.read(directory).ifPresent(parts::add);
     Optional<String> cluster =
-        parts.stream().map(Salvage::clusterId).filter(id -> !id.isEmpty()).findFirst();
+        parts.stream().map(SalvageContents::clusterId).filter(id -> !id.isEmpty()).findFirst();
     for (Path folder : runFolders(directory)) {
       ManifestReader.read(folder)
           .filter(run -> cluster.stream().allMatch(run.clusterId::equals))
@@ -82,10 +82,10 @@ public record Salvage(
    *
    * @throws SalvageException if they are of different clusters
    */
-  public static Salvage combine(Path directory, List<Salvage> parts) {
+  public static SalvageContents combine(Path directory, List<SalvageContents> parts) {
     Map<String, Path> clusters = new TreeMap<>();
     List<SavedRange> ranges = new ArrayList<>();
-    for (Salvage part : parts) {
+    for (SalvageContents part : parts) {
       clusters.put(part.clusterId, part.directory);
       Path folder =
           part.directory.startsWith(directory)
@@ -105,12 +105,12 @@ public record Salvage(
                       .map(entry -> "%s (cluster %s)".formatted(entry.getValue(), entry.getKey()))
                       .collect(Collectors.joining(" or "))));
     }
-    return new Salvage(directory, parts.get(0).clusterId, parts.get(0).created, ranges);
+    return new SalvageContents(directory, parts.get(0).clusterId, parts.get(0).created, ranges);
   }
 
   /** The same directory with only these ranges. */
-  public Salvage with(List<SavedRange> chosen) {
-    return new Salvage(directory, clusterId, created, chosen);
+  public SalvageContents with(List<SavedRange> chosen) {
+    return new SalvageContents(directory, clusterId, created, chosen);
   }
 
   /** Reads the files of a range and compares them with the manifest; gives a sentence per fault. */
@@ -125,7 +125,7 @@ public record Salvage(
   /** The salvage directories that runs of the console made inside a directory. */
   public static List<Path> runFolders(Path directory) {
     try (Stream<Path> files = Files.list(directory)) {
-      return files.filter(Salvage::isRunFolder).sorted().toList();
+      return files.filter(SalvageContents::isRunFolder).sorted().toList();
     } catch (IOException e) {
       // Reading its manifest says what is wrong with the directory.
       return List.of();

@@ -28,7 +28,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * Collects what keeps one folder from being a plain log (docs/reference/disks.md#plain-logs). Each
  * check may be abandoned and repeated, as {@link dev.kafkarecovery.host.Host#batch} demands.
  */
-final class PlainLog {
+final class LogFlawCollector {
   /** Of the files that are named after an offset. Remedies leave those that are set aside. */
   private static final Pattern KNOWN_FILE =
       Pattern.compile(
@@ -46,7 +46,7 @@ final class PlainLog {
   private volatile Optional<LogFlaw> missingStart = Optional.empty();
   private volatile boolean shutDown;
 
-  PlainLog(TopicPartition id, DiskFile folder, DirectoryCheckpoints checkpoints) {
+  LogFlawCollector(TopicPartition id, DiskFile folder, DirectoryCheckpoints checkpoints) {
     this.id = id;
     this.folder = folder;
     this.checkpoints = checkpoints;

@@ -25,8 +25,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Where the brokers' logs are: {@code --broker-log} and {@code --broker-log-command}. */
-public record LogSources(PerBroker files, PerBroker commands) {
-  public static final LogSources NONE = new LogSources(PerBroker.NONE, PerBroker.NONE);
+public record ServerLogSources(PerBroker files, PerBroker commands) {
+  public static final ServerLogSources NONE = new ServerLogSources(PerBroker.NONE, PerBroker.NONE);
 
   /** Stands for the ID of a node whose log does not name it. */
   public static final int UNNAMED = -1;

@@ -11,21 +11,22 @@ import java.util.stream.Stream;
  * @param repair empty if no repair helps
  * @param after the stages that have to be repaired first
  */
-public record NextStep(FindingAction action, Optional<RepairRequest> repair, List<Stage> after) {
-  public static NextStep manual(FindingAction action) {
-    return new NextStep(action, Optional.empty(), List.of());
+public record FindingStep(FindingAction action, Optional<RepairRequest> repair, List<Stage> after) {
+  public static FindingStep manual(FindingAction action) {
+    return new FindingStep(action, Optional.empty(), List.of());
   }
 
-  public static NextStep repair(FindingAction action, RepairRequest request) {
-    return new NextStep(action, Optional.of(request), List.of());
+  public static FindingStep repair(FindingAction action, RepairRequest request) {
+    return new FindingStep(action, Optional.of(request), List.of());
   }
 
   /** The same step, which has to wait for that stage if the condition holds. */
-  public NextStep after(Stage stage, boolean condition) {
+  public FindingStep after(Stage stage, boolean condition) {
     if (!condition) {
       return this;
     }
-    return new NextStep(action, repair, Stream.concat(after.stream(), Stream.of(stage)).toList());
+    return new FindingStep(
+        action, repair, Stream.concat(after.stream(), Stream.of(stage)).toList());
   }
 
   /** Whether nothing can be done about it before an earlier step, or before time has passed. */

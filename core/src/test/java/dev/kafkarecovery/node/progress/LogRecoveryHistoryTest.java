@@ -20,12 +20,12 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-final class RecoveryHistoryTest {
+final class LogRecoveryHistoryTest {
   private static final Broker FENCED = Reports.broker(1, Broker.State.FENCED);
   private static final Broker LIVE = Reports.broker(1, Broker.State.LIVE);
   private static final Instant NEXT_PROCESS = STARTED.plusSeconds(80);
 
-  private final RecoveryHistory history = new RecoveryHistory();
+  private final LogRecoveryHistory history = new LogRecoveryHistory();
 
   private BrokerRecovery see(double second, RecoveryGauges gauges) {
     return history.add(FENCED, Observed.known(gauges), second);
@@ -36,7 +36,7 @@ final class RecoveryHistoryTest {
   }
 
   private static BrokerRecovery first(Broker broker, RecoveryGauges gauges) {
-    return new RecoveryHistory().add(broker, Observed.known(gauges), 0);
+    return new LogRecoveryHistory().add(broker, Observed.known(gauges), 0);
   }
 
   private static void assertTimeLeft(BrokerRecovery recovery, int seconds) {

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * Spells the verbs as the commands of the released programs, whose JSON a script may compare as
  * text.
  */
-final class ReleasedNames {
+final class LegacyCommandNames {
   /** An argument as {@code ShellWord} quotes it. */
   private static final String WORD = "(?:'[^']*'|\"[^\"]*\"|\\\\.|[^\\s'\"\\\\])++";
 
@@ -49,7 +49,7 @@ final class ReleasedNames {
 
   private static final String PROGRAM = Verb.PROGRAM + " ";
 
-  private ReleasedNames() {}
+  private LegacyCommandNames() {}
 
   /** Leaves the arguments as they are, whatever names they hold. */
   static String ofCommand(String command) {

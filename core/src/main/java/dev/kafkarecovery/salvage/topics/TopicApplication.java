@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  *
  * @param name the connector's, or the alias of the mirror's other cluster
  */
-public record TopicUser(boolean mirror, String name, String topic) {
+public record TopicApplication(boolean mirror, String name, String topic) {
   private static final Pattern ACTIVE_TOPIC =
       Pattern.compile("(?s)status-topic-([^:]+):connector-(.+)");
   private static final Pattern ALIAS = Pattern.compile("mm2-offset-syncs.(.+).internal");
@@ -24,8 +24,8 @@ public record TopicUser(boolean mirror, String name, String topic) {
   }
 
   /** Those that the records of Connect's status topic, or of a mirror's offset syncs, name. */
-  public static Set<TopicUser> listedIn(Recognition list, List<TopicRecord> records) {
-    Set<TopicUser> users = new LinkedHashSet<>();
+  public static Set<TopicApplication> listedIn(Recognition list, List<TopicRecord> records) {
+    Set<TopicApplication> users = new LinkedHashSet<>();
     Matcher alias = ALIAS.matcher(list.topic());
     String mirror = alias.matches() ? alias.group(1) : list.topic();
     for (TopicRecord record : records) {
@@ -33,10 +33,10 @@ public record TopicUser(boolean mirror, String name, String topic) {
       if (list.kind() == TopicKind.MIRROR_OFFSET_SYNCS) {
         record
             .keyStrings(1, Integer.BYTES)
-            .forEach(topic -> users.add(new TopicUser(/* mirror= */ true, mirror, topic)));
+            .forEach(topic -> users.add(new TopicApplication(/* mirror= */ true, mirror, topic)));
       } else if (list.kind() == TopicKind.CONNECT_STATUS && active.matches()) {
-        TopicUser user =
-            new TopicUser(
+        TopicApplication user =
+            new TopicApplication(
                 /* mirror= */ false, TopicRecord.decode(active.group(2)), active.group(1));
         if (record.value().isEmpty()) {
           users.remove(user);

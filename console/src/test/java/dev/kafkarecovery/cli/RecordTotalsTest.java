@@ -47,7 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the report says first, of the incident and of each topic. */
-final class NetResultTest {
+final class RecordTotalsTest {
   @TempDir private Path folder;
   private RestoreRig incident;
   private OperationRig rig;
@@ -189,7 +189,7 @@ final class NetResultTest {
 
     assertThat(
             Stream.of(incident.report(), repair("check").out(), String.join("\n", console.brief()))
-                .map(NetResultTest::sums))
+                .map(RecordTotalsTest::sums))
         .containsOnly("6 records were truncated: 2 put back, 1 left out, 3 lost");
     assertThat(console.inWindow(80, 24)).contains("2 put back, 1 left out, 3 lost");
     assertThat(console.brief()).hasSizeLessThan(8);

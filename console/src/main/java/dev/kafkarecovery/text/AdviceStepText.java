@@ -5,8 +5,8 @@ import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.FindingAction;
+import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.replicas.MoveRequest;
@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /** A step of the advisor in words, the same in the console and in every command. */
-public record NextText(Advice advice, Step step) {
+public record AdviceStepText(Advice advice, Step step) {
   static final String CONTROLLERS = "a majority of the controllers, or ZooKeeper";
 
   /**
@@ -39,7 +39,8 @@ public record NextText(Advice advice, Step step) {
   public static List<String> lines(Advice advice, String connection, boolean hasPlan) {
     List<String> lines = new ArrayList<>();
     for (Step step : advice.upcoming()) {
-      lines.add((lines.isEmpty() ? "Next: " : "Then: ") + new NextText(advice, step).sentence());
+      lines.add(
+          (lines.isEmpty() ? "Next: " : "Then: ") + new AdviceStepText(advice, step).sentence());
       if (hasPlan && step.action() == Action.ELECT) {
         continue;
       }
@@ -58,7 +59,7 @@ public record NextText(Advice advice, Step step) {
       Findings found = advice.findings().orElseThrow();
       for (Finding<?> finding : found.all()) {
         if (finding.step().repair().isPresent()) {
-          StepText optional = new StepText(finding.step(), found);
+          FindingStepText optional = new FindingStepText(finding.step(), found);
           lines.add(
               "Your decision: %s: %s.".formatted(optional.label(), FindingText.problem(finding)));
           lines.add("  " + optional.line(connection));
@@ -77,7 +78,7 @@ public record NextText(Advice advice, Step step) {
   public static List<Notice> notices(Advice advice, List<Step> earlier) {
     List<Notice> notices = new ArrayList<>();
     for (Step step : earlier) {
-      NextText text = new NextText(advice, step);
+      AdviceStepText text = new AdviceStepText(advice, step);
       List<String> sentences = new ArrayList<>(List.of("Before this change, " + text.sentence()));
       if (step.action() == Action.HOLD_POD) {
         sentences.addAll(new StepCommands(advice, step, "").lines());
@@ -225,8 +226,8 @@ public record NextText(Advice advice, Step step) {
     };
   }
 
-  private String repair(NextStep next) {
-    String label = new StepText(next, advice.findings().orElseThrow()).label();
+  private String repair(FindingStep next) {
+    String label = new FindingStepText(next, advice.findings().orElseThrow()).label();
     boolean mayReturn =
         next.repair().orElse(null) instanceof MoveRequest move
             && !advice.lost().containsAll(move.lost());

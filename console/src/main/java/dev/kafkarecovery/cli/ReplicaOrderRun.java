@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Puts back orders of replicas that a killed run left changed, by its journal. */
-final class RestoreOrder {
+final class ReplicaOrderRun {
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
   private final Environment environment;
@@ -32,7 +32,7 @@ final class RestoreOrder {
   private final JsonReport report;
   private final OperationRunner runner;
 
-  RestoreOrder(Environment environment, RunOptions options, Output output, JsonReport report) {
+  ReplicaOrderRun(Environment environment, RunOptions options, Output output, JsonReport report) {
     this.environment = environment;
     this.options = options;
     this.output = output;

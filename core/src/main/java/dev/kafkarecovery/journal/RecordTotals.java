@@ -41,7 +41,7 @@ import java.util.TreeSet;
  * @param needsRemoteCopy whether segments in remote storage are to be copied before Kafka deletes
  *     them
  */
-public record NetResult(
+public record RecordTotals(
     Map<RecordStatus, Long> salvaged,
     long unsalvaged,
     long onDisks,
@@ -64,15 +64,15 @@ public record NetResult(
   private static final Set<RecordStatus> NOT_LOST =
       Set.of(RecordStatus.NOT_TRUNCATED, RecordStatus.DUPLICATE);
 
-  public static NetResult of(Collection<IncidentReport.Topic> topics) {
+  public static RecordTotals of(Collection<IncidentReport.Topic> topics) {
     return of(topics, /* unwatched= */ false, /* internalLoss= */ false);
   }
 
-  static NetResult of(
+  static RecordTotals of(
       Collection<IncidentReport.Topic> topics, boolean unwatched, boolean internalLoss) {
     Sums sums = new Sums();
     topics.forEach(sums::add);
-    return new NetResult(
+    return new RecordTotals(
         sums.salvaged,
         sums.unsalvaged - sums.onDisks,
         sums.onDisks,

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.advice.RecordsAtRisk;
-import dev.kafkarecovery.journal.NetResult;
+import dev.kafkarecovery.journal.RecordTotals;
 import dev.kafkarecovery.salvage.RecordStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The net result in words, the same on the last screen, in the report and in the tools. */
-public record NetText(NetResult net) {
+public record RecordTotalsText(RecordTotals net) {
   /**
    * One term of the sum.
    *
@@ -77,7 +77,7 @@ public record NetText(NetResult net) {
   }
 
   /** The sum on one line, with Kafka's own topics and the partitions that are still offline. */
-  public String brief(NetResult internal, RecordsAtRisk offline) {
+  public String brief(RecordTotals internal, RecordsAtRisk offline) {
     List<String> terms = new ArrayList<>();
     long atRisk = net.atRisk() + offline.unsaved();
     if (atRisk > 0) {

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.applications.ApplicationCheck;
@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** A next step as a label and as a command. */
-public final class StepText {
+public final class FindingStepText {
   /**
    * A next step in words.
    *
@@ -29,21 +29,21 @@ public final class StepText {
     }
   }
 
-  private final NextStep step;
+  private final FindingStep step;
   private final StepWords words;
 
-  public StepText(NextStep step, Findings all) {
+  public FindingStepText(FindingStep step, Findings all) {
     this.step = step;
     words = words(step, all);
   }
 
   /** The lead of a step that needs nothing from the operator first. */
-  private static String next(NextStep step) {
+  private static String next(FindingStep step) {
     return step.after().isEmpty() ? "Run" : "After " + earlier(step);
   }
 
   /** What a step that has to wait is waiting for. */
-  public static String earlier(NextStep step) {
+  public static String earlier(FindingStep step) {
     return switch (step.after().get(0)) {
       case ELECTIONS -> "the elections";
       case COORDINATORS -> "all groups are checked";
@@ -55,7 +55,7 @@ public final class StepText {
   }
 
   /** A label, or its short verb with what the step waits for. */
-  private static String label(NextStep step, String now, String verb) {
+  private static String label(FindingStep step, String now, String verb) {
     return step.after().isEmpty() ? now : verb + ", after " + earlier(step);
   }
 
@@ -96,7 +96,7 @@ public final class StepText {
 
   private Optional<String> command(Optional<RepairRequest> repair, String connection) {
     return repair
-        .map(StepText::command)
+        .map(FindingStepText::command)
         .or(words::command)
         .map(command -> command + " " + connection);
   }
@@ -110,7 +110,7 @@ public final class StepText {
     return Verb.repair(words.toString());
   }
 
-  private static StepWords words(NextStep step, Findings all) {
+  private static StepWords words(FindingStep step, Findings all) {
     return switch (step.action()) {
       // The controller and its quorum.
       case RESTORE_CONTROLLER ->
@@ -329,7 +329,7 @@ public final class StepText {
         Optional.of(Verb.CHECK.command("--log-dirs \"${DISKS:?}\"")));
   }
 
-  private static String settingsLabel(NextStep step) {
+  private static String settingsLabel(FindingStep step) {
     if (step.after().isEmpty()) {
       return "restore settings";
     }

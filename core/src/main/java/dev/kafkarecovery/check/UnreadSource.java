@@ -8,9 +8,9 @@ import java.util.Optional;
  *
  * @param what a sentence; for a gap, its kind and subject; for a journal, the place in it
  */
-public record Unread(Source source, String what) {
-  public static final FindingKind<Unread> UNKNOWN =
-      new FindingKind<>("UNKNOWN", Severity.UNKNOWN, Stage.UNREAD, Unread::what);
+public record UnreadSource(Source source, String what) {
+  public static final FindingKind<UnreadSource> UNKNOWN =
+      new FindingKind<>("UNKNOWN", Severity.UNKNOWN, Stage.UNREAD, UnreadSource::what);
 
   /** Where it is missing. */
   public enum Source {
@@ -20,8 +20,8 @@ public record Unread(Source source, String what) {
     JOURNAL
   }
 
-  public static Unread of(MissingEvidence gap) {
-    return new Unread(Source.GAP, (gap.kind() + " " + gap.subject()).strip());
+  public static UnreadSource of(MissingEvidence gap) {
+    return new UnreadSource(Source.GAP, (gap.kind() + " " + gap.subject()).strip());
   }
 
   /** The gap that {@link #of} gave this subject, as a journal has it. */

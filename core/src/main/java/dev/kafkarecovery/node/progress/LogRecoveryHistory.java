@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * than the metadata, which shows a killed broker as live for some seconds. All times are seconds of
  * a clock that never goes back.
  */
-final class RecoveryHistory {
+final class LogRecoveryHistory {
   /** A busy broker may miss answers for so long. Until then its last report counts. */
   private static final double BUSY_LIMIT = 60;
 

@@ -7,7 +7,7 @@ import dev.kafkarecovery.check.replicas.MinIsrRepair;
 import dev.kafkarecovery.check.replicas.MoveRepair;
 import dev.kafkarecovery.check.replicas.RecreateRepair;
 import dev.kafkarecovery.check.replicas.SettingsRepair;
-import dev.kafkarecovery.check.transactions.AbandonRepair;
+import dev.kafkarecovery.check.transactions.AbandonedIdsRepair;
 import dev.kafkarecovery.check.transactions.ProducerEpochRepair;
 import dev.kafkarecovery.check.transactions.TransactionsRepair;
 import dev.kafkarecovery.check.unfinished.DismissRepair;
@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** What the operator reads before confirming each kind of repair. */
-final class RepairReviews {
-  private RepairReviews() {}
+final class RepairReviewText {
+  private RepairReviewText() {}
 
   static RepairReview of(Repair repair) {
     if (repair instanceof CoordinatorRepair coordinator) {
@@ -35,7 +35,7 @@ final class RepairReviews {
       return review(transactions);
     } else if (repair instanceof ProducerEpochRepair producerEpoch) {
       return review(producerEpoch);
-    } else if (repair instanceof AbandonRepair abandon) {
+    } else if (repair instanceof AbandonedIdsRepair abandon) {
       return review(abandon);
     } else if (repair instanceof DismissRepair dismiss) {
       return review(dismiss);
@@ -146,7 +146,7 @@ final class RepairReviews {
             "Each ID is fenced once for every epoch that its coordinator is behind. Committed records stay."));
   }
 
-  private static RepairReview review(AbandonRepair abandon) {
+  private static RepairReview review(AbandonedIdsRepair abandon) {
     return new RepairReview(
         abandon,
         "Abandon " + Words.count(abandon.planned(), "transactional ID"),

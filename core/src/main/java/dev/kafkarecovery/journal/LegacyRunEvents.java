@@ -20,7 +20,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /** Derives the events of a run of release 0.1.0 or 0.2.0 from its requests and results. */
-final class EarlyRun {
+final class LegacyRunEvents {
   private record Tail(long from, long to) {}
 
   private final boolean emptyReplicas;
@@ -28,7 +28,7 @@ final class EarlyRun {
   private final Map<TopicPartition, List<Tail>> tails = new HashMap<>();
   private Optional<String> directory = Optional.empty();
 
-  EarlyRun(boolean emptyReplicas) {
+  LegacyRunEvents(boolean emptyReplicas) {
     this.emptyReplicas = emptyReplicas;
   }
 

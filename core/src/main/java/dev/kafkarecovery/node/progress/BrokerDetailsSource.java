@@ -5,8 +5,8 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import java.util.Set;
 
 /** Knows more of brokers than their gauges tell. */
-public interface Inspector extends AutoCloseable {
-  Inspector NONE = (broker, byGauges) -> byGauges;
+public interface BrokerDetailsSource extends AutoCloseable {
+  BrokerDetailsSource NONE = (broker, byGauges) -> byGauges;
 
   /** What is known of a broker in all. Does not block. */
   BrokerRecovery refine(Broker broker, BrokerRecovery byGauges);
