@@ -121,7 +121,7 @@ final class CauseFile {
     Pattern pattern =
         switch (Objects.toString(sign.group(2), "")) {
           case "" -> Cause.NO_PATH;
-          case "matching" -> Pattern.compile(Cause.NO_PATH.pattern() + sign.group(3));
+          case "matching" -> Pattern.compile(Cause.NO_PATH.pattern() + "(?:" + sign.group(3) + ")");
           case "path" -> Pattern.compile(sign.group(3));
           default -> throw field.invalid();
         };

@@ -50,4 +50,13 @@ final class CauseFileTest {
         .isThrownBy(() -> CauseFile.parse("", List.of(FullVolume.CAUSE)))
         .withMessageContaining("full-volume");
   }
+
+  @Test
+  void sign_without_a_path_has_none_whichever_alternative_matches() {
+    Cause cause =
+        CauseFile.parse("cause: a\nclause: b\nsign: \"x\" matching \"one|two\"", List.of()).get(0);
+    assertThat(cause.in("x two", "x two"::contains, shown -> shown))
+        .map(LoggedFault::path)
+        .contains("");
+  }
 }
