@@ -258,10 +258,10 @@ public record DataLoss(
   private static List<Range> inCommon(ReplicaLog log, ReplicaLog leader, List<ReplicaLog> before) {
     List<Range> ranges = new ArrayList<>();
     for (int i = -1; i < before.size(); i++) {
-      ReplicaLog holder = i < 0 ? leader : before.get(i);
-      long end = Math.min(holder.endOffset(), Truncation.divergence(holder, log).orElse(0));
-      if (holder.startOffset() < end) {
-        ranges.add(new Range(holder.startOffset(), end));
+      ReplicaLog other = i < 0 ? leader : before.get(i);
+      long end = Math.min(other.endOffset(), Truncation.divergence(other, log).orElse(0));
+      if (other.startOffset() < end) {
+        ranges.add(new Range(other.startOffset(), end));
       }
     }
     ranges.sort(Comparator.comparingLong(Range::from));

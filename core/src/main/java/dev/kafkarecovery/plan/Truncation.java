@@ -22,12 +22,12 @@ public final class Truncation {
    * Up to which offset both logs hold the same records, not regarding what was deleted at their
    * starts. Empty if their epochs are not known well enough.
    */
-  public static OptionalLong divergence(ReplicaLog log, ReplicaLog other) {
-    if (log.epochs().isEmpty() || other.epochs().isEmpty()) {
-      return OptionalLong.of(Math.min(log.endOffset(), other.endOffset()));
+  public static OptionalLong divergence(ReplicaLog left, ReplicaLog right) {
+    if (left.epochs().isEmpty() || right.epochs().isEmpty()) {
+      return OptionalLong.of(Math.min(left.endOffset(), right.endOffset()));
     }
-    for (EpochEnd mine : log.epochs()) {
-      for (EpochEnd theirs : other.epochs()) {
+    for (EpochEnd mine : left.epochs()) {
+      for (EpochEnd theirs : right.epochs()) {
         if (mine.epoch() == theirs.epoch()) {
           return OptionalLong.of(Math.min(mine.endOffset(), theirs.endOffset()));
         }
