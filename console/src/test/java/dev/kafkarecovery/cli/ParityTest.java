@@ -9,9 +9,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import dev.kafkarecovery.advice.ClusterCheck;
+import dev.kafkarecovery.check.Repair;
 import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.operation.DebugContainerOperation;
 import dev.kafkarecovery.operation.Operation;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
@@ -206,9 +207,10 @@ final class ParityTest {
   void every_operation_has_a_case() {
     assertThat(
             new ClassFileImporter()
-                    .importPackages(
-                        Operation.class.getPackageName(), ClusterCheck.class.getPackageName())
+                    .importPackages(Operation.class.getPackageName(), Repair.class.getPackageName())
                     .stream()
+                    // It changes pods, which the fake cluster lacks. KubernetesIT runs it.
+                    .filter(type -> !type.isEquivalentTo(DebugContainerOperation.class))
                     .filter(
                         type ->
                             type.isAssignableTo(Operation.class)
