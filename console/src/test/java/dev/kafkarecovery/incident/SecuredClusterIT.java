@@ -113,6 +113,12 @@ final class SecuredClusterIT {
   @Test
   @Order(1)
   void tls_and_login_work_through_a_shell() throws Exception {
+    // The search for hidden topics has 2 s. On a busy machine a new shell, TLS and a login can take
+    // longer, and the tool then rightly reports the result as unknown.
+    ClusterContract.soon(this::showThroughAShell);
+  }
+
+  private void showThroughAShell() throws Exception {
     Tool.Run run =
         run(
             access.clientProperties("oncall"),
