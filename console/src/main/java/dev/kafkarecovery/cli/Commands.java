@@ -21,10 +21,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -46,7 +44,6 @@ final class Commands {
   private static final String LOG_LEVEL = "kafka.recovery.log.level";
   private static final String LOG_PROVIDER = "slf4j.provider";
   private static final String VERBOSE = "--verbose";
-  private static final Set<String> HELP = Set.of("-h", "--help", "-V", "--version");
 
   static {
     // No option has these types, and loading their converters slows every start.
@@ -185,7 +182,7 @@ final class Commands {
     try {
       Object command = line.getCommand();
       Optional<ConfigFile> config =
-          Collections.disjoint(List.of(arguments), HELP)
+          Stream.of(arguments).noneMatch(VerbLine::asksForHelpOrVersion)
               ? Optional.of(
                   command instanceof ClustersCommand || command instanceof PrepareCommand
                       ? ConfigFile.withoutCluster(environment.variables())

@@ -109,8 +109,8 @@ public final class ConsoleCommand extends VerbCommand {
     Contexts contexts =
         Contexts.of(environment, journal, refusal)
             .savingTo(
-                id ->
-                    salvage(id)
+                log ->
+                    salvage(log.clusterId())
                         .map(
                             directory ->
                                 new SalvageTarget(

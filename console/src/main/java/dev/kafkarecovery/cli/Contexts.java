@@ -19,12 +19,12 @@ import org.jspecify.annotations.Nullable;
  * Builds the context of every command and of the console, and decides whether it is read-only.
  *
  * @param readOnly why nothing may be changed in the cluster with this ID; empty if it may
- * @param salvage where the records of the cluster with this ID are saved
+ * @param salvage where the records of the cluster with these journals are saved
  */
 record Contexts(
     JournalStore journals,
     Function<String, Optional<String>> readOnly,
-    Function<String, Optional<SalvageTarget>> salvage,
+    Function<IncidentLog, Optional<SalvageTarget>> salvage,
     ExecutionSettings settings) {
   private static final Duration CONNECT = Duration.ofSeconds(30);
 
@@ -42,7 +42,7 @@ record Contexts(
                     config
                         .readOnly(id)
                         .map(key -> "This cluster is read-only (%s).".formatted(key))),
-        id -> Optional.empty(),
+        log -> Optional.empty(),
         ExecutionSettings.DEFAULT);
   }
 
@@ -51,7 +51,7 @@ record Contexts(
     return new Contexts(journals, id -> Optional.empty(), salvage, settings);
   }
 
-  Contexts savingTo(Function<String, Optional<SalvageTarget>> target) {
+  Contexts savingTo(Function<IncidentLog, Optional<SalvageTarget>> target) {
     return new Contexts(journals, readOnly, target, settings);
   }
 
@@ -60,11 +60,12 @@ record Contexts(
   }
 
   RecoveryContext open(Cluster cluster, String clusterId) {
+    IncidentLog log = new IncidentLog(journals, clusterId);
     return new RecoveryContext(
         cluster,
-        new IncidentLog(journals, clusterId),
+        log,
         readOnly.apply(clusterId),
-        salvage.apply(clusterId),
+        salvage.apply(log),
         settings,
         ElectionSources.NONE);
   }

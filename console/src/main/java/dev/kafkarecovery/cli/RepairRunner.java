@@ -251,7 +251,7 @@ final class RepairRunner {
         change
             .contexts(environment, journal)
             .savingTo(
-                id ->
+                log ->
                     salvage.map(
                         directory ->
                             new SalvageTarget(

@@ -68,7 +68,7 @@ final class RunOptions extends ChangeOptions {
   RecoveryContext context(Environment environment, Cluster cluster, ClusterSnapshot seen) {
     RecoveryContext context =
         contexts(environment, journal)
-            .savingTo(id -> salvage(environment, id))
+            .savingTo(log -> salvage(environment, log))
             .withRetries(attempts)
             .open(cluster, seen.clusterId());
     context.log().observe(seen);
@@ -76,7 +76,7 @@ final class RunOptions extends ChangeOptions {
   }
 
   /** The verbs save by default, as the console does. The released programs only when told to. */
-  private Optional<SalvageTarget> salvage(Environment environment, String clusterId) {
+  private Optional<SalvageTarget> salvage(Environment environment, IncidentLog log) {
     boolean saves =
         salvageDir == null ? !environment.released() : !salvageDir.toString().equals("none");
     if (!saves) {
@@ -84,15 +84,11 @@ final class RunOptions extends ChangeOptions {
     }
     Optional<Path> directory = Optional.ofNullable(salvageDir);
     if (directory.isEmpty()) {
-      directory =
-          new IncidentLog(Journals.store(journal, environment), clusterId)
-              .history()
-              .salvage()
-              .sharedDirectory();
+      directory = log.history().salvage().sharedDirectory();
     }
     return Optional.of(
         new SalvageTarget(
-            directory.orElse(Journals.salvageFolder(environment, clusterId)),
+            directory.orElse(Journals.salvageFolder(environment, log.clusterId())),
             /* folderPerRun= */ directory.isEmpty(),
             legacy.withoutSalvage));
   }

@@ -65,6 +65,10 @@ record VerbLine(String words, List<String> arguments, boolean help, boolean vers
     return new VerbLine(words, arguments, help || words.equals(OPTIONS), version);
   }
 
+  static boolean asksForHelpOrVersion(String argument) {
+    return HELP.contains(argument) || VERSION.contains(argument);
+  }
+
   /** Empty for a first word alone. */
   Optional<Verb> verb() {
     return words.isEmpty() ? Optional.of(Verb.CONSOLE) : Verb.named(words);
