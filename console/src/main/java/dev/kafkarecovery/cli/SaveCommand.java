@@ -132,7 +132,7 @@ final class SaveCommand extends VerbCommand {
       if (brokers.isEmpty() && segments == null) {
         throw new UsageException(
             connection.kubernetes().isPresent()
-                ? "no disk of a stopped broker could be read. Hold its pod, and add a reader: "
+                ? "no disk of a stopped broker could be read. A check says whether to hold its pod. Add a reader: "
                     + Verb.READERS.command(connection.asTyped(journal))
                 : "no disk of a stopped broker was found behind --broker-shell");
       }

@@ -11,6 +11,7 @@ import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.OfflineCase;
 import java.util.ArrayList;
@@ -80,7 +81,7 @@ public record AdviceStepText(Advice advice, Step step) {
     for (Step step : earlier) {
       AdviceStepText text = new AdviceStepText(advice, step);
       List<String> sentences = new ArrayList<>(List.of("Before this change, " + text.sentence()));
-      if (step.action() == Action.HOLD_POD) {
+      if (step.action() == Action.HOLD_POD || step.action() == Action.RESTORE_HOLD) {
         sentences.addAll(new StepCommands(advice, step, "").lines());
       }
       String gain =
@@ -109,6 +110,16 @@ public record AdviceStepText(Advice advice, Step step) {
   /** What to know before taking the step, in sentences; may be empty. */
   public String caveat() {
     List<String> sentences = new ArrayList<>();
+    String quorum = step.action().stops() ? VoterText.beforeStop(advice, step.nodes()) : "";
+    if (!quorum.isEmpty()) {
+      sentences.add(quorum);
+    }
+    if (step.action() == Action.HOLD_POD) {
+      sentences.add(PodText.IF_REFUSED);
+    }
+    if (step.action() == Action.RESTORE_HOLD) {
+      sentences.add("A new pod starts by itself, so take the next steps at once.");
+    }
     if (advice.overtakesRewind(step)) {
       sentences.add(
           "First stop the groups that need a rewind, or they skip records once producers resume.");
@@ -131,10 +142,22 @@ public record AdviceStepText(Advice advice, Step step) {
   }
 
   public String what() {
+    boolean endsQuorum = step.action().stops() && advice.quorumNeeds(step.nodes());
+    return (endsQuorum ? "at the cost of the quorum, " : "") + action();
+  }
+
+  private String action() {
     String brokers = Words.brokers(step.nodes());
     String partitions = Words.count(step.partitionCount(), "partition");
     return switch (step.action()) {
       case HOLD_POD -> "hold " + pods() + " now";
+      case RESTORE_HOLD ->
+          (PodText.restoreHolds(podList()).isEmpty()
+                  ? "do not rely on the hold of "
+                  : "restore the hold of ")
+              + pods();
+      case AWAIT_VOTER ->
+          "let %s start, or read %s %s".formatted(pods(), its(), one("disk", "disks"));
       case STOP_STARTING -> "stop %s now, and %s automatic restarts".formatted(brokers, its());
       case STOP_EMPTY_LEADER -> "stop " + brokers + " before you start another";
       case ADD_READER -> "add a reader to " + pods();
@@ -173,7 +196,7 @@ public record AdviceStepText(Advice advice, Step step) {
               : "check the connection, or add the disks of the stopped brokers";
       case FINDING -> repair(step.finding().orElseThrow().step());
       case RESTORE_ORDER -> "restore the replica order";
-      case RESUME_OPERATOR -> "resume the operator";
+      case RESUME_OPERATOR -> "resume " + PodText.pausedOwners(advice.paused());
     };
   }
 
@@ -181,6 +204,9 @@ public record AdviceStepText(Advice advice, Step step) {
   public String why() {
     return switch (step.action()) {
       case HOLD_POD -> "Kubernetes starts a pod as soon as it can, and that start may lose records";
+      case RESTORE_HOLD -> PodText.whyNotInForce(podList());
+      case AWAIT_VOTER ->
+          "a hold would end the controller quorum, and a start after this election truncates records that were not saved";
       case STOP_STARTING -> "this start would lose records";
       case STOP_EMPTY_LEADER ->
           "it lost the records of %s, and the other replicas would truncate to its log"
@@ -310,8 +336,11 @@ public record AdviceStepText(Advice advice, Step step) {
   }
 
   private String pods() {
-    return PodText.named(
-        step.nodes().stream().map(node -> advice.start(node).pod().orElseThrow()).toList());
+    return PodText.named(podList());
+  }
+
+  private List<NodePod> podList() {
+    return step.nodes().stream().map(node -> advice.start(node).pod().orElseThrow()).toList();
   }
 
   private String its() {

@@ -84,7 +84,7 @@ public final class DecisionText {
   }
 
   static String stopFirst(int broker) {
-    return "Broker %d was the last leader and restarted without its records. Stop it before you start another replica: Kafka may elect it then, and the others would truncate to its log."
+    return "Broker %d was the last leader and restarted without its records. Take the step that stops it before you start another replica: Kafka may elect it then, and the others would truncate to its log."
         .formatted(broker);
   }
 
@@ -208,7 +208,8 @@ public final class DecisionText {
               .formatted(LossText.loss(decision.loss())));
       sentences.add(
           decision.loss().removed() > 0
-              ? "Stop broker %d to keep them, and elect another replica.".formatted(leader)
+              ? "To keep them, and if the controller quorum can spare broker %d, stop it and elect another replica."
+                  .formatted(leader)
               : "Read the disks of any stopped replicas first.");
     }
   }

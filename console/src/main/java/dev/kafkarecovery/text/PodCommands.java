@@ -1,9 +1,9 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.PodOwner;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -24,24 +24,18 @@ record PodCommands(NodePod pod) {
     return words.stream().map(Words::option).collect(Collectors.joining(" "));
   }
 
-  private Optional<List<String>> pausing() {
-    return pod.operator()
-        .map(
-            operator ->
-                List.of(
-                    "annotate", "--overwrite", operator.resource(), operator.pause() + "=true"));
+  private List<List<String>> pausing() {
+    return pod.owners().stream().map(PodOwner::pause).filter(pause -> !pause.isEmpty()).toList();
   }
 
   private List<String> setting(String image) {
     return List.of("set", "image", "pod/" + pod.name(), pod.container() + "=" + image);
   }
 
-  /**
-   * Pauses the operator, stops Kafka and keeps it down. The pod is held even if the first fails.
-   */
+  /** Pauses its owners, stops Kafka and keeps it down. The pod is held even if the first fails. */
   List<String> hold() {
     List<String> lines = new ArrayList<>();
-    pausing().ifPresent(pause -> lines.add(kubectl(pause)));
+    pausing().forEach(pause -> lines.add(kubectl(pause)));
     lines.add(kubectl(setting(pod.image() + NodePod.HELD)));
     return lines;
   }
@@ -50,10 +44,13 @@ record PodCommands(NodePod pod) {
     return kubectl(setting(pod.image()));
   }
 
-  /** Empty without an operator. */
-  Optional<String> resume() {
-    return pod.operator()
-        .map(operator -> kubectl(List.of("annotate", operator.resource(), operator.pause() + "-")));
+  /** Empty if no owner is seen to be paused. */
+  List<String> resume() {
+    return pod.owners().stream()
+        .map(PodOwner::resume)
+        .filter(resume -> !resume.isEmpty())
+        .map(this::kubectl)
+        .toList();
   }
 
   /** The words before a command that reads its files. */
@@ -124,12 +121,30 @@ record PodCommands(NodePod pod) {
         "n=0; until there true 2>/dev/null; do n=$((n+1)); [ $n -lt %d ] || refuse 'the added container does not start'; sleep 1; done"
             .formatted(START_SECONDS));
     lines.add("unchanged");
-    pausing().ifPresent(pause -> lines.add(k(pause) + " || refuse 'the operator is not paused'"));
+    pausing()
+        .forEach(pause -> lines.add(k(pause) + " || refuse 'the pod could be replaced meanwhile'"));
     lines.add(k(setting(pod.image() + NodePod.HELD)) + " || refuse 'the pod is not held'");
     lines.add(
         k(List.of("wait", "pod/" + pod.name(), "--timeout=9m", "--for=jsonpath=" + stopped))
             + " || refuse 'Kafka has not stopped'");
+    for (PodOwner owner : pod.owners()) {
+      if (owner.kind() == PodOwner.Kind.STRIMZI) {
+        lines.addAll(awaitPause(owner));
+      }
+    }
     lines.add("unchanged");
     return lines;
+  }
+
+  /** It sleeps in the added container, which keeps that alive, and fails if the pod is replaced. */
+  private static List<String> awaitPause(PodOwner strimzi) {
+    String status =
+        "--output=jsonpath={.status.conditions[?(@.type==\"%s\")].status}"
+            .formatted(PodOwner.PAUSE_CONFIRMED);
+    return List.of(
+        "n=0; until [ \"${OPERATOR_STOPPED:-}\" = yes ] || [ \"$(%s)\" = True ]; do"
+            .formatted(k(List.of("get", strimzi.resource(), status))),
+        "[ $n != 0 ] || echo 'Waiting for Strimzi to confirm its pause. If its operator does not run, interrupt, export OPERATOR_STOPPED=yes and repeat.'",
+        "n=$((n+1)); [ $n -lt 300 ] && there sleep 2 || refuse 'Strimzi has not confirmed its pause'; done");
   }
 }

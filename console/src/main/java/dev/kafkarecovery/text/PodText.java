@@ -6,12 +6,15 @@ import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.PodOwner;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.host.kubernetes.Pods;
 import dev.kafkarecovery.plan.StartAdvice;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 
 /** What Kubernetes knows of a node, and the commands that hold and start it. */
@@ -20,7 +23,9 @@ public final class PodText {
       "A hold makes its image name invalid, so Kafka stays down and the volume stays attached. This tool then shows the commands that undo it.";
 
   static final String HOLD_AND_READ =
-      "hold their pods, which restart by themselves, and add readers (f and R in the console)";
+      "hold their pods as their start verdicts say, and add readers (f and R in the console)";
+  static final String IF_REFUSED =
+      "If Kubernetes refuses the image name, nothing is held: save the records at once.";
 
   private PodText() {}
 
@@ -40,8 +45,8 @@ public final class PodText {
     List<String> clauses = new ArrayList<>();
     clauses.add(
         switch (pod.state()) {
-          case READY -> "is ready";
-          case RUNNING -> "runs, and is not ready";
+          case READY -> "passes its readiness probe";
+          case RUNNING -> "runs, and is not known to serve";
           case RESTARTING ->
               "restarts by itself "
                   + history
@@ -49,7 +54,11 @@ public final class PodText {
                       .filter(left -> left.toSeconds() > 3)
                       .map(left -> "in about " + Words.duration(left))
                       .orElse("at any moment");
-          case HELD -> "is held, and stays down unless it is deleted or evicted";
+          case HELD ->
+              pod.holdInForce()
+                  ? "is held, and stays down unless it is deleted or evicted"
+                  : "is held, but may be replaced by one that starts: "
+                      + whyNotInForce(List.of(pod));
           case WAITING -> "starts by itself as soon as it can";
         });
     if (history.restarts() > 0) {
@@ -65,6 +74,43 @@ public final class PodText {
     return "Its pod %s %s.".formatted(pod.name(), String.join("; ", clauses));
   }
 
+  /** What may end the holds of these pods, as clauses. */
+  static String whyNotInForce(List<NodePod> pods) {
+    Set<String> reasons = new LinkedHashSet<>();
+    for (NodePod pod : pods) {
+      if (pod.hold() == NodePod.Hold.ENDING) {
+        reasons.add(pod.name() + " is being deleted");
+      }
+      pod.mayBeReplacedBy().forEach(owner -> reasons.add(threat(owner)));
+    }
+    return String.join(", and ", reasons);
+  }
+
+  private static String threat(PodOwner owner) {
+    boolean rollout = owner.kind() == PodOwner.Kind.STATEFUL_SET;
+    if (owner.state() == PodOwner.State.UNKNOWN) {
+      return "it is unknown whether %s, since kubectl get %s gave no current answer"
+          .formatted(rollout ? "a rollout is pending" : "the operator is paused", owner.resource());
+    }
+    if (owner.state() == PodOwner.State.PAUSING) {
+      return "the operator has not confirmed its pause, and may still be rolling pods";
+    }
+    return rollout ? "a rollout of its StatefulSet is pending" : "the operator is not paused";
+  }
+
+  /** Empty if no command helps. */
+  static List<AdviceLine> restoreHolds(List<NodePod> pods) {
+    List<AdviceLine> lines = new ArrayList<>();
+    for (NodePod pod : pods) {
+      for (PodOwner owner : pod.owners()) {
+        if (owner.state() == PodOwner.State.ACTIVE) {
+          lines.add(command(new PodCommands(pod).kubectl(owner.pause())));
+        }
+      }
+    }
+    return lines;
+  }
+
   /** What follows a verdict. */
   static List<AdviceLine> afterVerdict(Advice all, StartAdvice advice, NodePod pod) {
     BrokerStart start = all.start(advice.node());
@@ -75,16 +121,28 @@ public final class PodText {
               "The script leaves it held: its image name is invalid, so Kubernetes cannot start it. Look again afterwards: this tool then verifies the disk, and gives the command that starts it."));
       return lines;
     }
+    // A pod that is ready probably serves, and only this tool gets no answer.
+    boolean mayStartUnseen =
+        pod.state() != NodePod.State.HELD && pod.state() != NodePod.State.READY;
     if (all.nodesTo(Action.HOLD_POD).contains(pod.node())) {
       lines.add(
           AdviceLine.warning(
               "Hold broker %d now, before any other step: %s:".formatted(pod.node(), danger(pod))));
       lines.addAll(hold(pod));
       lines.add(AdviceLine.detail(WHAT_A_HOLD_IS));
-    } else if (advice.outcome().kind() == StartVerdict.Kind.UNKNOWN
-        && pod.state() != NodePod.State.HELD) {
+    } else if (all.nodesTo(Action.RESTORE_HOLD).contains(pod.node())) {
+      List<AdviceLine> commands = restoreHolds(List.of(pod));
+      lines.add(
+          AdviceLine.warning(
+              (commands.isEmpty()
+                      ? "Do not rely on the hold of broker %d: take the next steps at once."
+                      : "Restore the hold of broker %d now:")
+                  .formatted(pod.node())));
+      lines.addAll(commands);
+    } else if (advice.outcome().kind() == StartVerdict.Kind.UNKNOWN && mayStartUnseen) {
       lines.addAll(
           holdIf(
+              all,
               pod,
               "If another replica was elected in its place, or will be before its disk is read"));
     }
@@ -121,26 +179,27 @@ public final class PodText {
   }
 
   /** For a pod whose Kafka is starting, and of which no warning is known. */
-  static List<AdviceLine> whileStarting(NodePod pod) {
+  static List<AdviceLine> whileStarting(Advice all, NodePod pod) {
     List<AdviceLine> lines =
         new ArrayList<>(
             List.of(AdviceLine.of("Broker %d: %s".formatted(pod.node(), summary(pod)))));
     if (pod.reader().isEmpty()) {
       lines.addAll(
           holdIf(
+              all,
               pod,
               "This start was not shown to be safe. If its volume was replaced, or another replica was elected in its place"));
     }
     return lines;
   }
 
-  /** Nothing for a pod that is ready: it probably serves, and only this tool gets no answer. */
-  private static List<AdviceLine> holdIf(NodePod pod, String condition) {
-    if (pod.state() == NodePod.State.READY) {
-      return List.of();
+  private static List<AdviceLine> holdIf(Advice all, NodePod pod, String condition) {
+    List<AdviceLine> lines = new ArrayList<>();
+    String quorum = VoterText.beforeOptionalHold(all, pod.node());
+    if (!quorum.isEmpty()) {
+      lines.add(AdviceLine.detail(quorum));
     }
-    List<AdviceLine> lines =
-        new ArrayList<>(List.of(AdviceLine.detail(condition + ", hold it now (without the #):")));
+    lines.add(AdviceLine.detail(condition + ", hold it now (without the #):"));
     hold(pod).forEach(line -> lines.add(AdviceLine.commented(line.text())));
     lines.add(AdviceLine.detail(WHAT_A_HOLD_IS));
     return lines;
@@ -158,48 +217,72 @@ public final class PodText {
     return new PodCommands(pod).hold().stream().map(AdviceLine::command).toList();
   }
 
-  /** Releases a held pod, and resumes the operator after the last one. */
+  /** Empty unless it is held. */
+  static List<AdviceLine> release(NodePod pod) {
+    return pod.state() == NodePod.State.HELD
+        ? List.of(command(new PodCommands(pod).release()))
+        : List.of();
+  }
+
+  /** Releases a held pod, and resumes its owners after the last one. */
   static List<AdviceLine> start(NodePod pod) {
-    PodCommands commands = new PodCommands(pod);
-    List<AdviceLine> lines = new ArrayList<>(List.of(command(commands.release())));
-    if (commands.resume().isPresent() && pod.othersHeld()) {
+    List<AdviceLine> lines = new ArrayList<>(release(pod));
+    List<String> resume = new PodCommands(pod).resume();
+    String owners = pausedOwners(List.of(pod));
+    if (!resume.isEmpty() && pod.othersHeld()) {
       lines.add(
           AdviceLine.detail(
-              "Leave the operator paused: it would replace the other pods that are held."));
-    } else if (commands.resume().isPresent()) {
+              "Leave %s paused: it would replace the other pods that are held.".formatted(owners)));
+    } else if (!resume.isEmpty()) {
       lines.add(
           AdviceLine.detail(
-              "Later, once it serves and no other broker has to stay down, resume the operator (without the #):"));
-      lines.add(AdviceLine.commented(commands.resume().get()));
+              "Later, once it serves and no other broker has to stay down, resume %s (without the #):"
+                  .formatted(owners)));
+      resume.forEach(line -> lines.add(AdviceLine.commented(line)));
     }
     return lines;
   }
 
-  /** Reminds of the pods that are held, and of operators that are still paused; may be empty. */
+  /** Such as {@code the operator}. */
+  static String pausedOwners(List<NodePod> pods) {
+    Set<String> names = new TreeSet<>();
+    for (NodePod pod : pods) {
+      for (PodOwner owner : pod.owners()) {
+        if (!owner.resume().isEmpty()) {
+          names.add(owner.kind() == PodOwner.Kind.STATEFUL_SET ? "the rollout" : "the operator");
+        }
+      }
+    }
+    return String.join(" and ", names);
+  }
+
+  /** Reminds of the pods that are held, and of owners that are still paused; may be empty. */
   public static List<String> left(Pods pods) {
-    List<String> lines = new ArrayList<>(AdviceLine.plain(resume(pods.operatorStillPaused())));
+    List<String> lines = new ArrayList<>(AdviceLine.plain(resume(NodePod.leftPaused(pods.all()))));
     List<NodePod> held =
-        pods.nodes().stream()
-            .flatMap(node -> pods.of(node).stream())
-            .filter(pod -> pod.state() == NodePod.State.HELD)
-            .toList();
+        pods.all().stream().filter(pod -> pod.state() == NodePod.State.HELD).toList();
     if (!held.isEmpty()) {
+      String threats = whyNotInForce(held);
       lines.add(
-          "Still held: %s. Kubernetes does not start a held pod; its start verdict has the commands."
-              .formatted(named(held)));
+          "Still held: %s. %s; its start verdict has the commands."
+              .formatted(
+                  named(held),
+                  threats.isEmpty()
+                      ? "Kubernetes does not start a held pod"
+                      : "A held pod may be replaced, because " + threats));
     }
     return lines;
   }
 
-  /** For the pods of {@link Pods#operatorStillPaused}. */
+  /** For the pods of {@link NodePod#leftPaused}. */
   public static List<AdviceLine> resume(List<NodePod> paused) {
-    List<AdviceLine> lines = new ArrayList<>();
+    Set<AdviceLine> lines = new LinkedHashSet<>();
     for (NodePod pod : paused) {
       lines.add(
           AdviceLine.of(
-              "The operator is still paused. Unless a broker has to stay down, resume it:"));
-      lines.add(command(new PodCommands(pod).resume().orElseThrow()));
+              "Unless a broker has to stay down, resume %s:".formatted(pausedOwners(paused))));
+      new PodCommands(pod).resume().forEach(line -> lines.add(command(line)));
     }
-    return lines;
+    return List.copyOf(lines);
   }
 }

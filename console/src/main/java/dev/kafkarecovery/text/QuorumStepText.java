@@ -163,9 +163,9 @@ public final class QuorumStepText {
   private List<AdviceLine> holdStopped(Collection<Integer> nodes) {
     Set<AdviceLine> lines = new LinkedHashSet<>();
     for (int node : new TreeSet<>(nodes)) {
-      Optional<NodePod> pod = pod(node).filter(nodePod -> nodePod.state() != NodePod.State.HELD);
+      Optional<NodePod> pod = pod(node).filter(nodePod -> !nodePod.holdInForce());
       if (pod.isPresent() && !advice.evidence().running().contains(node)) {
-        lines.add(AdviceLine.detail("Kubernetes restarts a stopped pod by itself. To hold it:"));
+        lines.add(AdviceLine.detail(PodText.summary(pod.get()) + " To hold it:"));
         lines.addAll(PodText.hold(pod.get()));
       }
     }

@@ -102,7 +102,7 @@ public final class ResultText {
       case NO_CONTROLLER -> "no controller accepted the request%s".formatted(detail);
       case OTHER_LEADER -> otherLeader(result, leader);
       case LEADER_NOT_RESPONDING, NOT_SERVING ->
-          "%s is the leader but is not responding: restart or stop it".formatted(leader);
+          "%s is the leader but is not responding: restart it".formatted(leader);
       case NO_LEADER_YET ->
           "election sent, but no leader is visible yet%s: check it again".formatted(detail);
       case NOT_STARTED -> "not sent: the run was stopped";

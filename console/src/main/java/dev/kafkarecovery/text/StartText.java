@@ -104,6 +104,11 @@ public record StartText(Advice advice, String connection) {
       boolean warns = node.warns() || advice.nodesTo(Action.HOLD_POD).contains(node.node());
       boolean known =
           hasDisk || start.pod().isPresent() || node.verdict().has(StartRisk.Kind.SAVED_EARLIER);
+      Set<Integer> stopped = advice.stoppedFor(node);
+      if (advice.quorumNeeds(stopped)) {
+        lines.add(AdviceLine.of(""));
+        lines.add(AdviceLine.warning(VoterText.beforeStop(advice, stopped)));
+      }
       if (node.remedy().isPresent()) {
         lines.add(AdviceLine.of(""));
         lines.add(AdviceLine.of(VerdictText.beforeRemedy(node.node())));
@@ -127,7 +132,7 @@ public record StartText(Advice advice, String connection) {
       } else if (!starting(node.node())) {
         unread.add(node.node());
       } else {
-        start.pod().ifPresent(pod -> lines.addAll(PodText.whileStarting(pod)));
+        start.pod().ifPresent(pod -> lines.addAll(PodText.whileStarting(advice, pod)));
       }
       start
           .notes()
@@ -196,7 +201,11 @@ public record StartText(Advice advice, String connection) {
     if (remedy.pod().isPresent()) {
       NodePod pod = remedy.pod().get();
       return "On this machine. It %skeeps the pod %s down, and repairs its volume from a container beside it"
-          .formatted(pod.operator().isPresent() ? "pauses the operator, " : "", pod.name());
+          .formatted(
+              pod.owners().stream().anyMatch(owner -> !owner.pause().isEmpty())
+                  ? "pauses what could replace pods, "
+                  : "",
+              pod.name());
     }
     Remedy.User user = remedy.user();
     return "On %s, as user %s"

@@ -5,6 +5,7 @@ import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
+import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /**
  * The command lines that take a step.
@@ -54,7 +56,10 @@ public record StepCommands(Advice advice, Step step, String connection) {
 
   public List<Instruction> instructions() {
     return switch (step.action()) {
-      case HOLD_POD -> holds();
+      case HOLD_POD -> forPods(PodText::hold);
+      case RESTORE_HOLD -> forPods(pod -> PodText.restoreHolds(List.of(pod)));
+      case STOP_EMPTY_LEADER -> thenCheck(forPods(PodText::hold));
+      case START -> thenCheck(forPods(PodText::release));
       case RESUME_OPERATOR ->
           PodText.resume(advice.paused()).stream().map(Instruction::of).toList();
       case ADD_READER -> run("Run", Verb.READERS.command());
@@ -76,8 +81,7 @@ public record StepCommands(Advice advice, Step step, String connection) {
       case READ_DISK -> readDisks();
       case SUPPLY_DIRS -> List.of(withDisks(checkAgain()));
       case STOP_STARTING,
-          STOP_EMPTY_LEADER,
-          START,
+          AWAIT_VOTER,
           WAIT,
           AWAIT_ANSWER,
           AWAIT_VERDICT,
@@ -149,12 +153,19 @@ public record StepCommands(Advice advice, Step step, String connection) {
         command + " --log-dirs \"${DISKS:?}\"");
   }
 
-  private List<Instruction> holds() {
+  /** Pods share their owners, so each command is given once. */
+  private List<Instruction> forPods(Function<NodePod, List<AdviceLine>> ofPod) {
     Set<AdviceLine> commands = new LinkedHashSet<>();
     for (int node : step.nodes()) {
-      commands.addAll(PodText.hold(advice.start(node).pod().orElseThrow()));
+      advice.pod(node).map(ofPod).ifPresent(commands::addAll);
     }
     return commands.stream().map(Instruction::of).toList();
+  }
+
+  private List<Instruction> thenCheck(List<Instruction> first) {
+    List<Instruction> all = new ArrayList<>(first);
+    all.add(line("Afterwards", checkAgain()));
+    return all;
   }
 
   private boolean hasDisks() {

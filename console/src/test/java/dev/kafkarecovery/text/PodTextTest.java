@@ -29,7 +29,7 @@ final class PodTextTest {
         3,
         "k-3",
         List.of("kubectl"),
-        /* broker= */ true,
+        NodePod.Role.BROKER,
         "kafka",
         "i:1",
         state,
@@ -38,7 +38,8 @@ final class PodTextTest {
         Map.of(),
         reader,
         new NodePod.Helper("", "", "", ""),
-        Optional.empty(),
+        state == NodePod.State.HELD ? NodePod.Hold.SET : NodePod.Hold.NONE,
+        List.of(),
         /* othersHeld= */ false);
   }
 

@@ -3,11 +3,15 @@ package dev.kafkarecovery.advice;
 /** What a {@link Step} asks for. Within a stage, steps are taken in this order. */
 public enum Action {
   HOLD_POD,
+  /** Its pod is held, but may be replaced by one that starts. */
+  RESTORE_HOLD,
   /** It is starting, although its verdict speaks against that. */
   STOP_STARTING,
   /** It was the last leader, and serves again without its records. */
   STOP_EMPTY_LEADER,
   ADD_READER,
+  /** Before an election, in place of a hold that would end the quorum. */
+  AWAIT_VOTER,
   /** A node has met a quorum that lacks its metadata. */
   KEEP_ALL_DOWN,
   RESTORE_CONTROLLER,
@@ -52,5 +56,9 @@ public enum Action {
 
   public boolean starts() {
     return this == START || this == START_AT_RISK || this == START_UNCOMPARED;
+  }
+
+  public boolean stops() {
+    return this == HOLD_POD || this == STOP_STARTING || this == STOP_EMPTY_LEADER;
   }
 }

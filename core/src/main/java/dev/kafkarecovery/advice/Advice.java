@@ -22,6 +22,7 @@ import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -63,7 +64,8 @@ public final class Advice {
 
   /**
    * The verdicts to show: the warnings first, then in the order of the steps. Nobody is told to
-   * start a lost broker, but a warning or a remedy for one stays.
+   * start a lost broker, but a warning or a remedy for one stays, and so does a pod, which needs a
+   * hold or a release.
    */
   public Map<Integer, StartAdvice> shownNodes() {
     List<Integer> order = new ArrayList<>();
@@ -73,7 +75,8 @@ public final class Advice {
     Map<Integer, StartAdvice> shown = new LinkedHashMap<>();
     for (int id : order) {
       StartAdvice node = nodes.get(id);
-      if (node != null && (!lost.contains(id) || node.warns() || node.faulty())) {
+      boolean inPod = pod(id).isPresent();
+      if (node != null && (!lost.contains(id) || node.warns() || node.faulty() || inPod)) {
         shown.put(id, node);
       }
     }
@@ -303,6 +306,45 @@ public final class Advice {
 
   public BrokerStart start(int node) {
     return evidence.start(node);
+  }
+
+  public Optional<NodePod> pod(int node) {
+    return evidence.pod(node);
+  }
+
+  /** Once the nodes are down that the steps stop or hold; empty if the voters are unknown. */
+  public Optional<Voters> votersAfterStops() {
+    return Voters.of(evidence).map(voters -> voters.without(toStop()));
+  }
+
+  /** The nodes that following this verdict, its remedy or the advice on its faults would stop. */
+  public Set<Integer> stoppedFor(StartAdvice node) {
+    Set<Integer> stopped = new TreeSet<>();
+    BrokerStart start = start(node.node());
+    boolean heldByRemedy =
+        node.remedy().isPresent()
+            && start.pod().filter(pod -> pod.state() != NodePod.State.HELD).isPresent();
+    if (toStop().contains(node.node()) || heldByRemedy || (node.faulty() && start.running())) {
+      stopped.add(node.node());
+    }
+    for (StartRisk risk : node.outcome().risks()) {
+      if (risk.kind() == StartRisk.Kind.ELECTS_EMPTY_BROKER) {
+        stopped.addAll(risk.brokers());
+      }
+    }
+    return stopped;
+  }
+
+  private List<Integer> toStop() {
+    return steps.stream()
+        .filter(step -> step.action().stops())
+        .flatMap(step -> step.nodes().stream())
+        .toList();
+  }
+
+  /** Whether no majority votes once these nodes are down too, and one of them is a voter. */
+  public boolean quorumNeeds(Collection<Integer> stopped) {
+    return votersAfterStops().filter(voters -> voters.need(stopped)).isPresent();
   }
 
   public UnsavedRecords unsaved() {

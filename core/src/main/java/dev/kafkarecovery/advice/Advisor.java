@@ -26,7 +26,9 @@ import java.util.Set;
  * class ranks it by {@link Stage}:
  *
  * <ol>
- *   <li>Prevent harm that comes by itself: hold a pod, or stop a broker. Add readers to pods.
+ *   <li>Prevent harm that comes by itself: hold a pod, restore a hold, or stop a broker. Add
+ *       readers to pods. Records come before the quorum here, so a step says if its {@link Voters}
+ *       are needed.
  *   <li>Bring the controller back. Until then no start and no election is advised: the quorum's
  *       planner has the steps.
  *   <li>Stop the applications that would make a restore impossible.

@@ -93,8 +93,8 @@ public final class Collector {
   }
 
   public Evidence evidence() {
-    List<NodePod> paused = disks.pods().map(Pods::operatorStillPaused).orElse(List.of());
-    return new Evidence(cluster, stopped, nodes, journals, findings, remoteSegmentsOpen, paused);
+    List<NodePod> pods = disks.pods().map(Pods::all).orElse(List.of());
+    return new Evidence(cluster, stopped, nodes, journals, findings, remoteSegmentsOpen, pods);
   }
 
   /**
@@ -125,6 +125,9 @@ public final class Collector {
   /** Takes a snapshot that has the logs which were last seen. */
   public void take(ClusterSnapshot snapshot) {
     cluster = Observed.known(snapshot);
+    Set<Integer> serving = new TreeSet<>(snapshot.liveIds());
+    snapshot.down().forEach(broker -> serving.remove(broker.id()));
+    disks.pods().ifPresent(pods -> pods.serving(serving));
   }
 
   /** Takes a watch's latest readings; true if the journals have to be compared with them. */

@@ -13,6 +13,7 @@ import dev.kafkarecovery.plan.PlannedElection;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -58,22 +59,14 @@ final class EarlierSteps {
   /** A step for offline partitions counts only for those of them that these elections may harm. */
   static List<Step> of(Advice advice, ElectionProposal proposal) {
     Set<TopicPartition> lossy = new HashSet<>();
-    Set<Integer> toHold = new TreeSet<>();
+    Set<Integer> unread = new TreeSet<>();
     for (PlannedElection election : proposal.plan().elections()) {
       if (!election.losesNothing()) {
         lossy.add(election.id());
-        toHold.addAll(election.loss().unreadBrokers());
+        unread.addAll(election.loss().unreadBrokers());
       }
     }
-    // Their pods start by themselves, and then truncate what these elections have not read.
-    toHold.removeIf(
-        node ->
-            advice.start(node).pod().filter(pod -> pod.state() != NodePod.State.HELD).isEmpty());
-    toHold.addAll(advice.nodesTo(Action.HOLD_POD));
-    List<Step> earlier = new ArrayList<>();
-    if (!toHold.isEmpty()) {
-      earlier.add(Step.of(Stage.STOPS, Action.HOLD_POD, toHold));
-    }
+    List<Step> earlier = holds(advice, unread);
     for (Step step : of(advice, Stage.BROKERS)) {
       boolean comesFirst =
           step.stage().compareTo(Stage.ELECTIONS) < 0 || step.action() == Action.KEEP_DOWN;
@@ -88,5 +81,34 @@ final class EarlierSteps {
       }
     }
     return earlier;
+  }
+
+  /**
+   * Pods start by themselves, and then truncate what an election has not read. They are held as far
+   * as the quorum survives it, since the election needs a controller.
+   */
+  private static List<Step> holds(Advice advice, Set<Integer> unread) {
+    Set<Integer> toHold = new TreeSet<>(advice.nodesTo(Action.HOLD_POD));
+    Set<Integer> needed = new TreeSet<>();
+    for (int node : unread) {
+      if (toHold.contains(node)
+          || advice.start(node).pod().filter(pod -> pod.state() != NodePod.State.HELD).isEmpty()) {
+        continue;
+      }
+      Optional<Voters> left = advice.votersAfterStops().map(voters -> voters.without(toHold));
+      if (left.isPresent() && left.get().need(List.of(node))) {
+        needed.add(node);
+      } else {
+        toHold.add(node);
+      }
+    }
+    List<Step> steps = new ArrayList<>();
+    if (!toHold.isEmpty()) {
+      steps.add(Step.of(Stage.STOPS, Action.HOLD_POD, toHold));
+    }
+    if (!needed.isEmpty()) {
+      steps.add(Step.of(Stage.STOPS, Action.AWAIT_VOTER, needed));
+    }
+    return steps;
   }
 }

@@ -23,7 +23,7 @@ import java.util.Optional;
  * @param nodes the logs, disks, gauges and pods of the nodes that do not serve. A node without an
  *     entry was not read, and its verdict says so
  * @param remoteSegmentsOpen whether the last check found lost records in remote storage
- * @param paused a pod of each operator that is still paused although every pod is ready
+ * @param pods of all nodes, also those that serve; empty outside Kubernetes
  */
 public record Evidence(
     Observed<ClusterSnapshot> cluster,
@@ -32,7 +32,7 @@ public record Evidence(
     Observed<JournalState> journals,
     Observed<Findings> findings,
     boolean remoteSegmentsOpen,
-    List<NodePod> paused) {
+    List<NodePod> pods) {
 
   /** Those that are known. A verdict says so if there may be more. */
   UnsavedRecords unsaved() {
@@ -58,5 +58,13 @@ public record Evidence(
         .asOptional()
         .filter(seen -> !seen.has(MissingEvidence.Kind.CONTROLLER))
         .isPresent();
+  }
+
+  Optional<NodePod> pod(int node) {
+    return start(node).pod().or(() -> pods.stream().filter(pod -> pod.node() == node).findFirst());
+  }
+
+  List<NodePod> paused() {
+    return NodePod.leftPaused(pods);
   }
 }

@@ -63,35 +63,44 @@ record NodeSteps(
   List<Step> preventHarm() {
     Map<Action, List<Integer>> byAction = new EnumMap<>(Action.class);
     for (StartAdvice node : nodes.values()) {
-      prevention(node)
-          .ifPresent(
-              action ->
-                  byAction.computeIfAbsent(action, unused -> new ArrayList<>()).add(node.node()));
+      for (Action action : prevention(node)) {
+        byAction.computeIfAbsent(action, unused -> new ArrayList<>()).add(node.node());
+      }
     }
     List<Step> steps = new ArrayList<>();
     byAction.forEach((action, ids) -> steps.add(Step.of(Stage.STOPS, action, ids)));
     return steps;
   }
 
-  private Optional<Action> prevention(StartAdvice node) {
+  private List<Action> prevention(StartAdvice node) {
     BrokerStart start = evidence.start(node.node());
     boolean starting = evidence.starting(node.node());
     if (start.pod().isEmpty()) {
       return node.warns() && (starting || start.running())
-          ? Optional.of(Action.STOP_STARTING)
-          : Optional.empty();
+          ? List.of(Action.STOP_STARTING)
+          : List.of();
     }
     StartVerdict outcome = node.outcome();
     boolean harmful =
         outcome.kind().compareTo(StartVerdict.Kind.SAVE_FIRST) >= 0
             || outcome.has(StartRisk.Kind.REPAIR_NOT_VISIBLE)
             || outcome.has(StartRisk.Kind.ELECTED_UNREAD);
-    // The script of a remedy holds the pod itself.
-    if (harmful && start.pod().get().state() != NodePod.State.HELD && node.remedy().isEmpty()) {
-      return Optional.of(Action.HOLD_POD);
+    NodePod pod = start.pod().get();
+    List<Action> actions = new ArrayList<>();
+    if (pod.state() == NodePod.State.HELD) {
+      boolean mayStart = node.verdict().startable() || node.onlyUncompared();
+      if (!mayStart && !pod.holdInForce()) {
+        actions.add(Action.RESTORE_HOLD);
+      }
+    } else if (harmful && node.remedy().isEmpty()) {
+      // The script of a remedy holds the pod itself.
+      actions.add(Action.HOLD_POD);
     }
-    boolean unread = start.pod().get().needsReader() && !starting && !lost.contains(node.node());
-    return unread ? Optional.of(Action.ADD_READER) : Optional.empty();
+    // Also beside a hold, which may be refused: nothing can be saved without a reader.
+    if (pod.needsReader() && (harmful || (!starting && !lost.contains(node.node())))) {
+      actions.add(Action.ADD_READER);
+    }
+    return actions;
   }
 
   /** For the nodes with unsaved records of their own, which any start would truncate. */
@@ -221,7 +230,9 @@ record NodeSteps(
     }
     if (!findings.get().health().downBrokers().contains(node.node())) {
       // It has no replica, like a dedicated controller or a broker whose replicas were moved.
-      return node.faulty() ? Optional.of(Stage.OFFLINE_REPLICAS) : Optional.empty();
+      boolean held =
+          evidence.pod(node.node()).filter(pod -> pod.state() == NodePod.State.HELD).isPresent();
+      return node.faulty() || held ? Optional.of(Stage.OFFLINE_REPLICAS) : Optional.empty();
     }
     for (Finding<?> finding : findings.get().all()) {
       if (finding.step().action() == FindingAction.MOVE) {

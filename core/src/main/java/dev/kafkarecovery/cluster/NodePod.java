@@ -2,6 +2,7 @@ package dev.kafkarecovery.cluster;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,20 +12,18 @@ import java.util.OptionalInt;
  * A node's pod, as Kubernetes last reported it.
  *
  * @param kubectl the words before each command for its namespace
- * @param broker false for a dedicated controller
  * @param container that runs Kafka
  * @param image of that container, also while it is held
  * @param history what Kubernetes knows of its restarts
  * @param claims by the path at which each is mounted
  * @param reader the container of ours that reads its volumes; empty if none runs
- * @param operator that would restart or replace it
  * @param othersHeld whether other pods of the cluster are held
  */
 public record NodePod(
     int node,
     String name,
     List<String> kubectl,
-    boolean broker,
+    Role role,
     String container,
     String image,
     State state,
@@ -32,17 +31,34 @@ public record NodePod(
     Map<Path, String> claims,
     String reader,
     Helper helper,
-    Optional<Operator> operator,
+    Hold hold,
+    List<PodOwner> owners,
     boolean othersHeld) {
   /**
    * After an image's name this makes it invalid, so that Kubernetes neither pulls nor starts it.
    */
   public static final String HELD = "+held";
 
+  /** By its labels and ports. */
+  public enum Role {
+    BROKER,
+    CONTROLLER,
+    COMBINED
+  }
+
+  /** Whether its image ends with {@link #HELD}. Kafka may still be shutting down. */
+  public enum Hold {
+    NONE,
+    SET,
+    /** It does, but the pod is being deleted. */
+    ENDING
+  }
+
   /** What its Kafka container does. */
   public enum State {
+    /** It passes its readiness probe, and nothing shows that it does not serve. */
     READY,
-    /** It runs, and is not ready. */
+    /** It runs, and is not known to serve. */
     RUNNING,
     /** It has ended, and Kubernetes will start it again. */
     RESTARTING,
@@ -87,13 +103,41 @@ public record NodePod(
         "for p in /proc/[0-9]*; do [ $p/root -ef / ] && [ $p != /proc/$$ ] && kill ${p##*/}; done; :";
   }
 
-  /**
-   * The Kubernetes operator that would undo changes to the pod.
-   *
-   * @param resource that has the annotation which pauses it, as {@code TYPE/NAME}
-   * @param removesQuorumState its pods delete that file at each start
-   */
-  public record Operator(String resource, String pause, boolean removesQuorumState) {}
+  public boolean broker() {
+    return role != Role.CONTROLLER;
+  }
+
+  public boolean ownedBy(PodOwner.Kind kind) {
+    return owners.stream().anyMatch(owner -> owner.kind() == kind);
+  }
+
+  /** The owners that are not seen to leave it alone. */
+  public List<PodOwner> mayBeReplacedBy() {
+    return owners.stream().filter(owner -> owner.state() != PodOwner.State.IDLE).toList();
+  }
+
+  /** Whether it is held, and nothing is known that would replace it with a pod that starts. */
+  public boolean holdInForce() {
+    return state == State.HELD && hold == Hold.SET && mayBeReplacedBy().isEmpty();
+  }
+
+  public NodePod with(State other) {
+    return new NodePod(
+        node,
+        name,
+        kubectl,
+        role,
+        container,
+        image,
+        other,
+        history,
+        claims,
+        reader,
+        helper,
+        hold,
+        owners,
+        othersHeld);
+  }
 
   public boolean runs() {
     return state == State.READY || state == State.RUNNING;
@@ -129,5 +173,19 @@ public record NodePod(
         "--image=" + image,
         "--profile=baseline",
         "--custom=/dev/stdin");
+  }
+
+  /** Those of a cluster's pods with an owner that is still paused, once every pod is ready. */
+  public static List<NodePod> leftPaused(List<NodePod> all) {
+    List<NodePod> paused = new ArrayList<>();
+    for (NodePod pod : all) {
+      if (pod.state != State.READY) {
+        return List.of();
+      }
+      if (pod.owners.stream().anyMatch(owner -> !owner.resume().isEmpty())) {
+        paused.add(pod);
+      }
+    }
+    return paused;
   }
 }

@@ -36,7 +36,7 @@ final class CrashLoop {
     }
     Duration failedAfter = pod.history().lastRun().orElse(SHORT);
     boolean mayRepeat =
-        pod.state() == NodePod.State.RUNNING
+        pod.runs()
             && failedAfter.compareTo(SHORT) < 0
             && nanoTime.getAsLong() - lastSeenDown
                 < failedAfter.multipliedBy(2).plus(MARGIN).toNanos();

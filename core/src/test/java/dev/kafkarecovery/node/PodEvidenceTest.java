@@ -58,7 +58,7 @@ final class PodEvidenceTest {
         3,
         "k-3",
         List.of(),
-        /* broker= */ true,
+        NodePod.Role.BROKER,
         "kafka",
         "i",
         state,
@@ -66,7 +66,8 @@ final class PodEvidenceTest {
         Map.of(),
         "",
         new NodePod.Helper("", "", "", ""),
-        Optional.empty(),
+        state == NodePod.State.HELD ? NodePod.Hold.SET : NodePod.Hold.NONE,
+        List.of(),
         /* othersHeld= */ false);
   }
 

@@ -17,6 +17,8 @@ final class StepKeys {
       case KEEP_ALL_DOWN, RESTORE_CONTROLLER, START_CONTROLLERS -> Optional.of('Q');
       case FINDING -> step.stage() == Stage.CONTROLLER ? Optional.of('Q') : Optional.empty();
       case HOLD_POD,
+          RESTORE_HOLD,
+          AWAIT_VOTER,
           RESUME_OPERATOR,
           STOP_STARTING,
           SAVE_DIFFERENCES,

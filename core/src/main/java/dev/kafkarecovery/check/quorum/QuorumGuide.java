@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.PodOwner;
 import dev.kafkarecovery.cluster.Quorum;
 import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.StartVerdict;
@@ -16,6 +17,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.host.ShellHost;
+import dev.kafkarecovery.host.kubernetes.Pods;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.node.DiskDifferences;
 import dev.kafkarecovery.node.DiskReplicas;
@@ -205,13 +207,7 @@ public record QuorumGuide(
   }
 
   private boolean needReaders() {
-    return disks
-        .pods()
-        .filter(
-            pods ->
-                pods.nodes().stream()
-                    .anyMatch(node -> pods.of(node).filter(NodePod::needsReader).isPresent()))
-        .isPresent();
+    return disks.pods().map(Pods::all).orElse(List.of()).stream().anyMatch(NodePod::needsReader);
   }
 
   /** Refuses with a {@link HostException} what a pod would undo at its next start. */
@@ -220,8 +216,7 @@ public record QuorumGuide(
     if (pod.isEmpty()) {
       return remedy;
     }
-    if (!plan.state().orElseThrow().active()
-        && pod.get().operator().filter(NodePod.Operator::removesQuorumState).isPresent()) {
+    if (!plan.state().orElseThrow().active() && pod.get().ownedBy(PodOwner.Kind.STRIMZI)) {
       throw new HostException(
           "Strimzi deletes quorum-state at each start, and a rebuild without a leader depends on that file");
     }

@@ -1,14 +1,12 @@
 package dev.kafkarecovery.host.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.HostException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
@@ -25,10 +23,6 @@ sealed interface Distribution {
 
   /** Empty if the pod is no node of this cluster. */
   OptionalInt node(PodSpec pod);
-
-  default Optional<NodePod.Operator> operator(PodSpec pod) {
-    return Optional.empty();
-  }
 
   /** Where its clients' logins are kept. No Secret is read for this. */
   default String logins() {
@@ -47,7 +41,7 @@ sealed interface Distribution {
         found.add(bitnami);
       }
     }
-    if (pods.stream().anyMatch(pod -> pod.label(Confluent.TYPE).equals("kafka"))) {
+    if (pods.stream().anyMatch(pod -> pod.confluentType().equals("kafka"))) {
       found.addAll(Confluent.all(kubectl));
     }
     return List.copyOf(found);
@@ -66,19 +60,8 @@ sealed interface Distribution {
 
     @Override
     public OptionalInt node(PodSpec pod) {
-      boolean own =
-          pod.label("strimzi.io/kind").equals("Kafka")
-              && pod.label("strimzi.io/name").equals(name + "-kafka");
+      boolean own = pod.ofStrimzi() && pod.label("strimzi.io/name").equals(name + "-kafka");
       return own ? pod.ordinal() : OptionalInt.empty();
-    }
-
-    @Override
-    public Optional<NodePod.Operator> operator(PodSpec pod) {
-      return Optional.of(
-          new NodePod.Operator(
-              "kafkas.kafka.strimzi.io/" + name,
-              "strimzi.io/pause-reconciliation",
-              /* removesQuorumState= */ true));
     }
 
     @Override
@@ -124,8 +107,8 @@ sealed interface Distribution {
    * @param firstIds by the type and name of each, as in {@code kafka/NAME}
    */
   record Confluent(String name, Map<String, Integer> firstIds) implements Distribution {
-    private static final String TYPE = "platform.confluent.io/type";
-    private static final String GROUP = "s.platform.confluent.io";
+    static final String TYPE = "platform.confluent.io/type";
+    static final String GROUP = "s.platform.confluent.io";
     private static final int FIRST_CONTROLLER = 9990;
 
     static List<Distribution> all(Kubectl kubectl) {
@@ -165,17 +148,8 @@ sealed interface Distribution {
 
     @Override
     public OptionalInt node(PodSpec pod) {
-      Integer first = firstIds.get(pod.label(TYPE) + "/" + pod.label("app"));
+      Integer first = firstIds.get(pod.confluentType() + "/" + pod.label("app"));
       return first == null ? OptionalInt.empty() : plus(pod.ordinal(), first);
-    }
-
-    @Override
-    public Optional<NodePod.Operator> operator(PodSpec pod) {
-      return Optional.of(
-          new NodePod.Operator(
-              pod.label(TYPE) + GROUP + "/" + pod.label("app"),
-              "platform.confluent.io/block-reconcile",
-              /* removesQuorumState= */ false));
     }
 
     @Override
@@ -200,10 +174,10 @@ sealed interface Distribution {
       for (PodSpec pod : pods) {
         if (pod.ordinal().isPresent()
             && given(pod).isEmpty()
-            && !firstIds.containsKey(group(pod))) {
+            && !firstIds.containsKey(pod.group())) {
           Matcher id = ID.matcher(startOfLog(pod, kubectl));
           if (id.find()) {
-            firstIds.put(group(pod), Integer.parseInt(id.group(1)) - pod.ordinal().getAsInt());
+            firstIds.put(pod.group(), Integer.parseInt(id.group(1)) - pod.ordinal().getAsInt());
           }
         }
       }
@@ -225,32 +199,16 @@ sealed interface Distribution {
       }
     }
 
-    private static String group(PodSpec pod) {
-      return pod.name().replaceFirst("-\\d+$", "");
-    }
-
     private static OptionalInt given(PodSpec pod) {
       return pod.number(
           "KAFKA_NODE_ID", "KAFKA_BROKER_ID", "KAFKA_CFG_NODE_ID", "KAFKA_CFG_BROKER_ID");
-    }
-
-    /** A selector does not keep an operator from replacing the pod. */
-    @Override
-    public Optional<NodePod.Operator> operator(PodSpec pod) {
-      Strimzi strimzi = new Strimzi(pod.label("strimzi.io/cluster"));
-      if (strimzi.node(pod).isPresent()) {
-        return strimzi.operator(pod);
-      }
-      return pod.label(Confluent.TYPE).isEmpty()
-          ? Optional.empty()
-          : new Confluent(name, Map.of()).operator(pod);
     }
 
     @Override
     public OptionalInt node(PodSpec pod) {
       return given(pod).isPresent()
           ? given(pod)
-          : plus(pod.ordinal(), firstIds.getOrDefault(group(pod), 0));
+          : plus(pod.ordinal(), firstIds.getOrDefault(pod.group(), 0));
     }
   }
 }

@@ -78,18 +78,19 @@ public record Kubectl(List<String> words) {
   }
 
   List<JsonNode> items(String... arguments) {
+    List<JsonNode> items = new ArrayList<>();
+    get(arguments).path("items").forEach(items::add);
+    return items;
+  }
+
+  JsonNode get(String... arguments) {
     List<String> all = new ArrayList<>(List.of("get", "--output=json"));
     all.addAll(List.of(arguments));
-    List<JsonNode> items = new ArrayList<>();
     try {
-      Json.parse(run("", all))
-          .orElseThrow(IllegalArgumentException::new)
-          .path("items")
-          .forEach(items::add);
+      return Json.parse(run("", all)).orElseThrow(IllegalArgumentException::new);
     } catch (IllegalArgumentException e) {
       throw new HostException(
           "kubectl get printed no JSON: check that no wrapper adds to its output");
     }
-    return items;
   }
 }

@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,8 +45,7 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
   private final Map<Integer, ShellHost> hosts = new ConcurrentHashMap<>();
   private volatile PodListing look;
   private volatile String failure = "";
-  private volatile List<NodePod> paused = List.of();
-  private volatile boolean mayBePaused = true;
+  private volatile Optional<Set<Integer>> serving = Optional.empty();
 
   KubernetesCluster(
       Kubectl kubectl, String namespace, Distribution distribution, List<PodSpec> pods) {
@@ -127,7 +125,7 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
   private void follow() {
     try {
       while (true) {
-        Thread.sleep((allReady(look.pods().values()) ? CALM_INTERVAL : INTERVAL).toMillis());
+        Thread.sleep((allReady(all()) ? CALM_INTERVAL : INTERVAL).toMillis());
         readAgain();
       }
     } catch (InterruptedException e) {
@@ -136,7 +134,7 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
   }
 
   private static boolean allReady(Collection<NodePod> pods) {
-    return pods.stream().allMatch(pod -> pod.state() == NodePod.State.READY);
+    return !pods.isEmpty() && pods.stream().allMatch(pod -> pod.state() == NodePod.State.READY);
   }
 
   /** Looks at the pods now. Throws a {@link HostException}. */
@@ -162,6 +160,8 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
                 .formatted(twin.name(), pod.name(), node.getAsInt()));
       }
     }
+    Deadline current = Deadline.after(CURRENT);
+    PodOwners owners = new PodOwners(kubectl, specs.values());
     Instant now = Instant.now();
     List<PodStatus> plain =
         specs.values().stream().map(pod -> new PodStatus(pod, List.of(), now)).toList();
@@ -188,7 +188,7 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
                   node,
                   pod.name(),
                   kubectl.words(),
-                  pod.clientPort(/* tls= */ false).isPresent(),
+                  pod.role(),
                   pod.container().path("name").asText(),
                   status.held()
                       ? image.substring(0, image.length() - NodePod.HELD.length())
@@ -198,10 +198,11 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
                   pod.claims(),
                   status.stranded() ? "" : status.reader(),
                   pod.helper(status.stranded()),
-                  distribution.operator(pod),
+                  status.hold(),
+                  owners.of(pod),
                   held > (status.held() ? 1 : 0)));
         });
-    return new PodListing(specs, pods, Deadline.after(CURRENT));
+    return new PodListing(specs, pods, current);
   }
 
   /** They only add detail, so a Role without them will do. */
@@ -215,46 +216,17 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
   }
 
   @Override
-  public List<NodePod> operatorStillPaused() {
-    return allReady(look.pods().values()) ? paused : List.of();
+  public void serving(Set<Integer> brokers) {
+    serving = Optional.of(Set.copyOf(brokers));
   }
 
-  /** Blocks. Looks at the pods and their operator now, as far as it can. */
+  /** Blocks. Looks at the pods and their owners now, as far as it can. */
   public void readAgain() {
     try {
       refresh();
     } catch (HostException | IllegalArgumentException e) {
       failure = String.valueOf(e.getMessage());
-      return;
     }
-    if (!allReady(look.pods().values())) {
-      mayBePaused = true;
-    } else if (mayBePaused) {
-      paused = askOperators();
-      mayBePaused = !paused.isEmpty();
-    }
-  }
-
-  private List<NodePod> askOperators() {
-    List<NodePod> found = new ArrayList<>();
-    Set<NodePod.Operator> asked = new HashSet<>();
-    try {
-      for (NodePod pod : look.pods().values()) {
-        if (pod.operator().filter(asked::add).isPresent()) {
-          NodePod.Operator operator = pod.operator().get();
-          String value =
-              "--output=jsonpath={.metadata.annotations.%s}"
-                  .formatted(operator.pause().replace(".", "\\."));
-          if (kubectl.run("", List.of("get", operator.resource(), value)).strip().equals("true")) {
-            found.add(pod);
-          }
-        }
-      }
-    } catch (HostException e) {
-      // Whoever may not read it has not paused it either.
-      DebugLog.failure("asking whether the operator is paused", e);
-    }
-    return found;
   }
 
   /** As {@code --kubernetes} takes it. */
@@ -285,7 +257,12 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
   @Override
   public Optional<NodePod> of(int node) {
     PodListing last = look;
-    return last.current().passed() ? Optional.empty() : Optional.ofNullable(last.pods().get(node));
+    NodePod pod = last.pods().get(node);
+    if (pod == null || last.current().passed()) {
+      return Optional.empty();
+    }
+    boolean down = pod.broker() && serving.filter(brokers -> !brokers.contains(node)).isPresent();
+    return Optional.of(down && pod.runs() ? pod.with(NodePod.State.RUNNING) : pod);
   }
 
   private NodePod require(int node) {

@@ -32,6 +32,9 @@ record PodSpec(JsonNode json) {
   /** Words in the names of client ports, the likeliest first. */
   private static final List<String> FOR_CLIENTS = List.of("client", "plain", "internal");
 
+  /** Strimzi reserves these. Its other ports are listeners, under any name that the user chose. */
+  private static final Set<Integer> STRIMZI_PORTS = Set.of(8080, 8443, 9090, 9091, 9404, 9999);
+
   private static final int DEFAULT_PORT = 9092;
 
   String name() {
@@ -45,6 +48,35 @@ record PodSpec(JsonNode json) {
   OptionalInt ordinal() {
     Matcher found = ORDINAL.matcher(name());
     return found.matches() ? OptionalInt.of(Integer.parseInt(found.group(1))) : OptionalInt.empty();
+  }
+
+  /** What its name shares with the other pods of its set. */
+  String group() {
+    return name().replaceFirst("-\\d+$", "");
+  }
+
+  boolean ofStrimzi() {
+    return label("strimzi.io/kind").equals("Kafka");
+  }
+
+  /** Empty unless Confluent's operator made it. */
+  String confluentType() {
+    return label(Distribution.Confluent.TYPE);
+  }
+
+  NodePod.Role role() {
+    boolean broker =
+        label("strimzi.io/broker-role").equals("true") || clientPort(/* tls= */ false).isPresent();
+    if (!broker) {
+      return NodePod.Role.CONTROLLER;
+    }
+    // An operator may declare the controller's port on every pod.
+    boolean controller =
+        ofStrimzi()
+            ? label("strimzi.io/controller-role").equals("true")
+            : confluentType().isEmpty()
+                && named(container().path("ports"), "controller").isPresent();
+    return controller ? NodePod.Role.COMBINED : NodePod.Role.BROKER;
   }
 
   /** The one named kafka, or else the pod's default container. */
@@ -103,16 +135,22 @@ record PodSpec(JsonNode json) {
     if (ports.isEmpty()) {
       return OptionalInt.of(DEFAULT_PORT);
     }
-    ports.removeIf(
-        port ->
-            NOT_FOR_CLIENTS
-                .matcher(port.path("name").asText().replaceAll("^(?:tcp-)?broker$", ""))
-                .find());
+    ports.removeIf(port -> !forClients(port));
     ports.sort(
         Comparator.comparing(
                 (JsonNode port) -> TLS.matcher(port.path("name").asText()).find() != tls)
+            .thenComparing(
+                port -> tls && port.path("name").asText().matches(".*plain.*|tcp-clients"))
             .thenComparing(PodSpec::rank));
     return ports.stream().mapToInt(port -> port.path("containerPort").asInt()).findFirst();
+  }
+
+  private boolean forClients(JsonNode port) {
+    if (ofStrimzi()) {
+      return !STRIMZI_PORTS.contains(port.path("containerPort").asInt());
+    }
+    String name = port.path("name").asText();
+    return name.matches("(?:tcp-)?broker") || !NOT_FOR_CLIENTS.matcher(name).find();
   }
 
   private static int rank(JsonNode port) {
@@ -141,7 +179,7 @@ record PodSpec(JsonNode json) {
         .orElse(MissingNode.getInstance());
   }
 
-  /** A container with the user and the volumes of Kafka's, but without its Secrets. */
+  /** A container with the user and the volumes of Kafka's, except those of the type Secret. */
   NodePod.Helper helper(boolean stranded) {
     String refusal = stranded ? "its node does not report" : "";
     for (JsonNode mount : container().path("volumeMounts")) {

@@ -26,6 +26,7 @@ public record PodStatus(PodSpec pod, List<JsonNode> events, Instant now) {
   private static final long FIRST_BACK_OFF_S = 10;
   private static final long LONGEST_BACK_OFF_S = 300;
   private static final int LONGEST_MESSAGE = 400;
+  private static final Duration SHORT_RUN = Duration.ofMinutes(5);
   private static final Duration OVERDUE = Duration.ofMinutes(1);
   private static final String STRANDED =
       "Its node does not report, so it is unknown whether Kafka runs. A hold ends with this pod. Before you force its deletion, cordon the nodes that could take its replacement, and hold that one while it is pending.";
@@ -34,8 +35,8 @@ public record PodStatus(PodSpec pod, List<JsonNode> events, Instant now) {
   private static final Set<String> ORDINARY =
       Set.of("", "CrashLoopBackOff", "ContainerCreating", "PodInitializing");
 
-  /** The exit statuses after SIGKILL and SIGTERM. */
-  private static final Set<Integer> SIGNALLED = Set.of(137, 143);
+  /** The exit statuses after SIGKILL and SIGTERM. Strimzi turns the second into 0. */
+  private static final Set<Integer> SIGNALLED = Set.of(137, 143, 0);
 
   /** An event counts for a run that ended within this time after it. */
   private static final Duration GRACE = Duration.ofMinutes(3);
@@ -79,7 +80,7 @@ public record PodStatus(PodSpec pod, List<JsonNode> events, Instant now) {
     }
     JsonNode state = container().path("state");
     if (state.has("running")) {
-      return container().path("ready").asBoolean() && !held()
+      return container().path("ready").asBoolean() && !held() && !mayFailAgain()
           ? NodePod.State.READY
           : NodePod.State.RUNNING;
     }
@@ -90,6 +91,34 @@ public record PodStatus(PodSpec pod, List<JsonNode> events, Instant now) {
     return !released && !lastEnd().isMissingNode() && blocker().isEmpty()
         ? NodePod.State.RESTARTING
         : NodePod.State.WAITING;
+  }
+
+  /** A combined node can pass its probe in each run of a crash loop, by its controller's port. */
+  private boolean mayFailAgain() {
+    Optional<Duration> failedAfter = lastRun().filter(run -> run.compareTo(SHORT_RUN) < 0);
+    Optional<Instant> began = time(container().at("/state/running/startedAt"));
+    return pod.role() == NodePod.Role.COMBINED
+        && failedAfter.isPresent()
+        && began.isPresent()
+        && began.get().plus(failedAfter.get().multipliedBy(2)).isAfter(now);
+  }
+
+  private Optional<Duration> lastRun() {
+    Optional<Instant> began = time(lastEnd().path("startedAt"));
+    Optional<Instant> ended = time(lastEnd().path("finishedAt"));
+    return began.isPresent() && ended.isPresent()
+        ? Optional.of(Duration.between(began.get(), ended.get()))
+        : Optional.empty();
+  }
+
+  /** A pod that is being deleted takes its hold with it. */
+  NodePod.Hold hold() {
+    if (!held()) {
+      return NodePod.Hold.NONE;
+    }
+    return pod.json().path("metadata").has("deletionTimestamp")
+        ? NodePod.Hold.ENDING
+        : NodePod.Hold.SET;
   }
 
   private JsonNode lastEnd() {
@@ -104,9 +133,7 @@ public record PodStatus(PodSpec pod, List<JsonNode> events, Instant now) {
         container().path("restartCount").asInt(),
         end.has("exitCode") ? OptionalInt.of(end.path("exitCode").asInt()) : OptionalInt.empty(),
         end.path("reason").asText(),
-        time(end.path("startedAt"))
-            .flatMap(
-                began -> time(end.path("finishedAt")).map(ended -> Duration.between(began, ended))),
+        lastRun(),
         state() == NodePod.State.RESTARTING ? restartIn() : Optional.empty(),
         probe(),
         stranded() ? STRANDED : ownBlocker);

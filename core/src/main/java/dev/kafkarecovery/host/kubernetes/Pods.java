@@ -15,10 +15,13 @@ public interface Pods {
   /** The brokers, and the controllers that are not ready. */
   Set<Integer> shown();
 
-  /**
-   * As last seen: a pod for each resource whose operator is paused, although every pod is ready.
-   */
-  List<NodePod> operatorStillPaused();
+  /** As last seen. */
+  default List<NodePod> all() {
+    return nodes().stream().flatMap(node -> of(node).stream()).toList();
+  }
+
+  /** Takes the brokers that serve according to Kafka. No probe makes another count as ready. */
+  void serving(Set<Integer> brokers);
 
   /** All nodes that have a pod. */
   Set<Integer> nodes();
