@@ -64,6 +64,14 @@ record PodCommands(NodePod pod) {
             "--"));
   }
 
+  /** Kafka's tool in the pod. It would inherit the JMX port, which Kafka has bound. */
+  String quorumTool() {
+    String folder = pod.ownedBy(PodOwner.Kind.STRIMZI) ? "/opt/kafka/bin/" : "";
+    String suffix = pod.ownedBy(PodOwner.Kind.CONFLUENT) ? "" : ".sh";
+    return "%s env -u JMX_PORT -u KAFKA_JMX_OPTS %skafka-metadata-quorum%s"
+        .formatted(reading(), folder, suffix);
+  }
+
   /** Runs one script in a container that can write to its volumes, only while the pod is held. */
   String once(boolean asRoot, String script) {
     // The time of a start follows the image's name for as long as Kafka runs.

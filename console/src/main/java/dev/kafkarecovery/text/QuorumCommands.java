@@ -57,7 +57,13 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
     String undo = "mv %s %s".formatted(target, Words.shell(to + ".undone"));
     if (pod.isPresent()) {
       String guard = "there test ! -e %s || refuse 'it has a metadata log'".formatted(target);
-      commands.addAll(0, pod.get().opening(/* asRoot= */ false, List.of(), List.of(guard)));
+      String hasTar =
+          "sh -c 'command -v tar' >/dev/null || refuse 'a pod has no tar: see docs/setup/kubernetes.md'";
+      List<String> guards = new ArrayList<>(List.of(guard, there + hasTar));
+      if (advice.place(source.node()).pod().isPresent()) {
+        guards.add(shell(source.node()) + hasTar);
+      }
+      commands.addAll(0, pod.get().opening(/* asRoot= */ false, List.of(), guards));
       commands.add(0, "(");
       commands.add(")");
     }
@@ -121,10 +127,13 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
             .map(Broker::address)
             .findFirst()
             .orElse("BROKER:PORT");
-    String inPod = advice.place(node).pod().isPresent() ? shell(node) : "";
     String tool =
-        inPod
-            + "kafka-metadata-quorum.sh --bootstrap-server %s --command-config %s "
+        advice
+                .place(node)
+                .pod()
+                .map(pod -> new PodCommands(pod).quorumTool())
+                .orElse("kafka-metadata-quorum.sh")
+            + " --bootstrap-server %s --command-config %s "
                 .formatted(
                     Words.shell(server),
                     Words.shell(state().config(node).orElseThrow().file().toString()));

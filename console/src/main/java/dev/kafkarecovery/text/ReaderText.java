@@ -23,7 +23,7 @@ public final class ReaderText {
       remarks.add(adding ? NO_READER_NEEDED : "No reader runs.");
     } else if (adding) {
       remarks.add(
-          "A reader is a container of the pod's own image that mounts its volumes read-only, without its Secrets. Kafka is neither stopped nor restarted.");
+          "A reader is a container of the pod's own image that mounts its volumes read-only, except those of the type Secret. Others may hold copies of passwords. Kafka is neither stopped nor restarted.");
       remarks.add(
           "It ends after ten minutes without use, and when the console that added it quits. The pod's status lists it until the pod is replaced.");
       remarks.add("");

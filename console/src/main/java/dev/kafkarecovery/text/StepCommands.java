@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.Stage;
@@ -137,6 +138,9 @@ public record StepCommands(Advice advice, Step step, String connection) {
   }
 
   private List<Instruction> readDisks() {
+    if (advice.nodesTo(Action.ADD_READER).containsAll(step.nodes())) {
+      return run("With the reader", checkAgain());
+    }
     if (advice.cluster().isEmpty()) {
       return List.of(
           withDisks(checkAgain()),

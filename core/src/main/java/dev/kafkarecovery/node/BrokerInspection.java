@@ -70,6 +70,7 @@ final class BrokerInspection implements AutoCloseable {
   private Optional<LogFeed> feed = Optional.empty();
   private List<String> loggedDirectories = List.of();
   private boolean lockSeen;
+  private boolean endsAtFormat;
   private Set<Cause> stuckOn = Set.of();
   private OptionalLong logOwner = OptionalLong.empty();
 
@@ -184,7 +185,9 @@ final class BrokerInspection implements AutoCloseable {
 
   private BrokerRecovery withPod(BrokerRecovery byLog, Optional<DiskCheck> checked) {
     Optional<NodePod> pod = pod();
-    return pod.isPresent() ? PodEvidence.add(byLog, pod.get()) : unlessEnded(byLog, checked);
+    return pod.isPresent()
+        ? PodEvidence.add(byLog, pod.get(), endsAtFormat)
+        : unlessEnded(byLog, checked);
   }
 
   /** A broker holds its lock while it loads logs. Once the lock was seen, its absence counts. */
@@ -254,6 +257,7 @@ final class BrokerInspection implements AutoCloseable {
                 .of(broker.id())
                 .asOptional()
                 .filter(log -> log.namesOnly(broker.id()));
+        endsAtFormat = own.filter(ServerLog::endsAtFormat).isPresent();
         loggedDirectories = own.map(ServerLog::directories).orElse(List.of());
         List<BrokerRun> runs = own.map(ServerLog::runs).orElse(List.of());
         stuckOn = runs.isEmpty() ? Set.of() : runs.get(runs.size() - 1).stuckOn();

@@ -18,7 +18,10 @@ import java.util.OptionalInt;
 final class PodEvidence {
   private PodEvidence() {}
 
-  static BrokerRecovery add(BrokerRecovery byLog, NodePod pod) {
+  /**
+   * @param endsAtFormat whether the log ends where a start script begins to format
+   */
+  static BrokerRecovery add(BrokerRecovery byLog, NodePod pod, boolean endsAtFormat) {
     NodePod.History history = pod.history();
     Optional<StartFault> lastEnd = lastEnd(history);
     List<String> notes = new ArrayList<>(byLog.start().notes());
@@ -47,6 +50,8 @@ final class PodEvidence {
     } else if (lastEnd.isPresent()) {
       faults.removeIf(fault -> List.of(Causes.KILLED, Causes.UNKNOWN).contains(Causes.of(fault)));
       faults.add(0, lastEnd.get());
+    } else if (endsAtFormat && history.lastExit().orElse(0) == 1) {
+      faults.add(0, Causes.SILENT_FORMAT.fault(""));
     }
     boolean staysDown = !faults.isEmpty() || pod.state() == NodePod.State.HELD;
     String detail =

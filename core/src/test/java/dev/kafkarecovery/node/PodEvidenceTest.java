@@ -37,7 +37,7 @@ final class PodEvidenceTest {
     BrokerRecovery byLog = Logs.verdict(3, Logs.read("INFO Loading logs from log dirs [/d]"));
     NodePod pod = pod(state, lastReason, probe, blocker);
 
-    BrokerRecovery found = PodEvidence.add(byLog, pod);
+    BrokerRecovery found = PodEvidence.add(byLog, pod, /* endsAtFormat= */ false);
 
     assertThat(String.join(",", Logs.causes(found))).isEqualTo(cause);
     assertThat(found.comingBack()).isEqualTo(recovers);
@@ -80,12 +80,13 @@ final class PodEvidenceTest {
     BrokerRecovery byLog = Logs.verdict(3, Logs.read("INFO Loading logs from log dirs [/d]"));
     for (NodePod.State state : List.of(NodePod.State.RESTARTING, between)) {
       NodePod down = pod(state, "OOMKilled", "", "");
-      var unused = loop.steady(PodEvidence.add(byLog, down), down);
+      var unused = loop.steady(PodEvidence.add(byLog, down, /* endsAtFormat= */ false), down);
     }
     now.set(Duration.ofSeconds(seconds).toNanos());
     NodePod running = pod(NodePod.State.RUNNING, "OOMKilled", "", "");
 
-    BrokerRecovery shown = loop.steady(PodEvidence.add(byLog, running), running);
+    BrokerRecovery shown =
+        loop.steady(PodEvidence.add(byLog, running, /* endsAtFormat= */ false), running);
 
     assertThat(String.join(",", Logs.causes(shown))).isEqualTo(cause);
     assertThat(shown.with(shown.start().in(running, /* hasItsFiles= */ true)).mayComeBack())

@@ -33,6 +33,7 @@ public final class Causes {
   public static final Cause POD_WAITING = named("pod-waiting");
   public static final Cause OOM_KILLED = named("oom-killed");
   public static final Cause PROBE = named("probe");
+  public static final Cause SILENT_FORMAT = named("silent-format");
   public static final Cause SIGKILL = named("sigkill");
   public static final Cause PORT = named("port");
   public static final Cause QUORUM_REPLACED = named("quorum-replaced");

@@ -3,6 +3,7 @@ package dev.kafkarecovery.node.disk;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterPaths;
+import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.host.HostException;
@@ -191,6 +192,11 @@ final class DiskFinder {
       hints =
           HostSearch.withConfigFiles(
               confirmed ? known.hints(id, all.values()) : BrokerSite.Hints.NONE, host, patterns);
+    }
+    Set<Path> claims =
+        pods.flatMap(every -> every.of(id)).map(NodePod::claims).orElse(Map.of()).keySet();
+    if (!claims.isEmpty() && !hints.running() && shells.command(id).isEmpty()) {
+      hints = HostSearch.onVolumes(hints, host, claims);
     }
     List<Path> directories = used(new BrokerSite(host, found, "", spelledOut, hints), id);
     String problem = "";

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.node.disk;
 
+import dev.kafkarecovery.host.Host;
 import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.host.ShellHost;
 import java.io.IOException;
@@ -129,5 +130,29 @@ final class HostSearch {
                   ? ": log in as the broker's user, or add sudo -n -u kafka"
                   : ""));
     }
+  }
+
+  /**
+   * Leaves out the configurations that name no directory on these volumes of a pod. An image may
+   * bring a sample that claims to be the node's.
+   */
+  static BrokerSite.Hints onVolumes(BrokerSite.Hints hints, ShellHost host, Set<Path> volumes) {
+    List<Path> kept = new ArrayList<>();
+    try {
+      for (Path file : hints.configFiles()) {
+        for (Path directory :
+            NodeConfig.read(host, file).map(NodeConfig::directories).orElse(List.of())) {
+          Path real = host.locate(directory).map(Host.Location::path).orElse(directory);
+          if (volumes.stream()
+              .anyMatch(volume -> real.startsWith(volume) || directory.startsWith(volume))) {
+            kept.add(file);
+            break;
+          }
+        }
+      }
+    } catch (IOException e) {
+      throw new HostException(DiskFile.reason(e));
+    }
+    return new BrokerSite.Hints(kept, hints.overridden(), hints.logFiles(), hints.running());
   }
 }

@@ -72,6 +72,7 @@ public final class ServerLog {
   private boolean launched;
   private boolean logged;
   private boolean recognized;
+  private boolean endsAtFormat;
 
   /** The first two logs that the last start could not load. */
   private final List<MatchResult> unloaded = new ArrayList<>();
@@ -123,6 +124,11 @@ public final class ServerLog {
   /** Whether it ends with the words with which Kafka gives up. */
   boolean gaveUp() {
     return !runs.isEmpty() && runs.newest().errors().shown().contains("Exiting Kafka");
+  }
+
+  /** Whether its last line is the one with which Bitnami's script begins the storage tool. */
+  public boolean endsAtFormat() {
+    return endsAtFormat;
   }
 
   boolean endsInError() {
@@ -203,6 +209,7 @@ public final class ServerLog {
       blameUnloaded(text);
     }
     LogLine line = new LogLine(text);
+    endsAtFormat = line.contains("Formatting storage directories");
     logged = logged || line.contains("INFO");
     recognized = recognized || KAFKA.matcher(text).find();
 
