@@ -11,10 +11,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * A lab whose nodes have moved into pods, with their disks. The pod of a broker that was down is
@@ -49,7 +51,7 @@ public final class KubernetesLab {
   }
 
   /**
-   * Stops the lab's nodes, and returns when the pods of those that ran are ready.
+   * Stops the lab's nodes, and returns when those that ran serve in their pods.
    *
    * @param alsoStarted brokers that are started too, and not waited for
    */
@@ -67,7 +69,9 @@ public final class KubernetesLab {
 
   private void move(Set<Integer> alsoStarted, Progress progress) throws IOException {
     List<Integer> all = new ArrayList<>(lab.brokerIds());
-    all.add(Lab.CONTROLLER_ID);
+    if (!model.combined()) {
+      all.add(Lab.CONTROLLER_ID);
+    }
     List<Integer> serving =
         all.stream().filter(id -> lab.isRunning(id) && !alsoStarted.contains(id)).toList();
     // A stop would let one that is loading its logs finish.
@@ -102,7 +106,19 @@ public final class KubernetesLab {
       }
     }
     Files.delete(gate);
-    serving.forEach(id -> awaitPod(id, "condition=Ready"));
+    serving.forEach(this::awaitServing);
+  }
+
+  /** Waits for Kafka too: a combined pod is ready before its broker has loaded its logs. */
+  public void awaitServing(int id) {
+    awaitPod(id, "condition=Ready");
+    Await.until(
+        "node " + id + " to serve",
+        LIMIT,
+        () -> {
+          LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+          return kubectl("logs", model.pod(id)).contains("Kafka Server started");
+        });
   }
 
   /** Gives the file that keeps the pods from starting Kafka. */
@@ -115,7 +131,12 @@ public final class KubernetesLab {
       KubernetesNode.copy(resource, kafka);
     }
     Path meta = lab.metadataLog(Lab.CONTROLLER_ID).resolveSibling("meta.properties");
-    Files.writeString(kafka.resolve("cluster.id"), load(meta).getProperty("cluster.id"));
+    String clusterId = load(meta).getProperty("cluster.id");
+    Files.writeString(kafka.resolve("cluster.id"), clusterId);
+    if (model.combined()) {
+      Files.writeString(kafka.resolve("voters"), CombinedPods.promote(lab, clusterId));
+      Files.writeString(clientProperties().orElseThrow(), CombinedPods.CLIENT);
+    }
     Path shared = Files.createDirectories(node.folder().resolve("shared"));
     Files.writeString(hosts(), "127.0.0.1 localhost\n");
     giveToPods(shared);
@@ -144,10 +165,14 @@ public final class KubernetesLab {
       logDirs.add(model.volume + "/" + name);
     }
     Path metadata = Path.of(settings.getProperty("metadata.log.dir"));
-    if (Files.exists(metadata)) {
+    if (Files.exists(metadata) && !model.combined()) {
       Files.move(metadata, volume.resolve("metadata"));
     }
     giveToPods(volume);
+    if (model.combined()) {
+      CombinedPods.configure(settings, id, lab.brokerIds());
+      return text(settings);
+    }
 
     String listener = PodModel.isController(id) ? "CONTROLLER://" : "PLAINTEXT://";
     settings.setProperty("log.dirs", String.join(",", logDirs));
@@ -158,13 +183,17 @@ public final class KubernetesLab {
     if (!PodModel.isController(id)) {
       settings.setProperty("advertised.listeners", listener + model.address(id));
     }
+    return text(settings);
+  }
+
+  static String text(Properties settings) {
     StringBuilder text = new StringBuilder();
     new TreeMap<>(settings)
         .forEach((key, value) -> text.append(key).append('=').append(value).append('\n'));
     return text.toString();
   }
 
-  private static Properties load(Path file) throws IOException {
+  static Properties load(Path file) throws IOException {
     Properties properties = new Properties();
     properties.load(new StringReader(Files.readString(file)));
     return properties;
@@ -207,6 +236,13 @@ public final class KubernetesLab {
   /** The pods' addresses, for {@code -Djdk.net.hosts.file}. */
   public Path hosts() {
     return node.folder().resolve("shared/hosts");
+  }
+
+  /** The file with a client's login; empty if the pods ask for none. */
+  public Optional<Path> clientProperties() {
+    return model.combined()
+        ? Optional.of(node.folder().resolve("client.properties"))
+        : Optional.empty();
   }
 
   /** A node's volume, as this machine sees it. */

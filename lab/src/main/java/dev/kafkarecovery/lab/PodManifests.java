@@ -46,7 +46,18 @@ record PodManifests(PodModel model, Path folder, SortedMap<Integer, String> sett
         Map.of(
             "openAPIV3Schema",
             Map.of("type", "object", "x-kubernetes-preserve-unknown-fields", true));
-    Object version = Map.of("name", "v1", "served", true, "storage", true, "schema", anything);
+    Object version =
+        Map.of(
+            "name",
+            "v1",
+            "served",
+            true,
+            "storage",
+            true,
+            "schema",
+            anything,
+            "subresources",
+            Map.of("status", Map.of()));
     return object(
         "apiextensions.k8s.io/v1",
         "CustomResourceDefinition",
@@ -97,6 +108,12 @@ record PodManifests(PodModel model, Path folder, SortedMap<Integer, String> sett
     Map<String, String> files = new TreeMap<>();
     settings.forEach((node, text) -> files.put(model.pod(node), text));
     objects.add(object("v1", "ConfigMap", "settings", Map.of("data", files)));
+    if (model.combined()) {
+      Object passwords = Map.of("client-passwords", CombinedPods.PASSWORD);
+      objects.add(object("v1", "Secret", "kafka-user-passwords", Map.of("stringData", passwords)));
+      objects.add(statefulSet(1, settings.size()));
+      return objects;
+    }
     objects.add(statefulSet(Lab.CONTROLLER_ID, 1));
     objects.add(statefulSet(1, settings.size() - 1));
     if (model == PodModel.CONFLUENT) {
@@ -204,7 +221,7 @@ record PodManifests(PodModel model, Path folder, SortedMap<Integer, String> sett
     } else {
       volumes.add(Map.of("name", "settings", "configMap", Map.of("name", "settings")));
       volumes.add(Map.of("name", "kafka-config", "emptyDir", Map.of()));
-      boolean singleFile = model == PodModel.BITNAMI;
+      boolean singleFile = model != PodModel.CONFLUENT;
       String file = singleFile ? "server.properties" : "etc/kafka/kafka.properties";
       mounts.add(
           singleFile
@@ -227,11 +244,32 @@ record PodManifests(PodModel model, Path folder, SortedMap<Integer, String> sett
     new TreeMap<>(model.ports(node))
         .forEach((name, port) -> ports.add(Map.of("name", name, "containerPort", port)));
     kafka.put("ports", ports);
-    kafka.put(
-        "readinessProbe",
-        Map.of("tcpSocket", Map.of("port", model.port(node)), "periodSeconds", 2));
+    kafka.putAll(probes(node));
     pod.putAll(Map.of("containers", List.of(kafka), "volumes", volumes));
     return pod;
+  }
+
+  private Map<String, Object> probes(int node) {
+    if (!model.combined()) {
+      return Map.of(
+          "readinessProbe",
+          Map.of("tcpSocket", Map.of("port", model.port(node)), "periodSeconds", 2));
+    }
+    Object port = Map.of("port", "controller");
+    Object process = Map.of("command", List.of("pgrep", "-f", "kafka"));
+    return Map.of(
+        "readinessProbe",
+        Map.of(
+            "tcpSocket",
+            port,
+            "initialDelaySeconds",
+            5,
+            "timeoutSeconds",
+            5,
+            "failureThreshold",
+            6),
+        "livenessProbe",
+        Map.of("exec", process, "initialDelaySeconds", 10, "timeoutSeconds", 5));
   }
 
   private Map<String, Object> container(

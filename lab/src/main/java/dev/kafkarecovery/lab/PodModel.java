@@ -9,7 +9,9 @@ import java.util.Map;
 public enum PodModel {
   STRIMZI("/var/lib/kafka/data-0", "/opt/kafka/custom-config/server.config", 9092, 9090),
   BITNAMI("/bitnami/kafka", "/opt/bitnami/kafka/config/server.properties", 9092, 9093),
-  CONFLUENT("/mnt/data/data0", "/opt/confluentinc/etc/kafka/kafka.properties", 9071, 9074);
+  CONFLUENT("/mnt/data/data0", "/opt/confluentinc/etc/kafka/kafka.properties", 9071, 9074),
+  /** The chart's default: three nodes that are both broker and voter, with a login. */
+  BITNAMI_COMBINED(BITNAMI.volume, BITNAMI.config, 9092, 9093);
 
   final String volume;
   final String config;
@@ -23,6 +25,11 @@ public enum PodModel {
     this.controllerPort = controllerPort;
   }
 
+  /** Whether the brokers vote, in place of a dedicated controller. */
+  public boolean combined() {
+    return this == BITNAMI_COMBINED;
+  }
+
   static boolean isController(int node) {
     return node == Lab.CONTROLLER_ID;
   }
@@ -33,6 +40,7 @@ public enum PodModel {
     return switch (this) {
       case STRIMZI -> controller ? "my-cluster-controller" : "my-cluster-broker";
       case BITNAMI -> controller ? "kafka-controller" : "kafka-broker";
+      case BITNAMI_COMBINED -> "kafka-controller";
       case CONFLUENT -> controller ? "kraftcontroller" : "kafka";
     };
   }
@@ -50,7 +58,7 @@ public enum PodModel {
   String service(int node) {
     return switch (this) {
       case STRIMZI -> "my-cluster-kafka-brokers";
-      case BITNAMI -> group(node) + "-headless";
+      case BITNAMI, BITNAMI_COMBINED -> group(node) + "-headless";
       case CONFLUENT -> group(node);
     };
   }
@@ -61,8 +69,11 @@ public enum PodModel {
 
   /** A node's advertised address, which only the pods can resolve. */
   public String address(int node) {
-    return "%s.%s.%s.svc:%d"
-        .formatted(pod(node), service(node), KubernetesLab.NAMESPACE, port(node));
+    return host(node) + ":" + port(node);
+  }
+
+  String host(int node) {
+    return "%s.%s.%s.svc".formatted(pod(node), service(node), KubernetesLab.NAMESPACE);
   }
 
   /** Its ports, each as the name and the number. */
@@ -83,6 +94,7 @@ public enum PodModel {
                   8443);
       case BITNAMI ->
           controller ? Map.of("controller", 9093) : Map.of("client", 9092, "interbroker", 9094);
+      case BITNAMI_COMBINED -> Map.of("controller", 9093, "client", 9092, "interbroker", 9094);
       case CONFLUENT ->
           controller
               ? Map.of("controller", 9074, "jolokia", 7777)
@@ -109,7 +121,7 @@ public enum PodModel {
               "kafka",
               "app.kubernetes.io/instance",
               "my-cluster");
-      case BITNAMI ->
+      case BITNAMI, BITNAMI_COMBINED ->
           Map.of(
               "app.kubernetes.io/name",
               "kafka",
@@ -118,7 +130,7 @@ public enum PodModel {
               "app.kubernetes.io/part-of",
               "kafka",
               "app.kubernetes.io/component",
-              controller ? "controller-eligible" : "broker");
+              controller || combined() ? "controller-eligible" : "broker");
       case CONFLUENT ->
           Map.of(
               "app",
@@ -137,7 +149,7 @@ public enum PodModel {
   String claimPrefix() {
     return switch (this) {
       case STRIMZI -> "data-0";
-      case BITNAMI -> "data";
+      case BITNAMI, BITNAMI_COMBINED -> "data";
       case CONFLUENT -> "data0";
     };
   }
@@ -146,7 +158,7 @@ public enum PodModel {
   String logs(int node) {
     return switch (this) {
       case STRIMZI -> "kafka-log" + node;
-      case BITNAMI -> "data";
+      case BITNAMI, BITNAMI_COMBINED -> "data";
       case CONFLUENT -> "logs";
     };
   }

@@ -38,24 +38,30 @@ final class UpCommand implements Callable<Integer> {
       names = "--kubernetes",
       paramLabel = "strimzi|bitnami|confluent",
       description =
-          "Move the incident into pods like that project's, on a real Kubernetes. Needs root.")
+          "Move the incident into pods like that project's, on a real Kubernetes. Needs root."
+              + " bitnami-combined has that chart's default: three brokers that vote, and a login.")
   private @Nullable String pods;
 
   @Override
   public Integer call() {
     Scenario scenario = options.scenario();
     boolean quorum = scenario.equals(Scenario.LOST_QUORUM);
-    int brokers = Objects.requireNonNullElse(wantedBrokers, quorum ? 3 : 4);
+    Optional<PodModel> model = model(options.spec(), quorum);
+    boolean combinedPods = model.isPresent() && model.get().combined();
+    int brokers = Objects.requireNonNullElse(wantedBrokers, quorum || combinedPods ? 3 : 4);
+    if (combinedPods) {
+      checkCombinedPods(scenario, brokers);
+    }
     if (quorum && brokers != 3) {
       throw new LabException.Usage("--brokers: the scenario lost-quorum has 3.");
     }
-    if (brokers < 4 && !quorum && !scenario.equals(Scenario.NONE)) {
+    if (brokers < 4 && !quorum && !combinedPods && !scenario.equals(Scenario.NONE)) {
       throw new LabException.Usage(
           "--brokers: the scenario " + scenario.name() + " needs at least 4.");
     }
     LabSpec one = options.spec().withDir(where.dir());
     LabSpec spec = LabOptions.argument("--brokers", () -> one.withBrokers(brokers));
-    Optional<PodModel> model = model(spec, quorum);
+
     try (LabLock lock = LabLock.take(where.dir());
         LabSession session = new LabSession(RecoveryLab::say, lock::close)) {
       clearLeftovers(lock.dir());
@@ -70,6 +76,9 @@ final class UpCommand implements Callable<Integer> {
           session.keepLab();
           System.out.println("run=" + moved.run());
           System.out.println("namespace=" + KubernetesLab.NAMESPACE);
+          moved
+              .clientProperties()
+              .ifPresent(file -> System.out.println("client.properties=" + file));
           return 0;
         }
         Optional<SshAccess> ssh = options.ssh() ? Optional.of(lab.ssh()) : Optional.empty();
@@ -93,6 +102,14 @@ final class UpCommand implements Callable<Integer> {
     }
   }
 
+  private void checkCombinedPods(Scenario scenario, int brokers) {
+    boolean fitsThree = Set.of("none", "will-not-start").contains(scenario.name());
+    if (brokers != 3 || !fitsThree || options.spec().kafkaVersion().startsWith("3.")) {
+      throw new LabException.Usage(
+          "--kubernetes: bitnami-combined needs 3 brokers, Kafka 4.0 or newer, and the scenario none or will-not-start.");
+    }
+  }
+
   private Optional<PodModel> model(LabSpec spec, boolean combined) {
     if (pods == null) {
       return Optional.empty();
@@ -103,11 +120,12 @@ final class UpCommand implements Callable<Integer> {
     }
     KubernetesLab.check(spec);
     for (PodModel model : PodModel.values()) {
-      if (model.name().equalsIgnoreCase(pods)) {
+      if (model.name().replace('_', '-').equalsIgnoreCase(pods)) {
         return Optional.of(model);
       }
     }
-    throw new LabException.Usage("--kubernetes: choose strimzi, bitnami or confluent.");
+    throw new LabException.Usage(
+        "--kubernetes: choose strimzi, bitnami, bitnami-combined or confluent.");
   }
 
   private static void print(SecuredAccess access) {

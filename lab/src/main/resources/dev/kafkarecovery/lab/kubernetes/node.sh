@@ -104,10 +104,27 @@ END
   await kubectl wait node/lab --for=condition=Ready
 }
 
+# Stands in for Strimzi's operator, which reports a pause in the resource's status. The annotation
+# lab/busy delays the answer, as a reconciliation that is under way does.
+acknowledge_pauses() {
+  local paused busy condition
+  local fields='{.metadata.annotations.strimzi\.io/pause-reconciliation},{.metadata.annotations.lab/busy}{"\n"}'
+  while sleep 2; do
+    while IFS=, read -r paused busy; do
+      [[ -z $busy ]] || continue
+      condition=NotReady
+      [[ $paused != true ]] || condition=ReconciliationPaused
+      kubectl --namespace=kafka patch kafkas.kafka.strimzi.io my-cluster --subresource=status --type=merge \
+        --patch="{\"status\": {\"conditions\": [{\"type\": \"$condition\", \"status\": \"True\"}]}}" --context=lab || true
+    done < <(kubectl --context=lab --namespace=kafka get kafkas.kafka.strimzi.io --watch --output="jsonpath=$fields")
+  done
+}
+
 isolate
 start_control_plane
 start_containerd
 import_image
 start_node
+serve acknowledge_pauses
 touch ready
 wait
