@@ -6,8 +6,10 @@ import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.PodOwner;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.fake.Advised;
@@ -24,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which commands a pod gets for each verdict. */
 final class PodTextTest {
-  private static NodePod pod(NodePod.State state, String reader) {
+  private static NodePod pod(NodePod.State state, String reader, PodOwner... owners) {
     return new NodePod(
         3,
         "k-3",
@@ -39,7 +41,7 @@ final class PodTextTest {
         reader,
         new NodePod.Helper("", "", "", ""),
         state == NodePod.State.HELD ? NodePod.Hold.SET : NodePod.Hold.NONE,
-        List.of(),
+        List.of(owners),
         /* othersHeld= */ false);
   }
 
@@ -117,6 +119,56 @@ final class PodTextTest {
     assertThat(new StartText(advise(recovery, UnsavedRecords.NONE), "").all())
         .filteredOn(line -> line.text().contains(NodePod.HELD))
         .hasSize(commands);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"True, '', 0", "'', '', 1", "'', yes, 0"})
+  void a_script_changes_no_file_before_strimzi_has_confirmed_its_pause(
+      String condition, String operatorStopped, int status) throws Exception {
+    PodOwner strimzi =
+        new PodOwner(
+            PodOwner.Kind.STRIMZI,
+            "kafkas/c",
+            PodOwner.State.ACTIVE,
+            List.of("annotate"),
+            List.of());
+    List<String> script =
+        new PodCommands(pod(NodePod.State.RESTARTING, "", strimzi))
+            .opening(/* asRoot= */ false, List.of(), List.of("true"));
+    String standIn =
+        "OPERATOR_STOPPED=%s; kubectl() { [ $1 != get ] || echo %s; }\n"
+            .formatted(operatorStopped, condition);
+    assertThat(
+            new ProcessBuilder("sh", "-c", standIn + String.join("\n", script)).start().waitFor())
+        .isEqualTo(status);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "TRUNCATES_OTHERS, 3, true",
+    "DISK_NOT_READ, 3, true",
+    "TRUNCATES_OTHERS, 100, false",
+    "DISK_NOT_READ, 100, false"
+  })
+  void the_way_back_to_a_quorum_stands_before_a_hold_that_ends_it(
+      StartRisk.Kind risk, int voter, boolean warned) {
+    Controllers quorum =
+        new Controllers(
+            /* zooKeeper= */ false,
+            voter,
+            1,
+            List.of(new Controllers.Member(voter, "", "", 0, /* following= */ true)),
+            List.of());
+    Advice advice =
+        Advised.advice(
+            Snapshots.of("c", Instant.EPOCH, List.of(), 0, List.of(), List.of())
+                .withControllers(Optional.of(quorum)),
+            down(pod(NodePod.State.RUNNING, "reader"), Optional.of(StartVerdict.of(risk, "x"))),
+            UnsavedRecords.NONE,
+            Set.of());
+    String printed = String.join("\n", AdviceLine.plain(new StartText(advice, "").all()));
+    assertThat(printed.substring(0, printed.indexOf(NodePod.HELD)).contains(Verb.QUORUM.command()))
+        .isEqualTo(warned);
   }
 
   private static Advice advise(Map<Integer, BrokerRecovery> nodes, UnsavedRecords unsaved) {

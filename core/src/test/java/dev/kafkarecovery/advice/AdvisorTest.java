@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Replica;
@@ -30,6 +31,7 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The order of the steps. */
@@ -283,5 +285,26 @@ final class AdvisorTest {
     assertThat(named(advise(5).upcoming()))
         .startsWith("FIX [3]", "START [4]")
         .doesNotContain("ELECT");
+  }
+
+  @Test
+  void the_stop_of_a_starting_voter_is_counted_against_the_quorum() {
+    cluster.put(partition("orders", 0).alive(1, "0:10").dead(3).isr(3));
+    put(3, BrokerRecovery.State.RECOVERING, StartVerdict.of(StartRisk.Kind.DATA_MISSING, ""));
+    collector.takeNodes(nodes);
+    for (boolean secondVotes : List.of(true, false)) {
+      List<Controllers.Member> voters =
+          Stream.of(1, 2, 3)
+              .map(id -> new Controllers.Member(id, "", "", 0, id != 2 || secondVotes))
+              .toList();
+      collector.take(
+          snapshot()
+              .withControllers(
+                  Optional.of(new Controllers(/* zooKeeper= */ false, 1, 1, voters, List.of()))));
+      Advice advice = Advisor.advise(collector.evidence(), NO_CHOICES);
+      assertThat(advice.nodesTo(Action.STOP_STARTING)).containsExactly(3);
+      assertThat(advice.quorumNeeds(advice.stoppedFor(advice.nodes().get(3))))
+          .isNotEqualTo(secondVotes);
+    }
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.node.log.Logs;
+import dev.kafkarecovery.node.log.NodeLogs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -48,7 +49,7 @@ final class PodEvidenceTest {
     NodePod.History history =
         new NodePod.History(
             1,
-            OptionalInt.of(137),
+            OptionalInt.of(lastReason.equals("Error") ? 1 : 137),
             lastReason,
             Optional.of(Duration.ofSeconds(5)),
             Optional.empty(),
@@ -91,5 +92,24 @@ final class PodEvidenceTest {
     assertThat(String.join(",", Logs.causes(shown))).isEqualTo(cause);
     assertThat(shown.with(shown.start().in(running, /* hasItsFiles= */ true)).mayComeBack())
         .isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RESTARTING, '', silent-format",
+    "RESTARTING, ** Starting Kafka **, ''",
+    "RUNNING, '', ''",
+    "HELD, '', ''"
+  })
+  void a_run_that_ends_at_the_format_step_has_failed_there(
+      NodePod.State state, String after, String cause) {
+    NodeLogs logs =
+        Logs.read(
+            "Welcome to the Bitnami kafka container\nINFO ==> Formatting storage directories\n"
+                + after);
+    boolean endsAtFormat = logs.of(3).asOptional().orElseThrow().endsAtFormat();
+    BrokerRecovery found =
+        PodEvidence.add(Logs.verdict(3, logs), pod(state, "Error", "", ""), endsAtFormat);
+    assertThat(String.join(",", Logs.causes(found))).isEqualTo(cause);
   }
 }

@@ -194,4 +194,36 @@ final class KubernetesClusterTest {
         .isInstanceOfSatisfying(
             HostException.class, failure -> assertThat(failure.silent()).isEqualTo(silent));
   }
+
+  @ParameterizedTest
+  @CsvSource({"false, 9092", "true, 9095"})
+  void strimzis_listeners_may_have_any_name(boolean tls, int port) {
+    String ports =
+        ",'ports':[{'name':'tcp-ctrlplane','containerPort':9090},{'name':'tcp-plain','containerPort':9092},{'name':'tcp-restricted','containerPort':9095}]";
+    PodSpec pod = pod("a-pool-0", STRIMZI.formatted("a", "kafka"), ports, "");
+    assertThat(pod.clientPort(tls)).hasValue(port);
+    assertThat(pod.role()).isEqualTo(NodePod.Role.BROKER);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"200, RUNNING", "240, READY"})
+  void a_combined_node_is_not_ready_before_it_has_outlasted_its_failed_run(
+      int seconds, NodePod.State state) {
+    String ports =
+        ",'ports':[{'name':'controller','containerPort':9093},{'name':'client','containerPort':9092}]";
+    String status =
+        "'containerStatuses':[{'name':'kafka','ready':true,'state':{'running':{'startedAt':'%s'}},%s}]"
+            .formatted(NOW, ENDED.formatted("Error"));
+    assertThat(
+            new PodStatus(pod("k-0", "", ports, status), List.of(), NOW.plusSeconds(seconds))
+                .state())
+        .isEqualTo(state);
+  }
+
+  @Test
+  void repeated_kills_by_a_probe_count_although_the_image_exits_with_0() {
+    String event = "{'reason':'Killing','count':3,'message':'failed liveness probe'}";
+    assertThat(status(ENDED.formatted("Completed").replace("137", "0"), event).history().probe())
+        .isEqualTo("failed liveness probe");
+  }
 }
