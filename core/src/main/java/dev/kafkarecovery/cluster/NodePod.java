@@ -83,7 +83,14 @@ public record NodePod(
       Optional<Duration> lastRun,
       Optional<Duration> restartIn,
       String probe,
-      String blocker) {}
+      String blocker) {
+    /** Whether Kafka itself has ended its last run within a minute, and that was not the first. */
+    public boolean failsRepeatedly() {
+      return restarts > 1
+          && lastExit.orElse(0) == 1
+          && lastRun.filter(run -> run.toMinutes() == 0).isPresent();
+    }
+  }
 
   /**
    * The settings of an ephemeral container with the pod's volumes, as JSON.
