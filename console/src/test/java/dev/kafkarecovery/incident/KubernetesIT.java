@@ -2,7 +2,9 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.lab.Folders;
 import dev.kafkarecovery.lab.KubernetesLab;
 import dev.kafkarecovery.lab.Lab;
@@ -10,8 +12,11 @@ import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.PodModel;
 import dev.kafkarecovery.lab.Progress;
 import dev.kafkarecovery.lab.Scenario;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,10 +39,49 @@ final class KubernetesIT {
   private static final Pattern AGAIN =
       Pattern.compile("(?m)^  (?:Then, to verify it and get the next step|If so): (.*)$");
 
+  private static final String STRIMZI = "kafkas.kafka.strimzi.io/my-cluster";
+  private static final String VALID_IMAGES_ONLY =
+      """
+      apiVersion: admissionregistration.k8s.io/v1
+      kind: ValidatingAdmissionPolicy
+      metadata: {name: valid-images}
+      spec:
+        matchConstraints:
+          resourceRules:
+            - {apiGroups: [""], apiVersions: [v1], operations: [UPDATE], resources: [pods]}
+        validations:
+          - expression: "object.spec.containers.all(c, c.image.matches('^[a-z0-9./:-]+$'))"
+      ---
+      apiVersion: admissionregistration.k8s.io/v1
+      kind: ValidatingAdmissionPolicyBinding
+      metadata: {name: valid-images}
+      spec: {policyName: valid-images, validationActions: [Deny]}
+      """;
+
   @TempDir private Path folder;
 
   private static Lab incident(Scenario scenario) {
     return Lab.start(LabSpec.defaults(), scenario, Progress.silent());
+  }
+
+  private static Lab incident(PodModel model) {
+    return Lab.start(
+        LabSpec.defaults().withBrokers(model.combined() ? 3 : 4),
+        Scenario.WILL_NOT_START,
+        Progress.silent());
+  }
+
+  /** The two sound voters of three combined nodes, as they ran at one time. */
+  private record Majority(PodOperator operator, Instant since, List<String> runs) {
+    static Majority of(PodOperator operator) {
+      return new Majority(operator, Instant.now(), List.of(operator.run(1), operator.run(2)));
+    }
+
+    void assertKept() throws IOException {
+      assertThat(of(operator).runs()).isEqualTo(runs);
+      // Long enough for a change of leader on a busy machine.
+      assertThat(operator.longestWithoutLeader(1, since)).isLessThan(Duration.ofSeconds(20));
+    }
   }
 
   private PodOperator move(Lab lab, PodModel model, Integer... alsoStarted) {
@@ -105,12 +149,13 @@ final class KubernetesIT {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"BITNAMI", "CONFLUENT"})
+  @EnumSource(names = {"BITNAMI_COMBINED", "CONFLUENT"})
   void the_tools_do_the_same_with_the_roles_of_the_manual(PodModel model) throws Exception {
-    try (Lab lab = incident(Scenario.WILL_NOT_START)) {
+    try (Lab lab = incident(model)) {
       Map<String, Long> written = allRecords(lab);
       PodOperator operator = move(lab, model, BROKEN);
       KubernetesLab pods = operator.pods();
+      Majority majority = Majority.of(operator);
       String manual = Files.readString(Path.of("../docs/setup/kubernetes.md"));
       Path roles =
           Files.writeString(
@@ -124,12 +169,11 @@ final class KubernetesIT {
       pods.awaitPod(
           BROKEN, "jsonpath={.status.containerStatuses[0].lastState.terminated.exitCode}=1");
 
-      Tool.Run refused =
-          operator.shell("bin/kafka-recovery brokers readers --yes" + PodOperator.OPTION);
+      String readers = PodOperator.verb(operator.await(Action.ADD_READER));
+      Tool.Run refused = operator.shell(readers + " --yes");
       assertThat(refused.status()).isEqualTo(1);
       assertThat(refused.out()).contains("ephemeralcontainers");
-      Tool.Run printed =
-          operator.shell("bin/kafka-recovery brokers readers --read-only" + PodOperator.OPTION);
+      Tool.Run printed = operator.shell(readers + " --read-only");
       assertThat(operator.helpers()).isEmpty();
 
       bind(pods, "kafka-recovery-change");
@@ -138,7 +182,7 @@ final class KubernetesIT {
       unused = operator.succeed(repair);
       String start = operator.checkUntil("set image");
       unused = operator.succeed(PodOperator.commands(start));
-      pods.awaitPod(BROKEN, "condition=Ready");
+      pods.awaitServing(BROKEN);
       for (MatchResult resume : COMMENTED.matcher(start).results().toList()) {
         unused = operator.succeed(resume.group(1));
       }
@@ -150,8 +194,11 @@ final class KubernetesIT {
                   "get", "pod", model.pod(BROKEN), "--output=jsonpath={.spec.containers[0].image}"))
           .doesNotContain("held");
       unused =
-          operator.succeed("bin/kafka-recovery brokers readers --stop --yes" + PodOperator.OPTION);
+          operator.succeed("bin/kafka-recovery brokers readers --stop --yes" + operator.options());
       ClusterContract.soon(() -> assertThat(operator.helpers()).isEmpty());
+      if (model.combined()) {
+        majority.assertKept();
+      }
     }
   }
 
@@ -167,24 +214,63 @@ final class KubernetesIT {
   }
 
   @Test
-  void elections_salvage_and_restore_give_the_same_records_as_locally() throws Exception {
-    Map<String, Long> locally;
-    try (Lab lab = incident(Scenario.WILL_NOT_START);
-        Shell shell = new Shell(Files.createDirectory(folder.resolve("local"))).resize(120, 35)) {
-      Path disk = lab.logDirs(BROKEN).get(0);
-      recover(
-          shell.start(
-              "%s --bootstrap-server %s --log-dirs 3=%s"
-                  .formatted(Shell.CONSOLE, lab.bootstrapServers(), disk)));
-      locally = RecordCount.of(lab.bootstrapServers());
-      shell.type("q").await("status=0");
+  void on_combined_nodes_the_printed_steps_elect_save_and_restore_with_the_quorum_kept()
+      throws Exception {
+    try (Lab lab = incident(PodModel.BITNAMI_COMBINED)) {
+      Map<String, Long> written = allRecords(lab);
+      PodOperator operator = move(lab, PodModel.BITNAMI_COMBINED, BROKEN);
+      Majority majority = Majority.of(operator);
+
+      String giveUp = PodOperator.verb(operator.await(Action.DECLARE_LOST));
+      Map<Action, JsonNode> steps = operator.steps(giveUp);
+      assertThat(steps).containsKey(Action.ELECT);
+      Tool.Run elected = operator.shell(PodOperator.verb(steps.get(Action.ELECT)) + " --yes");
+      assertThat(operator.records()).as(elected.err()).containsEntry("orders.events-0", 130L);
+      holdDespiteAPolicy(operator);
+      var unused = save(operator);
+      unused = operator.succeed(PodOperator.commands(operator.checkUntil("mv -n")));
+      unused = operator.succeed(PodOperator.commands(operator.checkUntil("set image")));
+      operator.pods().awaitServing(BROKEN);
+      unused = operator.succeed(next(operator, "kafka-recovery restore") + " --yes");
+
+      assertThat(operator.records()).containsAllEntriesOf(written);
+      majority.assertKept();
     }
-    assertThat(locally).containsEntry("orders.events-0", 150L);
-    try (Lab lab = incident(Scenario.WILL_NOT_START);
+  }
+
+  private void holdDespiteAPolicy(PodOperator operator) throws Exception {
+    String hold = PodOperator.kubectl(operator.next(Action.HOLD_POD));
+    String policy =
+        "--filename=" + Files.writeString(folder.resolve("policy.yaml"), VALID_IMAGES_ONLY);
+    var unused = operator.pods().kubectl("apply", policy);
+    ClusterContract.soon(
+        () -> assertThat(operator.shell(hold + " --dry-run=server").status()).isEqualTo(1));
+    assertThat(operator.shell(hold).err()).contains("valid-images");
+
+    JsonNode again = operator.next(Action.HOLD_POD);
+    assertThat(again.get("nodes")).extracting(JsonNode::asInt).containsExactly(BROKEN);
+    unused = operator.pods().kubectl("delete", policy);
+    ClusterContract.soon(() -> operator.succeed(PodOperator.kubectl(again)));
+    operator.awaitHeld(BROKEN);
+  }
+
+  /** Begins with a hold that is in force, and gives the command that saved. */
+  private static String save(PodOperator operator) throws Exception {
+    var unused = operator.succeed(PodOperator.verb(operator.next(Action.ADD_READER)) + " --yes");
+    String save = PodOperator.verb(operator.next(Action.SAVE));
+    unused = operator.succeed(save);
+    return save;
+  }
+
+  @Test
+  void the_console_elects_saves_and_restores_through_a_login() throws Exception {
+    try (Lab lab = incident(PodModel.BITNAMI_COMBINED);
         Shell shell = new Shell(folder).resize(120, 35)) {
-      PodOperator operator = move(lab, PodModel.BITNAMI);
+      Map<String, Long> written = allRecords(lab);
+      written.keySet().removeIf(id -> !id.startsWith("orders.events"));
+      PodOperator operator = move(lab, PodModel.BITNAMI_COMBINED);
       recover(operator.console(shell).await("R read disks").type("R").await("y apply").type("y"));
-      assertThat(operator.records()).isEqualTo(locally);
+      assertThat(operator.records()).containsAllEntriesOf(written);
 
       List<String> children = Shell.sh("pgrep -P " + shell.java()).lines().toList();
       var unused = Shell.sh("kill -9 " + shell.java());
@@ -207,14 +293,24 @@ final class KubernetesIT {
       Tool.Run elected =
           operator.shell(
               "bin/kafka-unclean-recovery.sh --all-offline-partitions --automated-recovery --yes"
-                  + PodOperator.OPTION);
+                  + operator.options());
       String hold = PodOperator.commands(operator.checkUntil("set image"));
       assertThat(elected.err()).contains(hold.lines().toList());
-      var unused = operator.succeed(hold);
-      unused = operator.succeed(next(operator, "kafka-recovery brokers readers") + " --yes");
-      String collect = next(operator, "kafka-recovery save");
-      unused = operator.succeed(collect);
-      unused = operator.succeed(collect.replace(" save ", " restore --yes "));
+      KubernetesLab pods = operator.pods();
+      var unused = pods.kubectl("annotate", STRIMZI, "lab/busy=true");
+      unused = operator.succeed(hold);
+      operator.awaitHeld(BROKEN);
+      assertThat(PodOperator.kubectl(operator.next(Action.RESTORE_HOLD)))
+          .as("no command hastens the operator's answer")
+          .isEmpty();
+      unused = pods.kubectl("annotate", STRIMZI, "lab/busy-");
+      unused = pods.kubectl("wait", STRIMZI, "--for=condition=ReconciliationPaused");
+      assertThat(operator.steps()).doesNotContainKeys(Action.HOLD_POD, Action.RESTORE_HOLD);
+
+      unused = pods.kubectl("annotate", STRIMZI, "strimzi.io/pause-reconciliation-");
+      unused = operator.succeed(PodOperator.kubectl(operator.next(Action.RESTORE_HOLD)));
+      unused = pods.kubectl("wait", STRIMZI, "--for=condition=ReconciliationPaused");
+      unused = operator.succeed(save(operator).replace(" save ", " restore --yes "));
 
       assertThat(operator.records()).containsAllEntriesOf(written);
     }
@@ -242,25 +338,42 @@ final class KubernetesIT {
       pods.awaitPod(BROKEN, "jsonpath={.status.containerStatuses[0].state.running}");
 
       String printed = operator.checkUntil("+held");
-      assertThat(printed).contains("runs, and is not ready");
+      assertThat(printed).contains("runs, and is not known to serve");
       unused = operator.succeed(PodOperator.commands(printed));
-      pods.awaitPod(
-          BROKEN, "jsonpath={.status.containerStatuses[0].state.waiting.reason}=InvalidImageName");
+      operator.awaitHeld(BROKEN);
       unused = Shell.sh(route.formatted("del"));
       Folders.delete(volume.resolve("data"));
       Folders.delete(volume.resolve("metadata"));
       unused = operator.succeed(next(operator, "kafka-recovery brokers readers") + " --yes");
 
       String checked =
-          operator.shell("bin/kafka-repair check --output json" + PodOperator.OPTION).out();
+          operator.shell("bin/kafka-repair check --output json" + operator.options()).out();
       assertThat(new ObjectMapper().readTree(checked).findValuesAsText("verdict"))
           .containsExactly("KEEP_DOWN");
+      holdThroughARollout(operator);
       Tool.Run elected =
           operator.shell(
               "bin/kafka-unclean-recovery.sh --all-offline-partitions --automated-recovery --yes --lost-brokers 3"
-                  + PodOperator.OPTION);
+                  + operator.options());
       assertThat(operator.records()).as(elected.err()).containsEntry("orders.events-0", 130L);
     }
+  }
+
+  /** An upgrade stalls at broker 4. The held pod is the next to be replaced once that is mended. */
+  private static void holdThroughARollout(PodOperator operator) throws Exception {
+    KubernetesLab pods = operator.pods();
+    String set = "statefulset/kafka-broker";
+    var unused = pods.kubectl("set", "image", set, "kafka=lab.invalid/kafka:2");
+    unused =
+        pods.kubectl("wait", set, "--timeout=2m", "--for=jsonpath={.status.updatedReplicas}=1");
+
+    unused = operator.succeed(PodOperator.kubectl(operator.next(Action.RESTORE_HOLD)));
+    unused =
+        pods.kubectl("set", "image", "pod/" + pods.model().pod(4), "kafka=lab.invalid/kafka:1");
+    pods.awaitServing(4);
+
+    assertThat(operator.steps()).doesNotContainKeys(Action.HOLD_POD, Action.RESTORE_HOLD);
+    assertThat(operator.run(BROKEN)).startsWith("lab.invalid/kafka:1+held");
   }
 
   /** Checks until it names this command as a next step. */
@@ -268,7 +381,7 @@ final class KubernetesIT {
     Pattern step = Pattern.compile("(?m)^  .*: (bin/%s .*)$".formatted(command));
     String printed = "";
     for (int attempt = 0; attempt < 10 && !step.matcher(printed).find(); attempt++) {
-      printed = operator.shell("bin/kafka-recovery check" + PodOperator.OPTION).out();
+      printed = operator.shell("bin/kafka-recovery check" + operator.options()).out();
     }
     assertThat(printed).containsPattern(step);
     return step.matcher(printed).results().findFirst().orElseThrow().group(1);
@@ -323,7 +436,7 @@ final class KubernetesIT {
       String frozen = operator.java(2);
       unused = Shell.sh("kill -STOP " + frozen);
       Tool.Run seen =
-          operator.shell("bin/kafka-unclean-recovery.sh --show-replica-info" + PodOperator.OPTION);
+          operator.shell("bin/kafka-unclean-recovery.sh --show-replica-info" + operator.options());
       assertThat(seen.out()).as(seen.err()).containsPattern("(?m)^\\S+ +1 +online +100 ");
       unused = Shell.sh("kill -CONT %s %s".formatted(java, frozen));
       pods.awaitPod(BROKEN, "condition=Ready");
@@ -339,7 +452,7 @@ final class KubernetesIT {
       var unused =
           operator.shell(
               "bin/kafka-unclean-recovery.sh --all-offline-partitions --automated-recovery --yes"
-                  + PodOperator.OPTION);
+                  + operator.options());
       Map<String, Long> before = operator.records();
       assertThat(before).containsEntry("orders.events-0", 130L);
       unused =
@@ -353,13 +466,11 @@ final class KubernetesIT {
               "image",
               "pod/" + pods.model().pod(Lab.CONTROLLER_ID),
               "kafka=lab.invalid/kafka:1+held");
-      pods.awaitPod(
-          Lab.CONTROLLER_ID,
-          "jsonpath={.status.containerStatuses[0].state.waiting.reason}=InvalidImageName");
+      operator.awaitHeld(Lab.CONTROLLER_ID);
       Folders.delete(pods.volume(Lab.CONTROLLER_ID).resolve("metadata"));
 
       StringBuilder transcript = new StringBuilder();
-      String command = "bin/kafka-recovery quorum" + PodOperator.OPTION;
+      String command = "bin/kafka-recovery quorum" + operator.options();
       for (int step = 0;
           step < 25 && !transcript.toString().contains("Controller 100 leads");
           step++) {

@@ -2,17 +2,35 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.lab.KubernetesLab;
 import dev.kafkarecovery.text.StartText;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** An operator who has only a kubeconfig, and runs what the tools print. */
 record PodOperator(KubernetesLab pods, Path folder) {
-  static final String OPTION = " --kubernetes " + KubernetesLab.NAMESPACE;
+  private static final int CHECKS = 30;
+
+  /** What each command needs to reach the cluster. */
+  String options() {
+    return " --kubernetes "
+        + KubernetesLab.NAMESPACE
+        + pods.clientProperties().map(file -> " --command-config " + file).orElse("");
+  }
 
   /** Runs a script in the cluster's network, from the root of the checkout. */
   Tool.Run shell(String script) throws Exception {
@@ -37,28 +55,103 @@ record PodOperator(KubernetesLab pods, Path folder) {
   /** Checks until it prints commands that contain this, and gives all that it printed. */
   String checkUntil(String command) throws Exception {
     String printed = "";
-    for (int attempt = 0; attempt < 30 && !commands(printed).contains(command); attempt++) {
-      printed = shell("bin/kafka-recovery check" + OPTION).out();
+    for (int attempt = 0; attempt < CHECKS && !commands(printed).contains(command); attempt++) {
+      printed = shell("bin/kafka-recovery check" + options()).out();
     }
     assertThat(commands(printed)).as(printed).contains(command);
     return printed;
   }
 
+  /** The steps of one check, in their order. Of those with the same action, the first. */
+  Map<Action, JsonNode> steps() throws Exception {
+    return steps("bin/kafka-recovery check" + options());
+  }
+
+  Map<Action, JsonNode> steps(String command) throws Exception {
+    Tool.Run run = shell(command + " --output json");
+    Map<Action, JsonNode> steps = new LinkedHashMap<>();
+    for (JsonNode step : new ObjectMapper().readTree(run.out()).required("steps")) {
+      steps.putIfAbsent(Action.valueOf(step.get("action").asText()), step);
+    }
+    return steps;
+  }
+
+  /** Checks until it has this step: a pod that crash-loops is judged between two starts. */
+  JsonNode await(Action action) throws Exception {
+    Map<Action, JsonNode> steps = steps();
+    for (int attempt = 1; attempt < CHECKS && !steps.containsKey(action); attempt++) {
+      steps = steps();
+    }
+    assertThat(steps).containsKey(action);
+    return steps.get(action);
+  }
+
+  /** Asserts that a single check gives this as the next step. */
+  JsonNode next(Action action) throws Exception {
+    Map<Action, JsonNode> steps = steps();
+    assertThat(steps.keySet()).as("%s", steps).startsWith(action);
+    return steps.get(action);
+  }
+
+  /** The step's command of this tool. */
+  static String verb(JsonNode step) {
+    return step.findValuesAsText("command").get(0);
+  }
+
+  /** The step's kubectl commands, as a script that ends at the first failure. */
+  static String kubectl(JsonNode step) {
+    return step.findValuesAsText("command").stream()
+        .filter(command -> command.startsWith("kubectl "))
+        .collect(Collectors.joining(" && "));
+  }
+
+  void awaitHeld(int node) {
+    pods.awaitPod(
+        node, "jsonpath={.status.containerStatuses[0].state.waiting.reason}=InvalidImageName");
+  }
+
+  /** The state of a pod's Kafka container, which changes with any stop or restart. */
+  String run(int node) {
+    return pods.kubectl(
+        "get",
+        "pod",
+        pods.model().pod(node),
+        "--output=jsonpath={.spec.containers[0].image} {.status.containerStatuses[0].state}");
+  }
+
+  /**
+   * The longest pause between the records of a combined node's metadata log, from then until now.
+   */
+  Duration longestWithoutLeader(int node, Instant since) throws IOException {
+    long now = System.currentTimeMillis();
+    Path log = pods.volume(node).resolve("data/__cluster_metadata-0/00000000000000000000.log");
+    long last = since.toEpochMilli();
+    long longest = 0;
+    // A leader writes twice a second, and resigns without a majority.
+    for (RecordBatch batch :
+        MemoryRecords.readableRecords(ByteBuffer.wrap(Files.readAllBytes(log))).batches()) {
+      longest = Math.max(longest, batch.maxTimestamp() - last);
+      last = Math.max(last, batch.maxTimestamp());
+    }
+    return Duration.ofMillis(Math.max(longest, now - last));
+  }
+
   Shell console(Shell shell) {
-    return shell.start(pods.run() + " " + Shell.CONSOLE + OPTION);
+    return shell.start(pods.run() + " " + Shell.CONSOLE + options());
   }
 
   /** By a stock consumer that reaches the pods directly. */
   Map<String, Long> records() throws Exception {
     String printed =
         succeed(
-            "'%s/bin/java' -XX:TieredStopAtLevel=1 -Djdk.net.hosts.file='%s' -cp '%s' %s %s"
+            "'%s/bin/java' -XX:TieredStopAtLevel=1 -Djdk.net.hosts.file='%s' -cp '%s' %s %s %s"
                 .formatted(
                     System.getProperty("java.home"),
                     pods.hosts(),
                     System.getProperty("java.class.path"),
                     RecordCount.class.getName(),
-                    pods.model().address(1)));
+                    pods.model().address(1),
+                    pods.clientProperties().map(Path::toString).orElse("")));
     Map<String, Long> counts = new TreeMap<>();
     Pattern.compile("(?m)^count (\\S+) (\\d+)$")
         .matcher(printed)

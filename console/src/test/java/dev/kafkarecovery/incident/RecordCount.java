@@ -1,9 +1,14 @@
 package dev.kafkarecovery.incident;
 
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.TreeMap;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.PartitionInfo;
@@ -11,23 +16,26 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * Prints how many records a stock consumer reads of each partition. Argument: the bootstrap
- * servers.
+ * Prints how many records a stock consumer reads of each partition. Arguments: the bootstrap
+ * servers, and optionally a file with a login.
  */
 final class RecordCount {
   private RecordCount() {}
 
-  public static void main(String[] arguments) {
-    of(arguments[0]).forEach((id, count) -> System.out.println("count " + id + " " + count));
+  public static void main(String[] arguments) throws IOException {
+    Properties settings = new Properties();
+    if (arguments.length > 1) {
+      settings.load(new StringReader(Files.readString(Path.of(arguments[1]))));
+    }
+    settings.setProperty("bootstrap.servers", arguments[0]);
+    settings.setProperty("auto.offset.reset", "earliest");
+    of(settings).forEach((id, count) -> System.out.println("count " + id + " " + count));
   }
 
-  static Map<String, Long> of(String servers) {
+  private static Map<String, Long> of(Properties settings) {
     Map<String, Long> counts = new TreeMap<>();
     try (var consumer =
-        new KafkaConsumer<>(
-            Map.<String, Object>of("bootstrap.servers", servers, "auto.offset.reset", "earliest"),
-            new ByteArrayDeserializer(),
-            new ByteArrayDeserializer())) {
+        new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer())) {
       List<TopicPartition> led = new ArrayList<>();
       for (List<PartitionInfo> topic : consumer.listTopics().values()) {
         for (PartitionInfo one : topic) {
