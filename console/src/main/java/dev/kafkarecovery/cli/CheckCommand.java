@@ -89,7 +89,7 @@ final class CheckCommand extends VerbCommand {
       Set<String> unread = environment.released() ? Set.of() : unreadSources(advice, disks);
       if (!unread.isEmpty()) {
         run.incomplete(
-            "This check is incomplete. Not read, or not in full: %s. Correct the option, or leave it out if that source is gone for good."
+            "This check is incomplete. Not read, or not in full: %s. Make it readable, correct its option, or leave that out if the source is gone for good."
                 .formatted(Words.few(unread)));
         environment.envelope().ifPresent(JsonEnvelope::sourceUnread);
       } else if (!environment.released() && ElectionCheck.mayHideElections(found)) {

@@ -215,7 +215,7 @@ final class SaveCommand extends VerbCommand {
           .listing()
           .contents()
           .forEach((broker, disk) -> output.line(SaveText.verdict(after, broker, disk)));
-      output.line(SaveText.complete(after.brokers(), after.offloaded()));
+      output.line(SaveText.complete(after));
     } else {
       output.error(SaveText.incomplete(after.brokers()));
       output.error(SaveText.afterIncomplete(collected));

@@ -9,6 +9,7 @@ import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.elections.ElectionCheck;
+import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.NodePod;
@@ -18,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** A step of the advisor in words, the same in the console and in every command. */
 public record AdviceStepText(Advice advice, Step step) {
@@ -39,9 +41,16 @@ public record AdviceStepText(Advice advice, Step step) {
    */
   public static List<String> lines(Advice advice, String connection, boolean hasPlan) {
     List<String> lines = new ArrayList<>();
+    String lead = "Next: ";
     for (Step step : advice.upcoming()) {
-      lines.add(
-          (lines.isEmpty() ? "Next: " : "Then: ") + new AdviceStepText(advice, step).sentence());
+      if (step.finding()
+          .filter(finding -> finding.step().action() == FindingAction.FOLLOW_AND_MARK)
+          .isPresent()) {
+        // That step starts applications, whose groups cannot be moved afterwards.
+        lines.addAll(decisions(advice, finding -> finding.is(GroupCheck.WILL_REPEAT), connection));
+      }
+      lines.add(lead + new AdviceStepText(advice, step).sentence());
+      lead = "Then: ";
       if (hasPlan && step.action() == Action.ELECT) {
         continue;
       }
@@ -58,19 +67,28 @@ public record AdviceStepText(Advice advice, Step step) {
             .isPresent();
     if (lines.isEmpty() && afterIncident) {
       Findings found = advice.findings().orElseThrow();
-      for (Finding<?> finding : found.all()) {
-        if (finding.step().repair().isPresent()) {
-          FindingStepText optional = new FindingStepText(finding.step(), found);
-          lines.add(
-              "Your decision: %s: %s.".formatted(optional.label(), FindingText.problem(finding)));
-          lines.add("  " + optional.line(connection));
-        }
-      }
+      lines.addAll(decisions(advice, finding -> finding.step().repair().isPresent(), connection));
       lines.add(
           ElectionCheck.mayHideElections(found)
               ? "No step is known, but other partitions may have been elected too: "
                   + Verb.CHECK.command(connection)
               : "No required step is left. For what was lost: " + Verb.REPORT.command(connection));
+    }
+    return lines;
+  }
+
+  /** The repairs that are no step, because they are the operator's choice. */
+  private static List<String> decisions(
+      Advice advice, Predicate<Finding<?>> offered, String connection) {
+    Findings found = advice.findings().orElseThrow();
+    List<String> lines = new ArrayList<>();
+    for (Finding<?> finding : found.all()) {
+      if (offered.test(finding)) {
+        FindingStepText optional = new FindingStepText(finding.step(), found);
+        lines.add(
+            "Your decision: %s: %s.".formatted(optional.label(), FindingText.problem(finding)));
+        lines.add("  " + optional.line(connection));
+      }
     }
     return lines;
   }
@@ -113,6 +131,10 @@ public record AdviceStepText(Advice advice, Step step) {
     String quorum = step.action().stops() ? VoterText.beforeStop(advice, step.nodes()) : "";
     if (!quorum.isEmpty()) {
       sentences.add(quorum);
+    }
+    if (step.action().stops() && advice.onlyElectedUnread(step.nodes())) {
+      sentences.add(
+          "Skip this only if a verdict since the unclean election has told you to start it.");
     }
     if (step.action() == Action.HOLD_POD) {
       sentences.add(PodText.IF_REFUSED);
@@ -207,7 +229,10 @@ public record AdviceStepText(Advice advice, Step step) {
       case RESTORE_HOLD -> PodText.whyNotInForce(podList());
       case AWAIT_VOTER ->
           "a hold would end the controller quorum, and a start after this election truncates records that were not saved";
-      case STOP_STARTING -> "this start would lose records";
+      case STOP_STARTING ->
+          advice.onlyElectedUnread(step.nodes())
+              ? "this start may truncate records from before an unclean election"
+              : "this start would lose records";
       case STOP_EMPTY_LEADER ->
           "it lost the records of %s, and the other replicas would truncate to its log"
               .formatted(Words.count(step.partitionCount(), "partition"));
@@ -237,7 +262,7 @@ public record AdviceStepText(Advice advice, Step step) {
       case FIX_LOG, SUPPLY_DIRS, REPAIR_DIRS ->
           "that may reduce the loss in " + Words.count(step.partitionCount(), "partition");
       case AWAIT_ANSWER ->
-          "if not, check that %s, runs, and that --bootstrap-server reaches a broker that runs"
+          "if not, check that %s, runs, and that --bootstrap-server reaches a broker that runs, with any login in --command-config"
               .formatted(CONTROLLERS);
       case INSPECT -> OfflineCaseText.cause(step.offlineCase().orElseThrow());
       case COPY_SEGMENTS -> "Kafka may delete them after an election";
@@ -274,6 +299,9 @@ public record AdviceStepText(Advice advice, Step step) {
     if (step.action() == Action.START_UNCOMPARED) {
       String first = advice.controllersRan() ? "" : CONTROLLERS + ", has to run too, and ";
       return first + "a broker whose disk was not read comes first if it stopped later";
+    }
+    if (advice.onlyElectedUnread(step.nodes())) {
+      return "it must not start before its disk is compared";
     }
     int whole = step.returnWhole();
     int others = step.partitionCount() - whole;

@@ -319,8 +319,8 @@ public final class FindingStepText {
     String names = Words.brokers(brokers);
     if (all.offline().anyInPod(brokers)) {
       return new StepWords(
-          "hold, read the disk",
-          "Hold %s at once, with the commands below the start verdict. Then".formatted(names),
+          "keep down, read the disk",
+          "Before %s may start".formatted(names),
           Optional.of(Verb.READERS.command()));
     }
     return new StepWords(

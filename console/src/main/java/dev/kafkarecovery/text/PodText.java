@@ -45,7 +45,7 @@ public final class PodText {
     List<String> clauses = new ArrayList<>();
     clauses.add(
         switch (pod.state()) {
-          case READY -> "passes its readiness probe";
+          case READY -> "runs, and seems ready";
           case RUNNING -> "runs, and is not known to serve";
           case RESTARTING ->
               "restarts by itself "

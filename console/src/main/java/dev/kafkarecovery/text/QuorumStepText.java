@@ -326,7 +326,10 @@ public final class QuorumStepText {
   }
 
   private List<AdviceLine> start(List<Integer> nodes) {
-    List<AdviceLine> lines = new ArrayList<>();
+    // This start lets other pods register, and can let a stalled rollout go on.
+    Set<Integer> stayDown = new TreeSet<>(advice.evidence().verdicts().keySet());
+    stayDown.removeIf(other -> nodes.contains(other) || !verdict(other).harmful());
+    List<AdviceLine> lines = new ArrayList<>(holdStopped(stayDown));
     lines.add(
         AdviceLine.of(
             "Start %s, %s%s."
@@ -411,6 +414,14 @@ public final class QuorumStepText {
           AdviceLine.detail(
               "If that cannot be cleared up, copy the brokers' disks and start node %d at that risk: the quorum needs it."
                   .formatted(node)));
+    }
+    boolean mustStayDown =
+        verdict(node).without(StartRisk.Kind.NOT_REPAIRED).kind() == StartVerdict.Kind.KEEP_DOWN;
+    if (!state().active()
+        && mustStayDown
+        && state().voters().containsKey(node)
+        && !advice.evidence().running().contains(node)) {
+      lines.add(AdviceLine.of(state().wayWithout(node) + "."));
     }
     lines.addAll(holdStopped(List.of(node)));
     if (verdict(node).unrepaired()) {

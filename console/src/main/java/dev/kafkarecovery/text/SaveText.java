@@ -2,6 +2,7 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.DiskContents;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.salvage.SaveOperation;
 import dev.kafkarecovery.operation.salvage.SaveProposal;
@@ -46,8 +47,13 @@ public final class SaveText {
         : VerdictText.START_UNSAVED;
   }
 
-  public static String complete(Set<Integer> brokers, boolean offloaded) {
-    return (offloaded
+  public static String complete(SaveProposal after) {
+    Set<Integer> brokers = after.brokers();
+    if (after.snapshot().has(MissingEvidence.Kind.CONTROLLER)) {
+      return "The records of %s are saved as far as another replica could be read. Check again once there is a controller."
+          .formatted(Words.brokers(brokers));
+    }
+    return (after.offloaded()
             ? "All local records that %s would truncate are saved."
             : "All records that %s would truncate from these directories are saved.")
         .formatted(Words.brokers(brokers));
@@ -88,6 +94,7 @@ public final class SaveText {
       case UNSAVED -> "keep the volume until its records are saved";
       case UNVERIFIED -> "keep the volume, not all logs could be verified";
       case OFFLINE_PARTITIONS -> "keep the volume while partitions are offline";
+      case VOTER -> "keep the volume, the node is a voter";
       case RELEASABLE -> "the volume can be released";
     };
   }
@@ -186,7 +193,7 @@ public final class SaveText {
   /** For a broker's row. One that is not declared lost is expected back, with its volume. */
   public static String note(
       SaveProposal.Volume volume, boolean saved, boolean lost, StartAdvice.Need step) {
-    if (volume != SaveProposal.Volume.RELEASABLE) {
+    if (volume != SaveProposal.Volume.RELEASABLE && volume != SaveProposal.Volume.VOTER) {
       return volume(volume);
     }
     return (saved ? "records saved" : "no unsaved records")

@@ -70,10 +70,12 @@ final class StartRiskText {
       case SETS_RECORDS_ASIDE ->
           "%s holds records that no other log is known to have. Compare them with kafka-dump-log.sh, and keep a copy before you move it."
               .formatted(risk.detail());
-      case NOT_REPAIRED ->
-          "its disk is not repaired, and no command is known to be right. Repair it, then run this again.";
+      case NOT_REPAIRED -> "its disk is not repaired. Repair it, then run this again.";
       case ELECTED_UNREAD ->
-          "another replica was elected without its log. Unless it has served or was compared since, its disk may have the only copy of acknowledged records.";
+          !risk.brokers().isEmpty()
+              ? "%s may have records from before an unclean election, and would truncate them when this one leads again."
+                  .formatted(brokers)
+              : "another replica was elected without its log. Unless it has served or was compared since, its disk may have the only copy of acknowledged records.";
       case SAVED_EARLIER ->
           "records were saved from its disk earlier in this incident, and none that were seen there are left unsaved. The disk or the leaders may have changed since: give the disk again to confirm that.";
       case JOURNAL_UNREAD ->
@@ -112,7 +114,7 @@ final class StartRiskText {
           "its logs of %s are unusual (%s), so records may be missing from them."
               .formatted(partitions, risk.detail());
       case OTHERS_ARE_NEWER ->
-          "%s was the last leader of %s, and has all their records. Start it before this one if you can: nothing has to be saved or restored for them then."
+          "%s was the last leader of %s, and has all their records. Start it before this one if its own verdict allows that: nothing has to be saved or restored for them then."
               .formatted(brokers, partitions);
       case NOT_IN_SYNC -> "it is not in sync for %s, which may stay offline.".formatted(partitions);
       case TRUNCATES_IN_FLIGHT ->

@@ -1,6 +1,5 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
@@ -101,7 +100,7 @@ public record StartText(Advice advice, String connection) {
     for (StartAdvice node : advice.shownNodes().values()) {
       BrokerStart start = advice.start(node.node());
       boolean hasDisk = start.verdict().isPresent() || start.pending();
-      boolean warns = node.warns() || advice.nodesTo(Action.HOLD_POD).contains(node.node());
+      boolean warns = node.warns() || advice.toStop().contains(node.node());
       boolean known =
           hasDisk || start.pod().isPresent() || node.verdict().has(StartRisk.Kind.SAVED_EARLIER);
       Set<Integer> stopped = advice.stoppedFor(node);

@@ -59,7 +59,10 @@ final class UnfinishedFindingText {
     for (LogTail tail : finding.evidence()) {
       boolean stopped = !all.health().liveBrokers().contains(tail.broker());
       lines.add(
-          tail.subject() + (stopped ? "" : ": it has started since, so they are probably lost"));
+          tail.subject()
+              + (stopped || !all.health().hasWorkingLeader(tail.id())
+                  ? ""
+                  : ": it has started since, so they are probably lost"));
     }
     List<Integer> brokers = finding.evidence().stream().map(LogTail::broker).toList();
     return new Description(

@@ -21,7 +21,7 @@ final class VoterText {
       return "";
     }
     Voters left = known.get().without(nodes);
-    return "With %s down, the controller quorum has no majority: it needs %d of the voters %s, and keeps %d. Nothing can be elected then, and no broker can join. Afterwards run %s at once: it says what to save and which voter to start."
+    return "With %s down, the controller quorum has no majority: it needs %d of the voters %s, and keeps %d. Nothing can be elected then, and no broker can join. Afterwards run %s at once: it says what to save, and whether a voter may start."
         .formatted(
             Words.brokers(nodes),
             left.majority(),

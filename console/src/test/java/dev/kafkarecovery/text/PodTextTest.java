@@ -96,7 +96,7 @@ final class PodTextTest {
   @CsvSource({
     "WAITING, '', 3, 1",
     "RUNNING, '', 3, 1",
-    "RUNNING, reader, 3, 0",
+    "RUNNING, reader, 3, 1",
     "WAITING, '', 4, 0"
   })
   void a_pod_whose_log_an_election_has_cut_unread_is_held(

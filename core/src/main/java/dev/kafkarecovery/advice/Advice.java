@@ -68,7 +68,7 @@ public final class Advice {
    * hold or a release.
    */
   public Map<Integer, StartAdvice> shownNodes() {
-    List<Integer> order = new ArrayList<>();
+    List<Integer> order = new ArrayList<>(toStop());
     nodes.values().stream().filter(StartAdvice::warns).forEach(node -> order.add(node.node()));
     steps.forEach(step -> order.addAll(step.nodes()));
     order.addAll(nodes.keySet());
@@ -335,7 +335,21 @@ public final class Advice {
     return stopped;
   }
 
-  private List<Integer> toStop() {
+  /**
+   * Whether nothing speaks against these starts but an election after which no disk was compared.
+   */
+  public boolean onlyElectedUnread(Collection<Integer> ids) {
+    for (int id : ids) {
+      StartAdvice node = nodes.get(id);
+      if (node == null || node.warns() || !node.outcome().has(StartRisk.Kind.ELECTED_UNREAD)) {
+        return false;
+      }
+    }
+    return !ids.isEmpty();
+  }
+
+  /** The nodes that the steps stop or hold. */
+  public List<Integer> toStop() {
     return steps.stream()
         .filter(step -> step.action().stops())
         .flatMap(step -> step.nodes().stream())

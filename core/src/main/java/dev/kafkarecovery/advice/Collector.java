@@ -127,7 +127,7 @@ public final class Collector {
     cluster = Observed.known(snapshot);
     Set<Integer> serving = new TreeSet<>(snapshot.liveIds());
     snapshot.down().forEach(broker -> serving.remove(broker.id()));
-    disks.pods().ifPresent(pods -> pods.serving(serving));
+    disks.pods().ifPresent(pods -> pods.serving(Optional.of(serving)));
   }
 
   /** Takes a watch's latest readings; true if the journals have to be compared with them. */
@@ -147,6 +147,7 @@ public final class Collector {
 
   /** The cluster has stopped answering, so what was compared with it may no longer hold. */
   public void forgetCluster() {
+    disks.pods().ifPresent(pods -> pods.serving(Optional.empty()));
     cluster = Observed.unknown(Reason.UNREACHABLE, "");
     findings = Observed.unknown(Reason.UNREACHABLE, "");
     nodes = Map.of();

@@ -76,9 +76,8 @@ record NodeSteps(
     BrokerStart start = evidence.start(node.node());
     boolean starting = evidence.starting(node.node());
     if (start.pod().isEmpty()) {
-      return node.warns() && (starting || start.running())
-          ? List.of(Action.STOP_STARTING)
-          : List.of();
+      boolean mayLose = node.warns() || node.outcome().has(StartRisk.Kind.ELECTED_UNREAD);
+      return mayLose && (starting || start.running()) ? List.of(Action.STOP_STARTING) : List.of();
     }
     StartVerdict outcome = node.outcome();
     boolean harmful =
@@ -88,8 +87,7 @@ record NodeSteps(
     NodePod pod = start.pod().get();
     List<Action> actions = new ArrayList<>();
     if (pod.state() == NodePod.State.HELD) {
-      boolean mayStart = node.verdict().startable() || node.onlyUncompared();
-      if (!mayStart && !pod.holdInForce()) {
+      if (!node.verdict().startable() && !pod.holdInForce()) {
         actions.add(Action.RESTORE_HOLD);
       }
     } else if (harmful && node.remedy().isEmpty()) {
@@ -140,6 +138,11 @@ record NodeSteps(
         continue;
       }
       Action action = evidence.starting(id) && !node.warns() ? Action.WAIT : action(node);
+      if (node.outcome().has(StartRisk.Kind.ELECTED_UNREAD)
+          && (action == Action.WAIT || action == Action.CHECK_PROCESS)) {
+        // An earlier step stops it.
+        action = Action.READ_DISK;
+      }
       if (action != Action.WAIT && isNeeded(id)) {
         needed.add(id);
       }

@@ -3,7 +3,9 @@ package dev.kafkarecovery.advice;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Remedy;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.node.causes.Causes;
@@ -56,7 +58,7 @@ final class Verdicts {
       BrokerStart start = evidence.start(node);
       basis.add(List.of(node, start.verdict(), start.remedy(), start.faults(), start.pending()));
       basis.add(start.pod().map(pod -> List.of(pod.name(), pod.state(), pod.reader())));
-      basis.add(anySaved(node, evidence));
+      basis.add(List.of(anySaved(node, evidence), evidence.starting(node)));
     }
     return basis;
   }
@@ -103,17 +105,39 @@ final class Verdicts {
               .withUnsaved(verdict.unsaved());
     }
     verdict = unsaved.apply(node, verdict);
-    // With a reader, the start of a pod follows a verdict on its disk.
-    boolean startsUnread =
-        start.pod().filter(pod -> !pod.runs() || pod.reader().isEmpty()).isPresent();
-    if (startsUnread && notCompared && unsaved.unread().contains(node)) {
-      return with(verdict, StartRisk.Kind.ELECTED_UNREAD);
+    boolean startsByItself = start.pod().isPresent() || start.running() || evidence.starting(node);
+    if (startsByItself && notCompared) {
+      if (unsaved.unread().contains(node)) {
+        return with(verdict, StartRisk.Kind.ELECTED_UNREAD);
+      }
+      List<Integer> followers = unsavedFollowers(node, evidence);
+      if (!followers.isEmpty()) {
+        return verdict.with(
+            List.of(new StartRisk(StartRisk.Kind.ELECTED_UNREAD, List.of(), followers, "")));
+      }
     }
     boolean onlyUnread =
         verdict.has(StartRisk.Kind.DISK_NOT_READ) && verdict.kind() == StartVerdict.Kind.UNKNOWN;
     return onlyUnread && anySaved(node, evidence)
         ? with(verdict, StartRisk.Kind.SAVED_EARLIER)
         : verdict;
+  }
+
+  /** The live brokers that an election has passed over unread, and that would follow this node. */
+  private static List<Integer> unsavedFollowers(int node, Evidence evidence) {
+    Set<Integer> followers = new TreeSet<>();
+    for (PartitionState partition :
+        evidence.cluster().asOptional().map(ClusterSnapshot::partitions).orElse(List.of())) {
+      for (int other : evidence.unsaved().unread()) {
+        boolean waits =
+            partition.replica(other).filter(Replica::online).isPresent()
+                && !partition.wasInSync(other);
+        if (waits && partition.offline() && partition.wasInSync(node)) {
+          followers.add(other);
+        }
+      }
+    }
+    return List.copyOf(followers);
   }
 
   private static boolean anySaved(int node, Evidence evidence) {

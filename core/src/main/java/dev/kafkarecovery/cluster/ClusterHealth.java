@@ -106,4 +106,13 @@ public record ClusterHealth(
     }
     return probes;
   }
+
+  /**
+   * False while it is offline, or no controller keeps its leader current. A broker truncates only
+   * when it follows a leader.
+   */
+  public boolean hasWorkingLeader(TopicPartition id) {
+    return !cluster().has(MissingEvidence.Kind.CONTROLLER)
+        && partition(id).filter(PartitionHealth::offline).isEmpty();
+  }
 }

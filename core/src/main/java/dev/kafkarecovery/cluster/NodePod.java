@@ -56,7 +56,7 @@ public record NodePod(
 
   /** What its Kafka container does. */
   public enum State {
-    /** It passes its readiness probe, and nothing shows that it does not serve. */
+    /** It serves according to Kafka, or else passes its readiness probe. */
     READY,
     /** It runs, and is not known to serve. */
     RUNNING,

@@ -40,7 +40,10 @@ public record StartRisk(
     INCOMPLETE_FOLLOWER(StartVerdict.Kind.KEEP_DOWN),
     /** Its disk has a fault. */
     NOT_REPAIRED(StartVerdict.Kind.KEEP_DOWN),
-    /** An election has cut its log unread, and Kubernetes starts it by itself. */
+    /**
+     * It starts without a verdict, after an election that has cut its log unread, or those of the
+     * live brokers that this names.
+     */
     ELECTED_UNREAD(StartVerdict.Kind.UNKNOWN),
     BEING_READ(StartVerdict.Kind.UNKNOWN),
     /** Its disk is unread now. An earlier run has read it, and left no records unsaved. */

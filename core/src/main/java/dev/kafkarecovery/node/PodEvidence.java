@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.node.causes.Causes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,8 @@ import java.util.OptionalInt;
 
 /** Corrects what a log tells by what Kubernetes knows: a killed process writes no last line. */
 final class PodEvidence {
+  private static final Duration STATUS_LAG = Duration.ofSeconds(15);
+
   private PodEvidence() {}
 
   /**
@@ -50,7 +53,7 @@ final class PodEvidence {
     } else if (lastEnd.isPresent()) {
       faults.removeIf(fault -> List.of(Causes.KILLED, Causes.UNKNOWN).contains(Causes.of(fault)));
       faults.add(0, lastEnd.get());
-    } else if (endsAtFormat && history.lastExit().orElse(0) == 1) {
+    } else if (endsAtFormat && history.lastExit().orElse(0) == 1 && backsOff(history)) {
       faults.add(0, Causes.SILENT_FORMAT.fault(""));
     }
     boolean staysDown = !faults.isEmpty() || pod.state() == NodePod.State.HELD;
@@ -72,6 +75,11 @@ final class PodEvidence {
         byLog.restarts(),
         detail,
         start(faults, Map.of(), notes));
+  }
+
+  /** Otherwise the log may already be that of the next run, which is still formatting. */
+  private static boolean backsOff(NodePod.History history) {
+    return history.restartIn().filter(left -> left.compareTo(STATUS_LAG) > 0).isPresent();
   }
 
   private static Optional<StartFault> lastEnd(NodePod.History history) {

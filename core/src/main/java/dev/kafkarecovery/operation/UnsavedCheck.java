@@ -181,6 +181,12 @@ public record UnsavedCheck(
     for (ExternalElection election : history.externalElections()) {
       if (election.foundAt().isAfter(since)) {
         List<Integer> unread = election.unread();
+        // The search for elections can read a disk that gets no verdict, between two starts.
+        for (ExternalElection.Tail tail : election.tails()) {
+          if (tail.from() < tail.to()) {
+            unread.add(tail.broker());
+          }
+        }
         election.elected().ifPresent(elected -> unread.removeAll(elected.rejoined()));
         brokers.addAll(notCollected(history, election.id(), unread));
       }

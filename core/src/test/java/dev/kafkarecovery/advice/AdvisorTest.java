@@ -307,4 +307,24 @@ final class AdvisorTest {
           .isNotEqualTo(secondVotes);
     }
   }
+
+  @Test
+  void a_start_after_an_election_without_its_disk_is_stopped_and_not_awaited() {
+    cluster.put(partition("alone", 0).dead(3).isr(3));
+    put(3, BrokerRecovery.State.RECOVERING, StartVerdict.of(StartRisk.Kind.RUNNING, ""));
+    assertThat(named(advise().steps())).startsWith("WAIT [3]");
+
+    unsaved = UnsavedRecords.NONE.withUnread(Set.of(3));
+    assertThat(named(advise().steps())).startsWith("STOP_STARTING [3]", "READ_DISK [3]");
+  }
+
+  @Test
+  void an_elected_leader_does_not_return_unread_while_the_former_one_has_unsaved_records() {
+    cluster.put(partition("orders", 0).alive(3, "0:150").dead(2).isr(2));
+    put(2, BrokerRecovery.State.RECOVERING, StartVerdict.of(StartRisk.Kind.RUNNING, ""));
+    assertThat(advise().toStop()).isEmpty();
+
+    unsaved = UnsavedRecords.NONE.withUnread(Set.of(3));
+    assertThat(advise().toStop()).containsExactly(2);
+  }
 }

@@ -52,7 +52,7 @@ final class PodEvidenceTest {
             OptionalInt.of(lastReason.equals("Error") ? 1 : 137),
             lastReason,
             Optional.of(Duration.ofSeconds(5)),
-            Optional.empty(),
+            Optional.of(Duration.ofMinutes(1)),
             probe,
             blocker);
     return new NodePod(

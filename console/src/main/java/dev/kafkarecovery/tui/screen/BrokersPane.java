@@ -226,8 +226,10 @@ final class BrokersPane {
     String benefit = row.benefit(coming);
     if (warns(row)) {
       canvas.putRight(canvas.width(), y, benefit, Role.LOSS);
-      if (x + Text.width(benefit) + WHY.length() + 2 <= canvas.width()) {
-        canvas.put(x, y, WHY, Role.NOTICE);
+      double loaded = row.progress().map(BrokerRecovery::loaded).orElse(-1.0);
+      String note = loaded < 0 ? WHY : "%3d %%".formatted((int) (loaded * 100));
+      if (x + Text.width(benefit) + note.length() + 2 <= canvas.width()) {
+        canvas.put(x, y, note, Role.NOTICE);
       }
       return;
     }

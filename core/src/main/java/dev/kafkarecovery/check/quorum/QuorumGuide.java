@@ -221,6 +221,12 @@ public record QuorumGuide(
           "Strimzi deletes quorum-state at each start, and a rebuild without a leader depends on that file");
     }
     Optional<Remedy> there = remedy.orElseThrow().in(pod.get());
+    if (there.isEmpty() && plan.step().kind() == QuorumStep.Kind.REMOVE_BROKER_ROLE) {
+      throw new HostException(
+          "node %d has to stay down as a broker, and its pod cannot run as a controller only. %s"
+              .formatted(
+                  pod.get().node(), plan.state().orElseThrow().wayWithout(pod.get().node())));
+    }
     if (there.isEmpty()) {
       throw new HostException(
           "the configuration of node %d would have to change, and its pod generates it at each start"

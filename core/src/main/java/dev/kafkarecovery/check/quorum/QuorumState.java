@@ -295,4 +295,23 @@ public record QuorumState(QuorumEvidence evidence, MetadataHistory history, Set<
   static List<Integer> where(Collection<Integer> nodes, Predicate<Integer> wanted) {
     return nodes.stream().filter(wanted).collect(Collectors.toCollection(ArrayList::new));
   }
+
+  /**
+   * What is left if the quorum needs a voter that must not start: sentences without the last full
+   * stop.
+   */
+  public String wayWithout(int node) {
+    List<String> others =
+        voters().keySet().stream()
+            .filter(voter -> voter != node && !running(voter) && !lost.contains(voter))
+            .map(String::valueOf)
+            .toList();
+    String lastResort =
+        "copy the volumes of all brokers, also the running ones, and start node %d at the cost that its verdict names"
+            .formatted(node);
+    return others.isEmpty()
+        ? "No other voter is left, so " + lastResort
+        : "Bring back voter %s instead: make its disk readable, and run this again. Only if no other voter can return, %s"
+            .formatted(String.join(" or ", others), lastResort);
+  }
 }

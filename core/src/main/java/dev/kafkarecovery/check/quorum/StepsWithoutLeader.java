@@ -154,8 +154,23 @@ final class StepsWithoutLeader {
 
   /** A combined node gives up without a quorum after a minute, so the majority starts together. */
   private QuorumStep startVoters(List<Integer> stopped, int missing) {
+    // Beside a voter that has run in the latest epoch, the next one need not have the newest log.
+    boolean currentRuns = false;
+    for (int voter : where(voters, node -> state.running(node) && state.canVote(node))) {
+      currentRuns |=
+          evidence.log(voter).orElseThrow().epoch() >= state.source().orElseThrow().epoch();
+    }
+    List<Integer> keptDown =
+        currentRuns
+            ? where(
+                stopped,
+                node ->
+                    !starts.mayStart(node)
+                        && evidence.verdict(node).kind() == StartVerdict.Kind.KEEP_DOWN)
+            : List.of();
     stopped.sort(
         Comparator.comparing((Integer node) -> evidence.verdict(node).unrepaired())
+            .thenComparing(keptDown::contains)
             .thenComparing(
                 node -> evidence.log(node).orElseThrow(), MetadataCopy.OLDEST_FIRST.reversed()));
     List<Integer> chosen = stopped.subList(0, missing);

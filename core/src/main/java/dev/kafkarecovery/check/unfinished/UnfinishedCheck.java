@@ -83,7 +83,8 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
   private static FindingStep save(List<LogTail> tails, ClusterHealth health) {
     boolean allStarted =
         health.liveBrokers().containsAll(tails.stream().map(LogTail::broker).toList());
-    return allStarted
+    boolean allLed = tails.stream().map(LogTail::id).allMatch(health::hasWorkingLeader);
+    return allStarted && allLed
         ? FindingStep.repair(
             FindingAction.ACCEPT_LOSS, new DismissRepair.Request(Unfinished.UNSAVED, Set.of()))
         : FindingStep.manual(FindingAction.COLLECT);

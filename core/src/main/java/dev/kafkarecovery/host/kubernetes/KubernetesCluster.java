@@ -216,8 +216,8 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
   }
 
   @Override
-  public void serving(Set<Integer> brokers) {
-    serving = Optional.of(Set.copyOf(brokers));
+  public void serving(Optional<Set<Integer>> brokers) {
+    serving = brokers;
   }
 
   /** Blocks. Looks at the pods and their owners now, as far as it can. */
@@ -261,8 +261,12 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
     if (pod == null || last.current().passed()) {
       return Optional.empty();
     }
-    boolean down = pod.broker() && serving.filter(brokers -> !brokers.contains(node)).isPresent();
-    return Optional.of(down && pod.runs() ? pod.with(NodePod.State.RUNNING) : pod);
+    Optional<Set<Integer>> byKafka = serving;
+    if (byKafka.isEmpty() || !pod.broker() || !pod.runs() || pod.hold() != NodePod.Hold.NONE) {
+      return Optional.of(pod);
+    }
+    return Optional.of(
+        pod.with(byKafka.get().contains(node) ? NodePod.State.READY : NodePod.State.RUNNING));
   }
 
   private NodePod require(int node) {

@@ -20,8 +20,8 @@ public interface Pods {
     return nodes().stream().flatMap(node -> of(node).stream()).toList();
   }
 
-  /** Takes the brokers that serve according to Kafka. No probe makes another count as ready. */
-  void serving(Set<Integer> brokers);
+  /** Takes the brokers that serve, which outweighs any probe; empty if Kafka does not answer. */
+  void serving(Optional<Set<Integer>> brokers);
 
   /** All nodes that have a pod. */
   Set<Integer> nodes();

@@ -38,6 +38,10 @@ enum OrdinaryEvent {
       "Error sending fetch request",
       "NotLeaderOrFollowerException",
       "NotLeaderForPartitionException"),
+  NO_LOGIN(
+      "a client without a login",
+      "Its log tells of a client that did not log in. If this tool gets no answer, give it the login with --command-config.",
+      "during SASL handshake"),
   SHUTDOWN(
       "a shutdown",
       "Its log tells of a shutdown. The lines before it, or its service manager, say why. Before you start it, run kafka-recovery check with --bootstrap-server and its disk.",

@@ -66,6 +66,8 @@ public record SaveProposal(
     UNVERIFIED,
     /** It may hold the only copy of a partition that is still offline. */
     OFFLINE_PARTITIONS,
+    /** Its records are safe, but the controller quorum needs its metadata log. */
+    VOTER,
     /** Every record from the leaders' log start on is in their logs or in a salvage directory. */
     RELEASABLE
   }
@@ -109,7 +111,12 @@ public record SaveProposal(
                 .map(PartitionState::id)
                 .collect(Collectors.toSet())
                 .containsAll(disk.folders().keySet());
-    return uncertain ? Volume.UNVERIFIED : Volume.RELEASABLE;
+    if (uncertain) {
+      return Volume.UNVERIFIED;
+    }
+    boolean votes =
+        snapshot.controllers().filter(quorum -> quorum.voters().containsKey(broker)).isPresent();
+    return votes ? Volume.VOTER : Volume.RELEASABLE;
   }
 
   static boolean damaged(ClusterSnapshot seen, int broker) {

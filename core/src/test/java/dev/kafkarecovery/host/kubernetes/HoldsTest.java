@@ -244,4 +244,13 @@ final class HoldsTest {
     assertThat(both.quorumNeeds(List.of(2))).isTrue();
     assertThat(both.votersAfterStops()).contains(new Voters(Set.of(1, 2, 3), Set.of(1)));
   }
+
+  @Test
+  void the_operator_is_resumed_once_all_brokers_serve_whatever_their_probes_say()
+      throws IOException {
+    pods.replaceAll((node, json) -> json.replace("'ready':true", "'ready':false"));
+    assertThat(refresh(StartRisk.Kind.DISK_NOT_READ).paused()).isEmpty();
+    cluster.serving(Optional.of(Set.of(1, 2, 3)));
+    assertThat(NodePod.leftPaused(cluster.all())).hasSize(3);
+  }
 }
