@@ -35,7 +35,7 @@ final class KubernetesIT {
   private static final int BROKEN = 3;
   private static final Pattern COMMENTED = Pattern.compile("(?m)^    # (kubectl .* annotate .*)$");
   private static final Pattern NEXT =
-      Pattern.compile("(?m)^  Run: (bin/kafka-recovery brokers readers .*)$");
+      Pattern.compile("(?m)^  Next: (bin/kafka-recovery brokers readers .*)$");
   private static final Pattern AGAIN =
       Pattern.compile("(?m)^  (?:Then, to verify it and get the next step|If so): (.*)$");
 
