@@ -12,10 +12,14 @@ final class ControllerFindings {
   private ControllerFindings() {}
 
   static void zooKeeperDown(FindingCluster cluster, FindingChecks checks) throws Exception {
-    var unused = cluster.create("orders", 2, 1);
+    // Either broker can be the controller, whose death is another finding.
+    int controller = cluster.lab().admin().describeCluster().controller().get().id();
+    int other = controller == 1 ? 2 : 1;
+    var unused = cluster.create("orders", other, controller);
     cluster.lab().killController();
-    cluster.lab().killBroker(2);
-    checks.expect("ZOOKEEPER_SUSPECTED", 2);
+    cluster.lab().killBroker(other);
+
+    checks.expect("ZOOKEEPER_SUSPECTED", other);
   }
 
   /**

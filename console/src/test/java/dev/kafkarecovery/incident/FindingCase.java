@@ -61,8 +61,12 @@ public enum FindingCase {
       "INTERNAL_TOPIC_MISSING",
       "TRANSACTIONS_CANNOT_START"),
 
+  // The shared cluster's metadata log has the elections of other cases.
   ELECTED_BY_KAFKAS_TOOL(
-      SHARED, ElectionFindings::electedByKafkasTool, "UNCLEAN_ELECTIONS", "OLD_LEADERS_UNREAD"),
+      THREE_BROKERS,
+      ElectionFindings::electedByKafkasTool,
+      "UNCLEAN_ELECTIONS",
+      "OLD_LEADERS_UNREAD"),
   ELECTION_SHOWN_BY_DISK(
       SHARED, ElectionFindings::onlyTheDiskShowsTheElection, "COMMITTED_RECORDS_DROPPED"),
   OFFSETS_DESTROYED(THREE_BROKERS, ElectionFindings::offsetsDestroyed, "COMMITS_DESTROYED"),
