@@ -42,7 +42,7 @@ record ConsoleOperator(Shell shell) {
           Matcher cursor = CURSOR.matcher(screen);
           boolean idle =
               cursor.find()
-                  && !cursor.group(1).startsWith("Wait")
+                  && !onlyWaits(cursor.group(1))
                   && Stream.of(" ...", " %", "c stop").noneMatch(screen::contains);
           if (!idle || !seen.stream().allMatch(cursor.group(1)::equals)) {
             seen.clear();
@@ -53,6 +53,11 @@ record ConsoleOperator(Shell shell) {
         });
     assertThat(ScreenWords.of(shell.screen())).as(shell.screen()).isLessThanOrEqualTo(150);
     return seen.get(0);
+  }
+
+  /** "Wait, or fence" is a step that the operator can take. */
+  private static boolean onlyWaits(String title) {
+    return title.startsWith("Wait") && !title.startsWith("Wait, or");
   }
 
   /** The account of the records. */
