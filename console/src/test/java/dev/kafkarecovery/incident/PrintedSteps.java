@@ -13,7 +13,8 @@ import java.util.regex.Pattern;
 /** An operator who runs the commands that {@code kafka-recovery check} prints, and no others. */
 final class PrintedSteps {
   private static final Pattern COMMAND =
-      Pattern.compile("(?m)^(?:Next|Then): .*\\n  .*?: bin/(kafka-\\S+) (.*)$");
+      Pattern.compile(
+          "(?m)^(?:Next:|Then:|Your decision: skip) .*\\n  .*?: bin/(kafka-\\S+) (.*)$");
 
   private final Path folder;
   private final Lab lab;
