@@ -65,7 +65,7 @@ final class RepairIT {
         RepairTruth truth = new RepairTruth(lab)) {
       ConsoleOperator operator = new ConsoleOperator(shell);
       operator.open(Shell.CONSOLE, lab, "--lost-brokers 4");
-      operator.goOnTo("Move");
+      operator.goOnTo("Rewind");
       truth.resumeApplications();
       operator.goOnTo("Done");
       shell.type("q").await("status=0");
