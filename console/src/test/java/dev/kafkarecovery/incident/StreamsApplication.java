@@ -107,8 +107,24 @@ final class StreamsApplication implements AutoCloseable {
   @Override
   public void close() {
     if (streams != null) {
-      assertThat(streams.close(Duration.ofSeconds(90))).as("the application stops").isTrue();
+      assertThat(streams.close(Duration.ofSeconds(90)))
+          .as(() -> "the application stops:" + threads())
+          .isTrue();
       streams = null;
     }
+  }
+
+  /** The stacks of the application's threads and of its clients. */
+  private static String threads() {
+    StringBuilder text = new StringBuilder();
+    for (Thread thread : Thread.getAllStackTraces().keySet()) {
+      if (thread.getName().contains(NAME)) {
+        text.append('\n').append(thread.getName());
+        for (StackTraceElement frame : thread.getStackTrace()) {
+          text.append("\n  at ").append(frame);
+        }
+      }
+    }
+    return text.toString();
   }
 }
