@@ -78,12 +78,15 @@ final class CommandAdvice {
   /**
    * Reads on a connection of its own, for a command that does not use the disks and must not fail
    * because of them. Empty if that fails, or the command was told to stop.
+   *
+   * @param throughShells see {@link #connect}
    */
   static Optional<Advice> separately(
       Environment environment,
       ConnectionOptions connection,
       ConfigFile config,
       Contexts contexts,
+      boolean throughShells,
       Output output)
       throws InterruptedException {
     if (environment.stop().requested()) {
@@ -102,6 +105,7 @@ final class CommandAdvice {
                 contexts.journals().chosen().orElse(null),
                 context,
                 output);
+        var unused = sources.connect(context, throughShells);
         return Optional.of(sources.readAll(Collector.Scope.CONFIRMED));
       }
     } catch (ClusterException | UsageException e) {
@@ -124,7 +128,7 @@ final class CommandAdvice {
       Output output)
       throws InterruptedException {
     String options = connection.withAllSources(contexts.journals().chosen().orElse(null));
-    separately(environment, connection, config, contexts, output)
+    separately(environment, connection, config, contexts, /* throughShells= */ true, output)
         .ifPresent(advice -> AdviceStepText.lines(advice, options).forEach(output::error));
   }
 

@@ -171,7 +171,8 @@ final class RestoreCommand extends VerbCommand {
 
       RestoreProposal proposal = review(context, salvage, options, runner, output);
       if (partOfRecovery) {
-        CommandAdvice.separately(environment, connection, config(), contexts, output)
+        CommandAdvice.separately(
+                environment, connection, config(), contexts, /* throughShells= */ false, output)
             .ifPresent(
                 advice ->
                     AdviceStepText.warnings(advice, advice.before(Stage.RESTORE))

@@ -134,7 +134,7 @@ public record AdviceStepText(Advice advice, Step step) {
     }
     if (step.action().stops() && advice.onlyElectedUnread(step.nodes())) {
       sentences.add(
-          "Skip this only if a verdict since the unclean election has told you to start it.");
+          "Skip this only if, since the unclean election, a verdict has told you to start it or the former leader has rejoined its ISRs.");
     }
     if (step.action() == Action.HOLD_POD) {
       sentences.add(PodText.IF_REFUSED);

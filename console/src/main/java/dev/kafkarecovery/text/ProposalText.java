@@ -72,13 +72,18 @@ public final class ProposalText {
       boolean salvages = summary.lossy() > 0 && proposal.salvageDirectory().isPresent();
       return salvages ? List.of(decision().get(0), summary.truncation()) : List.of(summary.loss());
     }
+    CostText cost = new CostText(proposal.cost());
+    String loss =
+        proposal.salvageDirectory().isPresent() && cost.cost().saved() > 0
+            ? "Lost for good: %s. Saved first: %s".formatted(cost.lost(), cost.saved())
+            : "Data loss: " + LossText.loss(summary.total());
     return List.of(
         "ALL REPLICAS ARE LOST for %s: %s."
             .formatted(
                 Words.count(elections.size(), "partition"),
                 Words.few(elections.stream().map(election -> election.id().toString()).toList())),
-        "They are recreated empty on live brokers. Data loss: %s. A lost broker that returns may delete its copies."
-            .formatted(LossText.loss(summary.total())));
+        "They are recreated empty on live brokers. %s. A lost broker that returns may delete its copies."
+            .formatted(loss));
   }
 
   /** What a review begins with: what is lost, and then what is saved. */

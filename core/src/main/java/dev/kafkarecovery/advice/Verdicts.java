@@ -105,8 +105,10 @@ final class Verdicts {
               .withUnsaved(verdict.unsaved());
     }
     verdict = unsaved.apply(node, verdict);
-    boolean startsByItself = start.pod().isPresent() || start.running() || evidence.starting(node);
-    if (startsByItself && notCompared) {
+    // The log of a start counts at once, since the disk of a recovering node can be slow to read.
+    boolean startsUnread =
+        evidence.starting(node) || start.running() || (start.pod().isPresent() && notCompared);
+    if (startsUnread) {
       if (unsaved.unread().contains(node)) {
         return with(verdict, StartRisk.Kind.ELECTED_UNREAD);
       }
@@ -123,12 +125,14 @@ final class Verdicts {
         : verdict;
   }
 
-  /** The live brokers that an election has passed over unread, and that would follow this node. */
+  /** The live brokers that may have unsaved records, and that would follow this node. */
   private static List<Integer> unsavedFollowers(int node, Evidence evidence) {
+    Set<Integer> unsaved = new TreeSet<>(evidence.unsaved().unread());
+    evidence.unsaved().open().forEach(tail -> unsaved.add(tail.broker()));
     Set<Integer> followers = new TreeSet<>();
     for (PartitionState partition :
         evidence.cluster().asOptional().map(ClusterSnapshot::partitions).orElse(List.of())) {
-      for (int other : evidence.unsaved().unread()) {
+      for (int other : unsaved) {
         boolean waits =
             partition.replica(other).filter(Replica::online).isPresent()
                 && !partition.wasInSync(other);

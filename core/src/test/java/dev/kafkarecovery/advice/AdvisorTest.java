@@ -311,7 +311,7 @@ final class AdvisorTest {
   @Test
   void a_start_after_an_election_without_its_disk_is_stopped_and_not_awaited() {
     cluster.put(partition("alone", 0).dead(3).isr(3));
-    put(3, BrokerRecovery.State.RECOVERING, StartVerdict.of(StartRisk.Kind.RUNNING, ""));
+    put(3, BrokerRecovery.State.RECOVERING, StartVerdict.of(StartRisk.Kind.BEING_READ, ""));
     assertThat(named(advise().steps())).startsWith("WAIT [3]");
 
     unsaved = UnsavedRecords.NONE.withUnread(Set.of(3));

@@ -200,4 +200,15 @@ final class QuorumPlannerTest {
     nodes.controller(1).metadataVersion(20).log(3, 90, "orders").runs();
     assertStep(plan(2, 3), Kind.REFUSE);
   }
+
+  @Test
+  void beside_a_current_voter_one_that_may_start_comes_before_a_newer_one_that_is_kept_down() {
+    nodes.combined(1).log(3, 96, "orders").holds("orders").runs();
+    nodes.combined(2).log(3, 90, "orders").holds("orders");
+    nodes.combined(3).log(3, 95, "orders").holds("orders").risks(StartRisk.Kind.TRUNCATES_OTHERS);
+    assertStep(plan(), Kind.START, 2);
+
+    nodes.combined(1).log(2, 80, "orders").holds("orders").runs();
+    assertStep(plan(), Kind.REMOVE_BROKER_ROLE, 3);
+  }
 }
