@@ -134,7 +134,7 @@ public record AdviceStepText(Advice advice, Step step) {
     }
     if (step.action().stops() && advice.onlyElectedUnread(step.nodes())) {
       sentences.add(
-          "Skip this only if, since the unclean election, a verdict has told you to start it or the former leader has rejoined its ISRs.");
+          "Skip this only if, since the unclean election, a verdict has told you to start it or the former leader has been in sync for all its partitions.");
     }
     if (step.action() == Action.HOLD_POD) {
       sentences.add(PodText.IF_REFUSED);

@@ -5,9 +5,9 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Remedy;
-import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.node.causes.Causes;
 import dev.kafkarecovery.node.log.ServerLogSources;
 import dev.kafkarecovery.plan.StartAdvice;
@@ -53,12 +53,20 @@ final class Verdicts {
     basis.add(
         evidence.cluster().map(seen -> List.of(seen.partitions(), seen.gaps(), seen.liveIds())));
     basis.add(
-        evidence.journals().map(journals -> List.of(journals.unsaved(), journals.complete())));
+        evidence
+            .journals()
+            .map(
+                journals ->
+                    List.of(
+                        journals.unsaved(),
+                        journals.complete(),
+                        journals.history().map(IncidentHistory::saves))));
     for (int node : nodes(evidence)) {
       BrokerStart start = evidence.start(node);
       basis.add(List.of(node, start.verdict(), start.remedy(), start.faults(), start.pending()));
       basis.add(start.pod().map(pod -> List.of(pod.name(), pod.state(), pod.reader())));
-      basis.add(List.of(anySaved(node, evidence), evidence.starting(node)));
+      basis.add(
+          List.of(anySaved(node, evidence), evidence.starting(node), collected(node, evidence)));
     }
     return basis;
   }
@@ -109,7 +117,9 @@ final class Verdicts {
     boolean startsUnread =
         evidence.starting(node) || start.running() || (start.pod().isPresent() && notCompared);
     if (startsUnread) {
-      if (unsaved.unread().contains(node)) {
+      // A partition without a leader cannot be collected, which must not forbid every start.
+
+      if (unsaved.unread().contains(node) && !collected(node, evidence)) {
         return with(verdict, StartRisk.Kind.ELECTED_UNREAD);
       }
       List<Integer> followers = unsavedFollowers(node, evidence);
@@ -125,7 +135,7 @@ final class Verdicts {
         : verdict;
   }
 
-  /** The live brokers that may have unsaved records, and that would follow this node. */
+  /** The running brokers that may have unsaved records, and that would follow this node. */
   private static List<Integer> unsavedFollowers(int node, Evidence evidence) {
     Set<Integer> unsaved = new TreeSet<>(evidence.unsaved().unread());
     evidence.unsaved().open().forEach(tail -> unsaved.add(tail.broker()));
@@ -134,14 +144,31 @@ final class Verdicts {
         evidence.cluster().asOptional().map(ClusterSnapshot::partitions).orElse(List.of())) {
       for (int other : unsaved) {
         boolean waits =
-            partition.replica(other).filter(Replica::online).isPresent()
+            partition
+                    .replica(other)
+                    .filter(replica -> replica.online() || evidence.starting(other))
+                    .isPresent()
                 && !partition.wasInSync(other);
-        if (waits && partition.offline() && partition.wasInSync(node)) {
+        if (waits
+            && partition.offline()
+            && partition.wasInSync(node)
+            && !savedInOutage(partition, evidence)) {
           followers.add(other);
         }
       }
     }
     return List.copyOf(followers);
+  }
+
+  private static boolean savedInOutage(PartitionState partition, Evidence evidence) {
+    return evidence
+        .salvage()
+        .filter(ledger -> ledger.savedOffsets(partition.id(), 0, Long.MAX_VALUE) > 0)
+        .isPresent();
+  }
+
+  private static boolean collected(int node, Evidence evidence) {
+    return evidence.salvage().filter(ledger -> ledger.collectedSinceElection(node)).isPresent();
   }
 
   private static boolean anySaved(int node, Evidence evidence) {

@@ -41,6 +41,7 @@ public final class SalvageLedger {
 
   private final Set<Integer> collecting = new TreeSet<>();
 
+  private final Set<Integer> collectedSinceElection = new TreeSet<>();
   private final ApplicationLedger applications = new ApplicationLedger();
 
   SalvageLedger() {}
@@ -73,6 +74,7 @@ public final class SalvageLedger {
           .filter(path -> path.equals(named) || root(path).equals(named))
           .forEach(dismissed::add);
     } else if (event instanceof IncidentEvent.Decided decided && !decided.impact().loss().none()) {
+      collectedSinceElection.clear();
       Optional.ofNullable(partitions.get(decided.id())).ifPresent(PartitionLedger::elected);
       Optional.ofNullable(earlier.get(decided.id())).ifPresent(PartitionLedger::elected);
     } else if (event instanceof IncidentEvent.Settled settled && settled.returnedWhole()) {
@@ -84,6 +86,7 @@ public final class SalvageLedger {
         collecting.add(disk.broker());
       } else {
         collecting.remove(disk.broker());
+        collectedSinceElection.add(disk.broker());
       }
     }
   }
@@ -108,6 +111,7 @@ public final class SalvageLedger {
   void electedByOthers(TopicPartition id, boolean later) {
     applications.lostRecords();
     if (later) {
+      collectedSinceElection.clear();
       Optional.ofNullable(partitions.get(id)).ifPresent(PartitionLedger::mayHaveLostRestored);
       Optional.ofNullable(earlier.get(id)).ifPresent(PartitionLedger::mayHaveLostRestored);
     }
@@ -152,6 +156,7 @@ public final class SalvageLedger {
         (id, ledger) -> earlier.computeIfAbsent(id, PartitionLedger::new).addAll(ledger));
     partitions.clear();
     collecting.clear();
+    collectedSinceElection.clear();
     Set<Path> needed = pending().keySet();
     earlier
         .values()
@@ -278,6 +283,11 @@ public final class SalvageLedger {
   /** Whether this broker's disk was compared with the partition's leader in full, and saved. */
   public boolean collected(TopicPartition id, int broker) {
     return of(id).isCollected(broker);
+  }
+
+  /** Whether a save has gone through this broker's disk, and no election with a loss followed. */
+  public boolean collectedSinceElection(int broker) {
+    return collectedSinceElection.contains(broker);
   }
 
   /** The partitions that had offsets only in remote storage. */
