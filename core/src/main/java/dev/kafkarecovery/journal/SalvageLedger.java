@@ -110,8 +110,8 @@ public final class SalvageLedger {
    */
   void electedByOthers(TopicPartition id, boolean later) {
     applications.lostRecords();
+    collectedSinceElection.clear();
     if (later) {
-      collectedSinceElection.clear();
       Optional.ofNullable(partitions.get(id)).ifPresent(PartitionLedger::mayHaveLostRestored);
       Optional.ofNullable(earlier.get(id)).ifPresent(PartitionLedger::mayHaveLostRestored);
     }
@@ -285,7 +285,10 @@ public final class SalvageLedger {
     return of(id).isCollected(broker);
   }
 
-  /** Whether a save has gone through this broker's disk, and no election with a loss followed. */
+  /**
+   * Whether this broker's disk was saved, or had nothing to save, since the last election with a
+   * loss.
+   */
   public boolean collectedSinceElection(int broker) {
     return collectedSinceElection.contains(broker);
   }

@@ -68,7 +68,29 @@ public record UnsavedCheck(
       IncidentHistory history,
       Map<Integer, BrokerRecovery> recovery,
       Consumer<FileException> notJournalled) {
-    return compare(history, atRisk(recovery), notJournalled);
+    UnsavedRecords found = compare(history, atRisk(recovery), notJournalled);
+    for (BrokerRecovery node : recovery.values()) {
+      boolean awaitsSave =
+          found.unread().contains(node.broker())
+              && !history.salvage().collectedSinceElection(node.broker());
+      if (journalled
+          && awaitsSave
+          && node.start().verdict().filter(UnsavedCheck::leavesNothingToSave).isPresent()) {
+        // No save will follow, and later runs could not tell its start from one without a verdict.
+        try {
+          log.record(
+              List.of(new IncidentEvent.Collected(node.broker(), /* running= */ false, List.of())));
+        } catch (FileException e) {
+          notJournalled.accept(e);
+        }
+      }
+    }
+    return found;
+  }
+
+  /** A verdict with offline partitions may be older than their election. */
+  private static boolean leavesNothingToSave(StartVerdict verdict) {
+    return verdict.startable() && verdict.offline().isEmpty();
   }
 
   /** What the start of each broker would remove, for those whose disks were compared. */
