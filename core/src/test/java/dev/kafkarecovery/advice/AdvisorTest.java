@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
+import dev.kafkarecovery.cluster.ElectionSources;
+import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Replica;
@@ -16,11 +18,19 @@ import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.journal.IncidentEvent;
+import dev.kafkarecovery.journal.IncidentLog;
+import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.node.causes.Causes;
 import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.operation.ExecutionSettings;
+import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.store.SnapshotFile;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -33,6 +43,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The order of the steps. */
 final class AdvisorTest {
@@ -326,5 +337,50 @@ final class AdvisorTest {
 
     unsaved = UnsavedRecords.NONE.withUnread(Set.of(3));
     assertThat(advise().toStop()).containsExactly(2);
+  }
+
+  @Test
+  void a_start_goes_on_once_its_disk_had_nothing_to_save(@TempDir Path folder)
+      throws InterruptedException {
+    TopicPartition id = new TopicPartition("orders", 0);
+    cluster.put(partition("orders", 0).alive(1, "0:10").dead(3).isr(3));
+    IncidentLog log =
+        new IncidentLog(
+            new JournalStore(Optional.empty(), folder, folder, Clock.systemUTC()), FakeCluster.ID);
+    log.record(log.sightings(snapshot().partitions()));
+    Impact unread = Impact.of(advise().partitions().decisions().get(id).loss());
+    log.record(
+        List.of(
+            new IncidentEvent.Decided(id, 1, OptionalInt.empty(), "", /* empty= */ false, unread)));
+    log.record(
+        List.of(
+            new IncidentEvent.Settled(
+                id, log.now(), ResultCode.ELECTED, OptionalInt.of(1), "", Optional.of(unread))));
+    cluster.lead(id, OptionalInt.of(1));
+    collector.connect(
+        new RecoveryContext(
+            cluster,
+            log,
+            Optional.empty(),
+            Optional.empty(),
+            ExecutionSettings.DEFAULT,
+            ElectionSources.NONE),
+        ErrorLog.NONE);
+    collector.readPartitions();
+    StartVerdict running = StartVerdict.of(StartRisk.Kind.RUNNING, "");
+
+    assertThat(toStop(BrokerRecovery.State.RECOVERING, running)).containsExactly(3);
+    assertThat(toStop(BrokerRecovery.State.UNKNOWN, running.without(StartRisk.Kind.RUNNING)))
+        .isEmpty();
+    assertThat(toStop(BrokerRecovery.State.RECOVERING, running)).isEmpty();
+  }
+
+  private List<Integer> toStop(BrokerRecovery.State state, StartVerdict verdict) {
+    collector.takeNodes(Map.of(3, Advised.node(3, state, verdict)));
+    collector.readJournals(
+        failure -> {
+          throw failure;
+        });
+    return Advisor.advise(collector.evidence(), NO_CHOICES).toStop();
   }
 }
