@@ -47,7 +47,11 @@ public record AdviceStepText(Advice advice, Step step) {
           .filter(finding -> finding.step().action() == FindingAction.FOLLOW_AND_MARK)
           .isPresent()) {
         // That step starts applications, whose groups cannot be moved afterwards.
-        lines.addAll(decisions(advice, finding -> finding.is(GroupCheck.WILL_REPEAT), connection));
+        List<String> skip =
+            decisions(advice, finding -> finding.is(GroupCheck.WILL_REPEAT), connection);
+        if (!lines.containsAll(skip)) {
+          lines.addAll(skip);
+        }
       }
       lines.add(lead + new AdviceStepText(advice, step).sentence());
       lead = "Then: ";
