@@ -307,11 +307,11 @@ public record QuorumState(QuorumEvidence evidence, MetadataHistory history, Set<
             .map(String::valueOf)
             .toList();
     String lastResort =
-        "copy the volumes of all brokers, also the running ones, and start node %d at the cost that its verdict names"
+        "copy the volumes of all brokers, also the running ones, and start node %d at the cost that a check names for it"
             .formatted(node);
     return others.isEmpty()
         ? "No other voter is left, so " + lastResort
-        : "Bring back voter %s instead: make its disk readable, and run this again. Only if no other voter can return, %s"
+        : "Bring back voter %s instead, but not before its own verdict: keep it from starting (a check prints the hold of a pod), make its disk readable, and run this again. Only if no other voter can return, %s"
             .formatted(String.join(" or ", others), lastResort);
   }
 }
