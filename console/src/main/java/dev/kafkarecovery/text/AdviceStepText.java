@@ -138,7 +138,7 @@ public record AdviceStepText(Advice advice, Step step) {
     }
     if (step.action().stops() && advice.onlyElectedUnread(step.nodes())) {
       sentences.add(
-          "Skip this only if, since the unclean election, a verdict has told you to start it or the former leader has been in sync for all its partitions.");
+          "Skip this if, since the election, a verdict let it start or the old leader rejoined all ISRs.");
     }
     if (step.action() == Action.HOLD_POD) {
       sentences.add(PodText.IF_REFUSED);
@@ -235,7 +235,7 @@ public record AdviceStepText(Advice advice, Step step) {
           "a hold would end the controller quorum, and a start after this election truncates records that were not saved";
       case STOP_STARTING ->
           advice.onlyElectedUnread(step.nodes())
-              ? "this start may truncate records from before an unclean election"
+              ? "it may truncate unsaved records"
               : "this start would lose records";
       case STOP_EMPTY_LEADER ->
           "it lost the records of %s, and the other replicas would truncate to its log"

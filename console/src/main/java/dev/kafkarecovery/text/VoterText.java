@@ -14,7 +14,7 @@ final class VoterText {
   static String beforeStop(Advice advice, Collection<Integer> nodes) {
     Optional<Voters> known = advice.votersAfterStops();
     if (known.isEmpty()) {
-      return "The controllers are unknown. If this stops one and no majority is left, nothing can be elected: %s then has the steps."
+      return "If it is a voter, this may end the quorum: then run %s."
           .formatted(Verb.QUORUM.command());
     }
     if (!known.get().need(nodes)) {
