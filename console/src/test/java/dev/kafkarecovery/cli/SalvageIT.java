@@ -210,7 +210,7 @@ final class SalvageIT {
         losses.put(
             one.get("topic").asText() + "-" + one.get("partition"),
             one.get("loss").get("lost").asLong());
-        assertThat(one.get("loss").get("unseen")).isEmpty();
+        assertThat(one.get("loss").get("unseen")).as("%s", one).isEmpty();
       }
     }
     return losses;
