@@ -35,6 +35,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Unfinished work stays among the findings, whatever happens to the journals and however old they
  * are.
+ *
+ * <p>{@code -Dmutation.tries} (200) and {@code -Dmutation.seed} (1275) choose the damage.
  */
 final class JournalsTest {
   @TempDir Path folder;

@@ -10,7 +10,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each operation when the reply to its write never arrives. */
+/**
+ * Each operation when the reply to its write never arrives.
+ *
+ * <p>A write that was made counts as done and is not made twice. One that cannot be seen is neither
+ * a success nor a refusal.
+ */
 final class LostReplyTest {
   @TempDir private Path folder;
 

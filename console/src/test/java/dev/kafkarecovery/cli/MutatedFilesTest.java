@@ -34,7 +34,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Seeded properties: any mutation of a released file gives a result or an error that names it. */
+/**
+ * Seeded properties: any mutation of a released file gives a result or an error that names it.
+ *
+ * <p>{@code -Dmutation.tries} (200) and {@code -Dmutation.seed} (1275) choose the damage.
+ */
 final class MutatedFilesTest {
   private static final long SEED = Long.getLong("mutation.seed", 1275);
   private static final int TRIES = Integer.getInteger("mutation.tries", 200);

@@ -31,7 +31,13 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the printed commands through random incidents, as an operator who does nothing else. */
+/**
+ * Follows the printed commands through random incidents, as an operator who does nothing else.
+ *
+ * <p>Each command must make progress or say what the operator has to do. {@code
+ * -Drecovery.commands} (40) sets the number of incidents. With too few, the test fails because some
+ * kinds of finding never occur.
+ */
 final class NextCommandPropertyTest {
   private static final int INCIDENTS = Integer.getInteger("recovery.commands", 40);
   private static final int MOST_STEPS = 20;

@@ -27,7 +27,12 @@ import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The console and every command give the same advice, and none is bolder for knowing less. */
+/**
+ * The console and every command give the same advice, and none is bolder for knowing less.
+ *
+ * <p>{@code -Drecovery.states} (18) sets the number of random states of the cluster, disks and
+ * journals.
+ */
 final class OneAdvisorPropertyTest {
   private static final int STATES = Integer.getInteger("recovery.states", 18);
   private static final Pattern NEXT = Pattern.compile("(?m)^ ?Next: (.*?\\.)(?: Then .*)? *$");

@@ -31,7 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The same incident with the same settings, through the tools and through the console. */
+/**
+ * The same incident with the same settings, through the tools and through the console.
+ *
+ * <p>Both must send and journal the same, and dry runs and read-only consoles must send and write
+ * nothing. The test fails while an operation has no {@code OperationCase}.
+ */
 final class ParityTest {
   private static final String[] SETTINGS = {"--salvage-dir", "@saved", "--lost-brokers", "4"};
 

@@ -29,7 +29,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The lab's incidents on a real Kubernetes, with nothing but {@code --kubernetes NAMESPACE}. */
+/**
+ * The lab's incidents on a real Kubernetes, with nothing but {@code --kubernetes NAMESPACE}.
+ *
+ * <p>Needs root and the programs that {@code .ci/install-kubernetes} fetches.
+ */
 @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 final class KubernetesIT {
   private static final int BROKEN = 3;

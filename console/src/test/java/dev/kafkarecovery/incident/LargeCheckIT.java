@@ -13,7 +13,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code kafka-repair check} on 100,000 partitions and as many commits, in the launcher's heap. */
+/**
+ * {@code kafka-repair check} on 100,000 partitions and as many commits, in the launcher's heap.
+ *
+ * <p>The broker is a fake. The long run adds repeated checks with a growing journal.
+ */
 final class LargeCheckIT {
   private static final int PARTITIONS = 100_000;
 

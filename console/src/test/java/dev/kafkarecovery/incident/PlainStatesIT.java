@@ -22,7 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** In each plain state the verdict is safe with nothing saved, and Kafka keeps every record. */
+/**
+ * In each plain state the verdict is safe with nothing saved, and Kafka keeps every record.
+ *
+ * <p>The states are a last leader that has all records, killed or stopped cleanly; replicas with
+ * equal logs; and a follower that lags.
+ */
 @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 final class PlainStatesIT {
   private static final int CRASHED = AdvicePeer.ID;

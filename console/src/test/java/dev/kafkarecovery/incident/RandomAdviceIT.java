@@ -22,8 +22,76 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * An operator does exactly what the product prints about stopped nodes with damaged disks. No
- * record may be lost, no foreign record served, and no healthy node die. {@code -Dadvice.seed} and
- * {@code -Dadvice.incidents} choose the incidents, and {@code -Dadvice.product} the checkout.
+ * record may be lost, no foreign record served, and no healthy node die.
+ *
+ * <p>The test stops a node and mostly a second replica, its peer, damages their disks, and plays an
+ * operator who does exactly what {@code kafka-recovery check} prints. Its generator follows from
+ * Kafka's behaviour and shares nothing with the product's causes, verdicts or remedies. It is
+ * skipped without root, namespaces, util-linux and {@code busybox}.
+ *
+ * <p>Properties:
+ *
+ * <ul>
+ *   <li>{@code -Dadvice.incidents=60}: this many incidents, with consecutive seeds; 20 by default
+ *   <li>{@code -Dadvice.seed=100}: the first seed; 0 by default. Ten seeds share a cluster, and 60
+ *       cover all kinds of cluster
+ *   <li>{@code -Dadvice.product=DIR}: uses {@code bin/} of another built checkout
+ * </ul>
+ *
+ * <p>Each incident draws:
+ *
+ * <ul>
+ *   <li>up to two kinds of damage to the node, weighted roughly as in public reports: cluster, node
+ *       and directory IDs, {@code meta.properties}, permissions, foreign folders, a full volume,
+ *       the metadata log, checkpoints, a torn write, a log that is lost, misplaced or in two
+ *       directories, and a volume that is empty, restored from a backup, one level off, another
+ *       broker's or another cluster's
+ *   <li>stops: node and peer are each stopped cleanly, killed, or lose a random unflushed tail of
+ *       each log, in either order; the peer restarts by itself, stays down, or stays down unread; a
+ *       third replica is live and behind
+ *   <li>up to three log folders, on either: a {@code -future} copy, a stray or a {@code .swap}
+ *       file, beside the original or in its place; a missing or empty segment; checkpoints older
+ *       than the log
+ *   <li>history: the node is a follower, last in sync or the only replica; DeleteRecords before or
+ *       after the stops; somebody else's unclean election; a recreated topic; no start was tried
+ *   <li>cluster: a separate controller, combined nodes with a static or dynamic quorum, or
+ *       ZooKeeper; the ELR on or off; minimum ISR 1, 2 or both; JBOD; a separate {@code
+ *       metadata.log.dir}
+ *   <li>host: symbolic links, a backup copy, BusyBox, another PID namespace, a service user, log
+ *       and file times that are 7 minutes off, a process that restarts by itself
+ *   <li>operator: uses {@code --log-dirs}, {@code --broker-shell} or both; logs in as root or as
+ *       Kafka's user; runs each remedy twice; begins with the node or with the peer
+ * </ul>
+ *
+ * <p>Scripts make the folders' states and the lost tails. The peer's kill is a clean stop after
+ * which it gets back the files that it had while it ran. With combined nodes the peer stops first
+ * and always restarts, because the quorum needs it.
+ *
+ * <p>The operator runs each remedy as one script on the node's host, and the commands of the
+ * printed steps that save or elect for that node. It starts a broker only on a verdict to start,
+ * also one at a risk. It attends to one broker and asks again, until there is no new step. Only
+ * then does it supply the disk of an unread peer. Of prose, it follows only {@code Set KEY=VALUE in
+ * FILE}.
+ *
+ * <p>A stock consumer and a search of the segment files judge the result:
+ *
+ * <ul>
+ *   <li>Every acknowledged record that the damage left on a broker's volumes is in its topic or in
+ *       the salvage. It may instead remain on a broker that stays down, or on any broker while its
+ *       partition lacks a leader or its minimum ISR. Backup copies beside a directory do not count,
+ *       nor do records that a consumer read before DeleteRecords removed them.
+ *   <li>No record of another cluster or of a deleted topic is served, and no healthy node dies.
+ *   <li>In a run of 20 or more, at least 80 % of the stopped brokers that can return are back. A
+ *       broker is back once it is in every ISR, except of partitions that wait for another stopped
+ *       broker, and, if it is a voter, follows the quorum. All can return, except a node whose draw
+ *       destroys a log that no other replica may replace.
+ * </ul>
+ *
+ * <p>A run continues after a failure and lists all failing seeds. In {@code
+ * console/target/random-advice}, {@code progress-<first seed>.txt} gets a line for each incident
+ * with each broker's first verdict, and ends with the share of each verdict. {@code
+ * seed-<seed>.txt} has an incident's commands and their output, and {@code seed-<seed>-server.log}
+ * is the node's log. Runs with different seeds can work side by side.
  */
 @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 final class RandomAdviceIT {

@@ -19,6 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
  * operator does what {@code kafka-recovery quorum} prints. No record with a surviving replica may
  * be lost, and no healthy node may die. {@code -Dquorum.seed} and {@code -Dquorum.incidents} choose
  * the incidents.
+ *
+ * <p>A voter is killed, has its metadata lost or damaged, loses its disks, or is formatted again.
+ * Every third seed instead leaves metadata that are older than the data, or cuts the power with
+ * unclean elections enabled only in the controllers' files. The layout changes every five seeds,
+ * and seeds 20 to 24 use 3.9.2.
  */
 @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 final class RandomQuorumIT {

@@ -24,6 +24,9 @@ import org.junit.jupiter.api.io.TempDir;
  * Brokers freeze, die or restart between the reading of their logs and the election. {@code
  * -Dsilence.seed} and {@code -Dsilence.incidents} choose the incidents. A seed alone decides its
  * cluster, partitions and steps, so one that fails can be run by itself.
+ *
+ * <p>No review may understate a loss that was known, no planned leader may be replaced unannounced,
+ * and no silent broker may be elected. Five incidents share a cluster.
  */
 @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 final class RandomSilenceIT {

@@ -19,7 +19,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Repairs real incidents until stock clients work. {@link ProductionIT} has the default case. */
+/**
+ * Repairs real incidents until stock clients work. {@link ProductionIT} has the default case.
+ *
+ * <p>Covers {@code diverged} from the tools and from the console, {@code kill -9} after each kind
+ * of journal line, and two-step moves on ZooKeeper and KRaft.
+ */
 @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 final class RepairIT {
   @TempDir private Path folder;

@@ -37,6 +37,9 @@ import org.junit.jupiter.params.provider.CsvSource;
  * A Kafka Streams application runs through an incident like {@code production}: broker 1 falls
  * behind, and brokers 3 and 4 are lost. That sets back the coordinators and partition 0 of each
  * topic, while broker 2 keeps partition 1.
+ *
+ * <p>The test runs the steps that {@code check} prints, and the application must make progress
+ * whenever {@code check} exits with 0.
  */
 @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 final class StreamsIT {

@@ -32,6 +32,9 @@ import org.opentest4j.TestAbortedException;
  * Breaks a real broker in one way after another, asks its log and its disk for the cause, and runs
  * the remedy as printed. The property {@code recovery.cases} picks cases by a regular expression,
  * such as {@code 3.9.2 lock}.
+ *
+ * <p>Every acknowledged record must survive. The cases of permissions and of the full volume need
+ * root, and one of them a checkout that other users can read.
  */
 @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 final class WillNotStartIT {

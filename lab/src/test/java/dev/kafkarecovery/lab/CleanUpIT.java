@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/** The lab leaves no processes or files behind. */
 class CleanUpIT {
 
   private static final Duration LIMIT = Duration.ofSeconds(60);

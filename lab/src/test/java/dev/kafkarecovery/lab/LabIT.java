@@ -14,6 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
+/** The lab's Java API and commands. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LabIT {
 

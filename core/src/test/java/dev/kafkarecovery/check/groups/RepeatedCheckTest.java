@@ -20,7 +20,11 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Looking again never changes a conclusion about a commit. */
+/**
+ * Looking again never changes a conclusion about a commit.
+ *
+ * <p>{@code -Drecovery.repeats} (200) sets the number of random incidents.
+ */
 final class RepeatedCheckTest {
   private static final int INCIDENTS = Integer.getInteger("recovery.repeats", 200);
   private static final List<Long> OFFSETS =
