@@ -145,17 +145,14 @@ public final class QuorumStepText {
     return advice.plan().state().orElseThrow();
   }
 
-  private Optional<NodePod> pod(int node) {
-    return Optional.ofNullable(advice.places().get(node)).flatMap(QuorumAdvice.Place::pod);
-  }
-
   private List<AdviceLine> stop(QuorumStep step) {
     List<AdviceLine> lines =
         new ArrayList<>(
             withDetail(
                 "Stop %s: %s.".formatted(QuorumText.nodes(step.nodes()), step.reason()),
                 "Make sure that nothing starts Kafka there again, such as systemd or a Kubernetes operator."));
-    step.nodes().forEach(node -> pod(node).ifPresent(pod -> lines.addAll(PodText.hold(pod))));
+    step.nodes()
+        .forEach(node -> advice.pod(node).ifPresent(pod -> lines.addAll(PodText.hold(pod))));
     return lines;
   }
 
@@ -163,7 +160,7 @@ public final class QuorumStepText {
   private List<AdviceLine> holdStopped(Collection<Integer> nodes) {
     Set<AdviceLine> lines = new LinkedHashSet<>();
     for (int node : new TreeSet<>(nodes)) {
-      Optional<NodePod> pod = pod(node).filter(nodePod -> !nodePod.holdInForce());
+      Optional<NodePod> pod = advice.pod(node).filter(nodePod -> !nodePod.holdInForce());
       if (pod.isPresent() && !advice.evidence().running().contains(node)) {
         lines.add(AdviceLine.detail(PodText.summary(pod.get()) + " To hold it:"));
         lines.addAll(PodText.hold(pod.get()));
@@ -224,7 +221,7 @@ public final class QuorumStepText {
             withDetail(
                 "Choose the metadata to keep: the nodes have that of different quorums. Start none of them meanwhile.",
                 "That happens when controllers are formatted again or started from a backup, or controller.quorum.voters is changed. Topics that only the others have are saved first, and then lost."));
-    lines.addAll(holdStopped(advice.places().keySet()));
+    lines.addAll(holdStopped(advice.pods().stream().map(NodePod::node).toList()));
     for (MetadataHistory history : advice.plan().histories()) {
       int node =
           history.active()
@@ -328,7 +325,10 @@ public final class QuorumStepText {
   private List<AdviceLine> start(List<Integer> nodes) {
     // This start lets other pods register, and can let a stalled rollout go on.
     Set<Integer> stayDown = new TreeSet<>(advice.evidence().verdicts().keySet());
-    stayDown.removeIf(other -> nodes.contains(other) || !verdict(other).harmful());
+    stayDown.removeIf(other -> !verdict(other).harmful());
+    Set<Integer> uncompared = state().active() ? Set.of() : state().uncompared();
+    stayDown.addAll(uncompared);
+    stayDown.removeAll(nodes);
     List<AdviceLine> lines = new ArrayList<>(holdStopped(stayDown));
     lines.add(
         AdviceLine.of(
@@ -336,7 +336,7 @@ public final class QuorumStepText {
                 .formatted(
                     QuorumText.nodes(nodes),
                     nodes.size() > 1 ? "within a minute of each other, " : "",
-                    pod(nodes.get(0)).isPresent()
+                    advice.pod(nodes.get(0)).isPresent()
                         ? "through Kubernetes"
                         : "the way you usually do")));
     for (int node : nodes) {
@@ -356,7 +356,7 @@ public final class QuorumStepText {
       } else {
         lines.add(AdviceLine.detail(VerdictText.sentence(node, verdict(node))));
       }
-      Optional<NodePod> pod = pod(node);
+      Optional<NodePod> pod = advice.pod(node);
       if (pod.isPresent() && pod.get().state() == NodePod.State.HELD) {
         lines.addAll(PodText.start(pod.get()));
       } else if (pod.isPresent()) {
@@ -364,8 +364,9 @@ public final class QuorumStepText {
       }
     }
     boolean anyBroker = !Collections.disjoint(nodes, advice.evidence().brokersRead());
-    if (!state().active() && anyBroker && !state().uncompared().isEmpty()) {
-      lines.add(AdviceLine.warning(DifferencesText.uncompared(state().uncompared())));
+    boolean anyStopped = !advice.evidence().running().containsAll(uncompared);
+    if (!uncompared.isEmpty() && (anyBroker || anyStopped)) {
+      lines.add(AdviceLine.warning(DifferencesText.uncompared(uncompared)));
     }
     List<Integer> unread =
         state().unread().stream().filter(advice.evidence().running()::contains).toList();

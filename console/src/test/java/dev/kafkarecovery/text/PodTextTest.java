@@ -25,8 +25,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which commands a pod gets for each verdict. */
-final class PodTextTest {
-  private static NodePod pod(NodePod.State state, String reader, PodOwner... owners) {
+public final class PodTextTest {
+  /** The pod of broker 3. */
+  public static NodePod pod(NodePod.State state, String reader, PodOwner... owners) {
     return new NodePod(
         3,
         "k-3",

@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.check.quorum.QuorumAdvice;
 import dev.kafkarecovery.check.quorum.QuorumPlanner;
+import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.fake.FakeQuorum;
 import dev.kafkarecovery.plan.UnsavedRecords;
+import dev.kafkarecovery.text.PodTextTest;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class QuorumStepsTest {
   private final FakeQuorum nodes = new FakeQuorum();
+  private final List<NodePod> pods = new ArrayList<>();
   private ConsoleRig console;
 
   @BeforeEach
@@ -40,7 +44,7 @@ final class QuorumStepsTest {
                 Map.of(1, place, 2, place, 3, place),
                 UnsavedRecords.NONE,
                 Path.of("/state"),
-                /* needReaders= */ false);
+                pods);
     console.refresh();
   }
 
@@ -62,5 +66,16 @@ final class QuorumStepsTest {
     nodes.controller(2).log(3, 90, "orders");
 
     assertThat(console.press("r").text()).contains("Start node 2").doesNotContain("Confirm");
+  }
+
+  @Test
+  void an_unread_pod_is_held_before_the_start_that_lets_it_register() {
+    nodes.controller(2).log(3, 90, "orders");
+    nodes.combined(3).unread();
+    pods.add(PodTextTest.pod(NodePod.State.RESTARTING, "reader"));
+
+    console.press("Q", "y");
+
+    assertThat(console.clipboard).contains("k-3", "i:1+held");
   }
 }

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param remedy the script of a step that changes files on a node
  * @param places of the nodes that were read
  * @param folder takes the backup of the metadata log, and the salvaged records
- * @param needReaders a pod can only be read once it has a reader
+ * @param pods also those of the nodes that were not read
  */
 public record QuorumAdvice(
     QuorumEvidence evidence,
@@ -26,7 +26,7 @@ public record QuorumAdvice(
     Map<Integer, Place> places,
     UnsavedRecords unsaved,
     Path folder,
-    boolean needReaders) {
+    List<NodePod> pods) {
   /**
    * Where a node's files are.
    *
@@ -39,6 +39,15 @@ public record QuorumAdvice(
       List<Path> directories,
       Optional<Path> metadata,
       Optional<NodePod> pod) {}
+
+  public Optional<NodePod> pod(int node) {
+    return pods.stream().filter(pod -> pod.node() == node).findFirst();
+  }
+
+  /** Whether a pod can only be read once it has a reader. */
+  public boolean needReaders() {
+    return pods.stream().anyMatch(NodePod::needsReader);
+  }
 
   public Place place(int node) {
     return Objects.requireNonNull(places.get(node));

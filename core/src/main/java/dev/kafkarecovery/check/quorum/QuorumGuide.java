@@ -149,8 +149,8 @@ public record QuorumGuide(
       }
       journal.record(plan.step(), plan.state().orElseThrow());
     }
-    return new QuorumAdvice(
-        evidence, choices, plan, remedy, places, unsaved, folder, needReaders());
+    List<NodePod> pods = disks.pods().map(Pods::all).orElse(List.of());
+    return new QuorumAdvice(evidence, choices, plan, remedy, places, unsaved, folder, pods);
   }
 
   /** A start verdict compares the partitions whose leader still serves. */
@@ -204,10 +204,6 @@ public record QuorumGuide(
         disk.layout().directories(),
         NodeFiles.metadataDirectory(disk).map(StorageDirectory::path),
         disks.podOfFiles(disk.node()));
-  }
-
-  private boolean needReaders() {
-    return disks.pods().map(Pods::all).orElse(List.of()).stream().anyMatch(NodePod::needsReader);
   }
 
   /** Refuses with a {@link HostException} what a pod would undo at its next start. */
