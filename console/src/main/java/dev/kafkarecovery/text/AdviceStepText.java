@@ -43,10 +43,7 @@ public record AdviceStepText(Advice advice, Step step) {
     List<String> lines = new ArrayList<>();
     String lead = "Next: ";
     for (Step step : advice.upcoming()) {
-      if (step.finding()
-          .filter(finding -> finding.step().action() == FindingAction.FOLLOW_AND_MARK)
-          .isPresent()) {
-        // That step starts applications, whose groups cannot be moved afterwards.
+      if (advice.overtakesSkip(step)) {
         List<String> skip =
             decisions(advice, finding -> finding.is(GroupCheck.WILL_REPEAT), connection);
         if (!lines.containsAll(skip)) {
@@ -149,6 +146,10 @@ public record AdviceStepText(Advice advice, Step step) {
     if (advice.overtakesRewind(step)) {
       sentences.add(
           "First stop the groups that need a rewind, or they skip records once producers resume.");
+    }
+    if (advice.overtakesSkip(step)) {
+      sentences.add(
+          "First decide whether groups skip the restored records: a running group cannot be moved.");
     }
     Set<Integer> unread = advice.unreadPeers(step);
     if (!unread.isEmpty() && (step.action().starts() || step.action() == Action.FIX)) {

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.advice;
 
+import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.Stage;
@@ -225,6 +226,17 @@ public final class Advice {
       }
     }
     return true;
+  }
+
+  /** Whether this step starts applications whose groups could still skip the restored records. */
+  public boolean overtakesSkip(Step step) {
+    boolean startsApplications =
+        step.finding()
+            .filter(finding -> finding.step().action() == FindingAction.FOLLOW_AND_MARK)
+            .isPresent();
+    return startsApplications
+        && findings().orElseThrow().all().stream()
+            .anyMatch(finding -> finding.is(GroupCheck.WILL_REPEAT));
   }
 
   /** Whether groups would skip records if this step let producers resume before their rewind. */
