@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SavedRange;
@@ -16,6 +17,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The command and the console's step save the same ranges from the disk of stopped broker 3. */
 final class SaveParityTest {
@@ -86,6 +89,23 @@ final class SaveParityTest {
               };
         },
         LED);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void only_a_save_without_failures_lets_a_start_go_on(boolean fails) throws IOException {
+    OperationRig rig = prepare("tool", (any, disk) -> {});
+    if (fails) {
+      rig.cluster.logs(
+          (id, broker, offset, bytes) -> Observed.unknown(Observed.Reason.FAILED, "I/O error"));
+    }
+
+    Rig.Run run = rig.tools.run(SalvageCommand::new, "collect", "@" + RUN, "--log-dirs", "@disk");
+
+    assertThat(run.status()).as("%s", run).isEqualTo(fails ? 1 : 0);
+    IncidentLog log =
+        new IncidentLog(Journals.store(null, rig.tools.environment()), FakeCluster.ID);
+    assertThat(log.history().salvage().collectedSinceElection(3)).isNotEqualTo(fails);
   }
 
   private void assertBothSave(Situation offlineCase, String... ranges) throws IOException {

@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.node.causes.Causes;
 import dev.kafkarecovery.node.log.ServerLogSources;
@@ -152,7 +153,7 @@ final class Verdicts {
         if (waits
             && partition.offline()
             && partition.wasInSync(node)
-            && !savedInOutage(partition, evidence)) {
+            && !savedInOutage(partition.id(), other, evidence)) {
           followers.add(other);
         }
       }
@@ -160,11 +161,12 @@ final class Verdicts {
     return List.copyOf(followers);
   }
 
-  private static boolean savedInOutage(PartitionState partition, Evidence evidence) {
-    return evidence
-        .salvage()
-        .filter(ledger -> ledger.savedOffsets(partition.id(), 0, Long.MAX_VALUE) > 0)
-        .isPresent();
+  private static boolean savedInOutage(TopicPartition id, int broker, Evidence evidence) {
+    boolean someLeft =
+        evidence.unsaved().open().stream()
+            .anyMatch(tail -> tail.broker() == broker && tail.id().equals(id));
+    return !someLeft
+        && evidence.salvage().filter(ledger -> ledger.savedInOutage(id, broker)).isPresent();
   }
 
   private static boolean collected(int node, Evidence evidence) {

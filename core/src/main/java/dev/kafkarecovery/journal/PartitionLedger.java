@@ -346,6 +346,10 @@ final class PartitionLedger {
         .orElseGet(() -> List.of(new Offsets(saved.span().fromOffset(), saved.span().toOffset())));
   }
 
+  boolean savedInOutageFrom(int broker) {
+    return savedInOutage.stream().anyMatch(event -> event.span().broker() == broker);
+  }
+
   long savedInOutage(Offsets wanted) {
     List<Offsets> covered = new ArrayList<>();
     savedInOutage.forEach(event -> covered.addAll(covered(event)));

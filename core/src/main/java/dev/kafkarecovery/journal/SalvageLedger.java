@@ -193,6 +193,11 @@ public final class SalvageLedger {
     return of(id).savedInOutage(new Offsets(from, to));
   }
 
+  /** Whether any of this replica's records were saved since the partition last went offline. */
+  public boolean savedInOutage(TopicPartition id, int broker) {
+    return of(id).savedInOutageFrom(broker);
+  }
+
   /** Each once, however many replicas held it. */
   public long savedRecords(TopicPartition id) {
     return of(id).statuses().stream().mapToLong(StatusRange::records).sum();
@@ -211,7 +216,7 @@ public final class SalvageLedger {
     List<String> unfinished = new ArrayList<>();
     for (int broker : collecting) {
       unfinished.add(
-          "the end of the salvage of broker %d, which was killed or is still running. Save its disk again"
+          "the end of the salvage of broker %d, which failed, was killed or is still running. Save its disk again"
               .formatted(broker));
     }
     if (partitions.values().stream().anyMatch(ledger -> ledger.untracked().isPresent())) {

@@ -3,7 +3,9 @@ package dev.kafkarecovery.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.salvage.RecordSpan;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 final class SalvageLedgerTest {
@@ -19,5 +21,19 @@ final class SalvageLedgerTest {
 
     ledger.electedByOthers(new TopicPartition("orders", 0), /* later= */ false);
     assertThat(ledger.collectedSinceElection(3)).isFalse();
+  }
+
+  @Test
+  void a_save_counts_only_for_its_replica_and_its_outage() {
+    TopicPartition id = new TopicPartition("orders", 0);
+    SalvageLedger ledger = new SalvageLedger();
+    ledger.take(
+        new IncidentEvent.Saved(
+            new RecordSpan(id, 3, 10, 20, 10, Optional.empty(), Optional.empty()), "/saved"));
+    assertThat(ledger.savedInOutage(id, 3)).isTrue();
+    assertThat(ledger.savedInOutage(id, 2)).isFalse();
+
+    ledger.wentOffline(id);
+    assertThat(ledger.savedInOutage(id, 3)).isFalse();
   }
 }

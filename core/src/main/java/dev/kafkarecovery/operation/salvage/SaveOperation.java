@@ -222,7 +222,10 @@ public final class SaveOperation
         complete.add(id);
       }
     }
-    return new IncidentEvent.Collected(broker, /* running= */ false, List.copyOf(complete));
+    boolean unfinished =
+        after.unsaved().stream().anyMatch(tail -> tail.broker() == broker)
+            || after.unreadable().stream().anyMatch(log -> log.replica().broker() == broker);
+    return new IncidentEvent.Collected(broker, /* running= */ unfinished, List.copyOf(complete));
   }
 
   /** Saving the records matters more than reporting it. */
