@@ -1,5 +1,5 @@
 # Finds and builds Java's class-data archive, which shortens every start. An archive only fits the Java and the jars that it was
-# built from, so it cannot be shipped. Sourced by launcher.bash; call recovery_locate first. See docs/reference/environment.md.
+# built from, so it cannot be shipped. Sourced by launcher.bash; call recovery_locate first. See docs/setup/install.md.
 # shellcheck shell=bash disable=SC2154 # recovery_locate sets the variables.
 
 # Prints the archive's file name, which changes with the build, the jars' place and time, and Java.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Elects the leaders that a plan designates. See docs/reference/tools.md.
+# Elects the leaders that a plan designates. See docs/reference/commands.md.
 set -euo pipefail
 
 script=${BASH_SOURCE[0]}

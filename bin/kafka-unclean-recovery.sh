@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Finds the best replica of each partition without a leader; shows it, plans or elects. See docs/reference/tools.md.
+# Finds the best replica of each partition without a leader; shows it, plans or elects. See docs/reference/commands.md.
 set -euo pipefail
 
 script=${BASH_SOURCE[0]}

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Holds the directions of docs/architecture.md in the console. */
+/** Holds the directions of docs/contributing/architecture.md in the console. */
 final class ConsoleArchitectureTest {
   private static final JavaClasses CONSOLE =
       new ClassFileImporter().importPath(Path.of("target", "classes"));

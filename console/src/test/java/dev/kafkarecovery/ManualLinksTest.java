@@ -36,11 +36,13 @@ final class ManualLinksTest {
   @Test
   void the_readme_leads_to_every_page() throws IOException {
     List<Path> linked =
-        found(LINK, prose(HOME.resolve("README.md"))).stream().map(HOME::resolve).toList();
+        found(LINK, prose(HOME.resolve("README.md"))).stream()
+            .map(link -> HOME.resolve(link.split("#", 2)[0]))
+            .toList();
     assertThat(pages())
-        .filteredOn(page -> page.startsWith(HOME.resolve("docs")))
+        .filteredOn(page -> !page.endsWith("README.md"))
         .isNotEmpty()
-        .filteredOn(page -> !linked.contains(page) && !linked.contains(page.getParent()))
+        .filteredOn(page -> !linked.contains(page))
         .isEmpty();
   }
 
@@ -62,9 +64,11 @@ final class ManualLinksTest {
   }
 
   private static List<Path> pages() throws IOException {
-    return files("README.md", "docs", "console/src/test/resources/releases/README.md").stream()
-        .filter(file -> file.toString().endsWith(".md"))
-        .toList();
+    List<Path> files = files("docs", "console/src/test/resources/releases/README.md");
+    try (Stream<Path> root = Files.list(HOME)) {
+      root.forEach(files::add);
+    }
+    return files.stream().filter(file -> file.toString().endsWith(".md")).toList();
   }
 
   private static List<Path> files(String... roots) throws IOException {

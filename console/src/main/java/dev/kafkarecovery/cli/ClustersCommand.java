@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
     customSynopsis = "",
     description = {
       "Lists the configured clusters, or chooses the one for commands that name none.",
-      "KAFKA_RECOVERY_CLUSTER goes before that choice. See docs/setup/settings.md."
+      "KAFKA_RECOVERY_CLUSTER goes before that choice. See docs/setup/install.md."
     },
     footer = "--names")
 public final class ClustersCommand extends VerbCommand {

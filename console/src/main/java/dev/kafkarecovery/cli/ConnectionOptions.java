@@ -69,7 +69,7 @@ final class ConnectionOptions {
   @Option(
       names = "--cluster",
       paramLabel = "<name>",
-      description = "A cluster in the configuration file (docs/setup/settings.md).")
+      description = "A cluster in the configuration file (docs/setup/install.md).")
   private @Nullable String cluster;
 
   @Option(

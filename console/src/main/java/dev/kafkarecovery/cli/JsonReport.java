@@ -36,7 +36,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** The document that the tools print with {@code --output json} (docs/reference/tools.md). */
+/** The document that the tools print with {@code --output json} (docs/reference/commands.md). */
 final class JsonReport {
   private static final int VERSION = 2;
 

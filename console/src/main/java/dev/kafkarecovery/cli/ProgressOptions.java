@@ -54,7 +54,7 @@ final class ProgressOptions {
       names = "--metrics-names",
       paramLabel = "<meaning=name,...>",
       hidden = true,
-      description = "Custom metric names (docs/reference/recovery-progress.md).")
+      description = "Custom metric names (docs/reference/stopped-brokers.md).")
   private String metricsNames = "";
 
   @Option(

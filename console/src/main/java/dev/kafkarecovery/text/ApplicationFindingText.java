@@ -41,13 +41,13 @@ final class ApplicationFindingText {
             ApplicationCheck.MUST_WAIT,
             "application topic",
             "not ready for use",
-            "An election, a rewind or a restore is still to come for an [application](applications.md), which must not write until then.",
+            "An election, a rewind or a restore is still to come for an [application](salvage.md#applications-topics), which must not write until then.",
             ApplicationFindingText::waiting),
         new KindText<>(
             ApplicationCheck.TRUNCATED,
             "application topic",
             "truncated",
-            "A topic of Kafka Connect, MirrorMaker, a schema registry or Debezium has lost records, and needs [steps in that application](applications.md#steps).",
+            "A topic of Kafka Connect, MirrorMaker, a schema registry or Debezium has lost records, and needs [steps in that application](salvage.md#steps).",
             ApplicationFindingText::truncated),
         new KindText<>(
             ApplicationCheck.POSITIONS,
@@ -59,13 +59,13 @@ final class ApplicationFindingText {
             ApplicationCheck.STREAMS,
             "Streams application",
             "with state in doubt",
-            "A Kafka Streams application's state [may not fit its commits](applications.md#kafka-streams).",
+            "A Kafka Streams application's state [may not fit its commits](salvage.md#kafka-streams).",
             ApplicationFindingText::streams),
         new KindText<>(
             GroupCheck.WILL_REPEAT,
             "group",
             "before restored records",
-            "A stopped group would read restored records a second time, and [can be moved past them](restore.md#records-that-groups-had-read).",
+            "A stopped group would read restored records a second time, and [can be moved past them](salvage.md#records-that-groups-had-read).",
             ApplicationFindingText::repeats));
   }
 

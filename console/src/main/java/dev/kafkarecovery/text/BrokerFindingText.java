@@ -50,7 +50,7 @@ final class BrokerFindingText {
             BrokerCheck.COORDINATOR_UNAVAILABLE,
             "coordinator",
             "unavailable",
-            "A group or transaction coordinator is loading, has failed to load, shows old commits, or does not respond. See [live brokers that fail](repair.md#live-brokers-that-fail).",
+            "A group or transaction coordinator is loading, has failed to load, shows old commits, or does not respond. See [live brokers that fail](#live-brokers-that-fail).",
             BrokerFindingText::coordinators),
         new KindText<>(
             BrokerCheck.TRANSACTIONS_CANNOT_START,

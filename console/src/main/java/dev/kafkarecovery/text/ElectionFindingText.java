@@ -31,19 +31,19 @@ final class ElectionFindingText {
             ElectionCheck.OLD_LEADERS_UNREAD,
             "stopped broker",
             "may hold lost records",
-            "A broker was in sync before [somebody else's election](foreign-elections.md), and its disk was not read. Its start would truncate what only it has.",
+            "A broker was in sync before [somebody else's election](elections.md#elections-by-others), and its disk was not read. Its start would truncate what only it has.",
             ElectionFindingText::oldLeaders),
         new KindText<>(
             ElectionCheck.UNCLEAN_ELECTIONS,
             "partition",
             "elected uncleanly by others",
-            "A controller recorded an [unclean election](foreign-elections.md) that is not in this user's journals.",
+            "A controller recorded an [unclean election](elections.md#elections-by-others) that is not in this user's journals.",
             ElectionFindingText::unclean),
         new KindText<>(
             ElectionCheck.COMMITTED_RECORDS_DROPPED,
             "partition",
             "lost committed records",
-            "A disk or a broker's log shows [committed records that the leader lacks](foreign-elections.md), and no election is known.",
+            "A disk or a broker's log shows [committed records that the leader lacks](elections.md#elections-by-others), and no election is known.",
             ElectionFindingText::dropped),
         new KindText<>(
             ElectionCheck.COMMITS_DESTROYED,
@@ -55,13 +55,13 @@ final class ElectionFindingText {
             UnservedRecordsCheck.STRAY_LOGS,
             "partition",
             "in stray folders",
-            "A live broker has [set aside a log](foreign-elections.md#losses-without-an-election) whose partition is offline, or whose topic the cluster has forgotten.",
+            "A live broker has [set aside a log](elections.md#losses-without-an-election) whose partition is offline, or whose topic the cluster has forgotten.",
             ElectionFindingText::strays),
         new KindText<>(
             UnservedRecordsCheck.LED_FROM_NEW_DISK,
             "partition",
             "led from a new disk",
-            "The only in-sync replica returned with [another log directory](foreign-elections.md#losses-without-an-election), and the partition began again at offset 0.",
+            "The only in-sync replica returned with [another log directory](elections.md#losses-without-an-election), and the partition began again at offset 0.",
             ElectionFindingText::newDisks));
   }
 

@@ -27,13 +27,13 @@ final class GroupFindingText {
             GroupCheck.WILL_SKIP,
             "group",
             "past the truncation offset",
-            "A commit belongs to truncated records. See [offsets](repair.md#offsets).",
+            "A commit belongs to truncated records. See [offsets](#offsets).",
             GroupFindingText::willSkip),
         new KindText<>(
             GroupCheck.UNCERTAIN,
             "group",
             "with uncertain commits",
-            "A commit may belong to truncated records, or to the present history. See [offsets](repair.md#offsets).",
+            "A commit may belong to truncated records, or to the present history. See [offsets](#offsets).",
             GroupFindingText::uncertain),
         new KindText<>(
             GroupCheck.UNCHECKED,
@@ -45,7 +45,7 @@ final class GroupFindingText {
             GroupCheck.AT_CORRUPT_BATCH,
             "group",
             "at a corrupt batch",
-            "The batch at a commit [fails its checksum](repair.md#commits-that-cannot-be-read).",
+            "The batch at a commit [fails its checksum](#commits-that-cannot-be-read).",
             GroupFindingText::corrupt),
         new KindText<>(
             GroupCheck.ROLLED_BACK,
@@ -63,13 +63,13 @@ final class GroupFindingText {
             GroupCheck.BEFORE_LOG_START,
             "group",
             "before the log start",
-            "A commit's records [were deleted](repair.md#commits-that-cannot-be-read).",
+            "A commit's records [were deleted](#commits-that-cannot-be-read).",
             GroupFindingText::beforeLogStart),
         new KindText<>(
             GroupCheck.OLD_EPOCH,
             "group",
             "with an old leader epoch",
-            "A commit's leader epoch [ends before it](repair.md#offsets), and no election is journalled.",
+            "A commit's leader epoch [ends before it](#offsets), and no election is journalled.",
             GroupFindingText::oldEpoch));
   }
 

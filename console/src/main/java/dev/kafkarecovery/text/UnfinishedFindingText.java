@@ -34,7 +34,7 @@ final class UnfinishedFindingText {
             UnfinishedCheck.NOT_RESTORED,
             "salvaged record",
             "not restored",
-            "Salvaged records are missing from their topics. See [restore](restore.md).",
+            "Salvaged records are missing from their topics. See [restore](salvage.md#restoring-salvaged-records).",
             UnfinishedFindingText::unrestored),
         new KindText<>(
             TemporarySettings.IN_FORCE,

@@ -17,11 +17,11 @@ import picocli.CommandLine.Model.CommandSpec;
 final class OptionsPageTest {
   private static final String INTRODUCTION =
       """
-      # Options
+      ## Options
 
-      This page is [generated](../contributing/testing.md#generated-pages) from `kafka-recovery help`. [The command line](tools.md) explains how the options work together, and [settings](../setup/settings.md) how to keep them in a file.
+      This page is [generated](../../CONTRIBUTING.md) from `kafka-recovery help`. [The command line](commands.md) explains how the options work together, and [settings](../setup/install.md#settings) how to keep them in a file.
 
-      ## Connection options
+      ### Connection options
 
       Every verb takes these, except `saved`, `clusters` and `prepare`.
       """;
@@ -43,7 +43,7 @@ final class OptionsPageTest {
         }
       }
       page.append(
-          "\n## %s\n\n%s\n%s"
+          "\n### %s\n\n%s\n%s"
               .formatted(
                   verb.words(),
                   String.join(" ", command.usageMessage().description()),
@@ -52,7 +52,7 @@ final class OptionsPageTest {
         page.append("\nAs above: %s.\n".formatted(String.join(", ", repeated)));
       }
     }
-    Golden.check("docs/reference/%s.md", "options", page.toString());
+    Golden.lastSection("commands", page.toString());
   }
 
   private static String table(List<ArgSpec> arguments) {

@@ -98,7 +98,7 @@ final class StreamsApplication implements AutoCloseable {
     streams.start();
   }
 
-  /** As docs/reference/repair.md advises for a stuck ID. */
+  /** As docs/reference/repairs.md advises for a stuck ID. */
   void renewTransactionalIds() throws IOException {
     close();
     Files.delete(state.resolve(NAME).resolve("kafka-streams-process-metadata"));

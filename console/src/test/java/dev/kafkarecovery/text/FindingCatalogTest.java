@@ -33,9 +33,9 @@ final class FindingCatalogTest {
 
   private static final String INTRODUCTION =
       """
-      # Findings
+      ## Findings
 
-      [`kafka-recovery check`](repair.md#check) and the console list these in this order, which is the order in which their repairs are safe.
+      [`kafka-recovery check`](#check) and the console list these in this order, which is the order in which their repairs are safe.
 
       | Severity | Meaning | Exit status of `check` |
       | --- | --- | --- |
@@ -97,7 +97,7 @@ final class FindingCatalogTest {
                   FindingText.problem(new FindingSummary(kind.code(), 2, List.of())),
                   FindingTexts.entry(kind.code()).orElseThrow().meaning()));
     }
-    Golden.check("docs/reference/%s.md", "findings", page.toString());
+    Golden.lastSection("repairs", page.toString());
   }
 
   @Test

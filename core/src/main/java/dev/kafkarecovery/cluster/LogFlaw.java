@@ -1,7 +1,7 @@
 package dev.kafkarecovery.cluster;
 
 /**
- * What keeps a log on a disk from being plain (docs/reference/disks.md#plain-logs).
+ * What keeps a log on a disk from being plain (docs/reference/stopped-brokers.md#plain-logs).
  *
  * @param from the first offset that its broker may not serve after a start
  * @param to the offset behind the last of them

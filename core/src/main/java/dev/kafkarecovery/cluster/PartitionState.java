@@ -74,7 +74,7 @@ public record PartitionState(
    * The replicas that had every committed record: the ISR and the ELR, or where both are empty the
    * single last known leader. A broker that was killed leaves the ELR when it registers again, and
    * is elected once it serves all the same
-   * (docs/reference/kafka-facts.md#eligible-leader-replicas).
+   * (docs/contributing/kafka-facts.md#eligible-leader-replicas).
    */
   public List<Integer> lastInSync() {
     List<Integer> eligible = elr.asOptional().orElse(List.of());

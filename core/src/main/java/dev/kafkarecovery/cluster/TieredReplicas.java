@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The replicas of tiered partitions that disagree with their leader about what is uploaded. A
  * broker that truncates while it runs keeps its old upload offset, and so deletes new segments
- * before they are uploaded (docs/reference/kafka-facts.md#tiered-storage).
+ * before they are uploaded (docs/contributing/kafka-facts.md#tiered-storage).
  *
  * @param undecided replicas that report no upload offset although their partition has uploads.
  *     Either the offset is beyond their log end, which needs a restart, or they have not found it:

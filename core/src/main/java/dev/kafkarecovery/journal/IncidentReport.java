@@ -24,8 +24,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The latest incident of a cluster, computed from its journals alone
- * (docs/reference/incident-report.md).
+ * The latest incident of a cluster, computed from its journals alone (docs/reference/files.md).
  *
  * @param begunAt when the first partition was seen offline, or no broker answered
  * @param recoveredAt when the last one was seen online; empty while any is not

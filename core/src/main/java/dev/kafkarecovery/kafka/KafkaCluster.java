@@ -211,7 +211,7 @@ public final class KafkaCluster implements Cluster {
                             byLeader.getOrDefault(id, List.of()),
                             ListOffsetsRequest.CONSUMER_REPLICA_ID,
                             // Where fewer than min.insync.replicas are in sync, a leader has no
-                            // latest offset for consumers (docs/reference/kafka-facts.md).
+                            // latest offset for consumers (docs/contributing/kafka-facts.md).
                             ListOffsetsRequest.EARLIEST_TIMESTAMP),
             deadline);
     Set<TopicPartition> served = new HashSet<>();

@@ -33,7 +33,7 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 /**
  * Sends Fetch and ListOffsets for one broker's replicas, whether it leads or not, on any released
  * broker: requests with the ids of the debugging replica (-2) and of the future local replica (-3)
- * are answered up to the log end (docs/reference/kafka-facts.md#reading-replica-logs).
+ * are answered up to the log end (docs/contributing/kafka-facts.md#reading-replica-logs).
  */
 final class ReplicaFetcher {
   private static final int OFFSETS_PER_REQUEST = 10_000;

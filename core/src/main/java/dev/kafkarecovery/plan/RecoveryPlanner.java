@@ -124,7 +124,8 @@ public record RecoveryPlanner(
   /**
    * The brokers that have to come back for a leader without a loss. All that were in sync: one that
    * was killed leads only once the others are back
-   * (docs/reference/kafka-facts.md#eligible-leader-replicas). One that lost records brings a loss.
+   * (docs/contributing/kafka-facts.md#eligible-leader-replicas). One that lost records brings a
+   * loss.
    */
   private List<Integer> awaited(PartitionState partition) {
     return partition.lastInSync().stream()

@@ -3,7 +3,7 @@ package dev.kafkarecovery.store;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/** The kinds of input file, each with its size limit (docs/reference/tools.md). */
+/** The kinds of input file, each with its size limit (docs/reference/commands.md). */
 public enum FileKind {
   PLAN("a plan or partition list", 128, "split it into several files"),
   SNAPSHOT("a snapshot", 320, "save fewer partitions with --path-to-json-file"),

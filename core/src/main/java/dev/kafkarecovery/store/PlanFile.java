@@ -18,7 +18,7 @@ import java.util.Set;
 
 /**
  * A plan as a file. Written by hand it needs {@code topic}, {@code partition} and {@code
- * designatedLeader} alone (docs/reference/plan-file.md). Kafka's own election tool can read it, but
+ * designatedLeader} alone (docs/reference/files.md). Kafka's own election tool can read it, but
  * ignores the designated leader.
  */
 public final class PlanFile {

@@ -151,7 +151,7 @@ final class RandomGroups {
 
   /**
    * Whether a live replica kept a record at this offset that a later leader had dropped, and only
-   * brokers that are down show that. The product cannot know it (docs/reference/repair.md,
+   * brokers that are down show that. The product cannot know it (docs/reference/repairs.md,
    * "Offsets").
    */
   private boolean droppedUnseen(TopicPartition id, long offset) {

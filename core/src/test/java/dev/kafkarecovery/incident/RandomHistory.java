@@ -227,7 +227,7 @@ final class RandomHistory implements AutoCloseable {
   /**
    * Whether another incident can follow. It deletes the topics, after which the controller fails on
    * the eligible leader replicas that a change of the minimum ISR has cleared
-   * (docs/reference/kafka-facts.md).
+   * (docs/contributing/kafka-facts.md).
    */
   boolean reusable() {
     return !elr;

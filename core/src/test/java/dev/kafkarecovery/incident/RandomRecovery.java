@@ -139,7 +139,7 @@ final class RandomRecovery implements AutoCloseable {
     Recovery calm = recover(Disturbance.NONE, journal, random);
     check(calm, wrong);
     // With an ELR a reassignment cannot be cancelled now, only replaced
-    // (docs/reference/kafka-facts.md).
+    // (docs/contributing/kafka-facts.md).
     Map<TopicPartition, List<Integer>> replaced = new TreeMap<>();
     for (PartitionState partition : calm.before().values()) {
       if (calm.results().get(partition.id()) == ResultCode.REASSIGNMENT) {

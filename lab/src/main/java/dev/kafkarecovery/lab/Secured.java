@@ -166,7 +166,7 @@ public final class Secured {
       credentials.add(new UserScramCredentialUpsertion(user, info, password(user)));
     }
     Topics.get("make the users", admin.alterUserScramCredentials(credentials).all());
-    // What docs/setup/permissions.md names for oncall; less for viewer.
+    // What docs/setup/access.md names for oncall; less for viewer.
     List<AclBinding> rights =
         List.of(
             right(ONCALL, ResourceType.CLUSTER, AclOperation.DESCRIBE),

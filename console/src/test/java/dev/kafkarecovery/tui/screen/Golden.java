@@ -18,6 +18,15 @@ public final class Golden {
     check("console/src/test/resources/golden/%s.txt", name, text);
   }
 
+  /** Checks the end of a reference page, from the heading that is the text's first line. */
+  public static void lastSection(String name, String text) throws IOException {
+    String place = "docs/reference/%s.md";
+    String page = Files.readString(HOME.resolve(place.formatted(name)));
+    String heading = "\n" + text.lines().findFirst().orElseThrow() + "\n";
+    assertThat(page).containsOnlyOnce(heading);
+    check(place, name, page.substring(0, page.indexOf(heading) + 1) + text);
+  }
+
   public static void check(String place, String name, String text) throws IOException {
     Path file = HOME.resolve(place.formatted(name.toLowerCase(Locale.ROOT).replace('_', '-')));
     if (Boolean.getBoolean("golden.update")) {

@@ -111,7 +111,7 @@ class GoldenScreensTest {
             """
             # Keys
 
-            The footer of the [console](../incident/console.md) shows the main keys, and `?` all those of the main screen and the control keys of the reviews. A review offers only the keys that apply to it. The arrow keys, `pgup` and `pgdn` move and scroll. This page is [generated](../contributing/testing.md#generated-pages).
+            The footer of the [console](../incident/console.md) shows the main keys, and `?` all those of the main screen and the control keys of the reviews. A review offers only the keys that apply to it. The arrow keys, `pgup` and `pgdn` move and scroll. This page is [generated](../../CONTRIBUTING.md).
             """);
     Set<String> listed = new HashSet<>();
     Map<String, Map<Key, String>> places = new LinkedHashMap<>();

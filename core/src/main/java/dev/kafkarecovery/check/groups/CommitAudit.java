@@ -23,7 +23,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds the commits that belong to a history that the leader lacks (docs/reference/repair.md,
+ * Finds the commits that belong to a history that the leader lacks (docs/reference/repairs.md,
  * "Offsets").
  *
  * <p>{@link CommitComparison} judges each commit. A growing log hides a truncation, so this class

@@ -65,7 +65,7 @@ public record MoveRequest(
   }
 
   /**
-   * Whoever scripts a recovery has given up the brokers that are down (docs/reference/tools.md).
+   * Whoever scripts a recovery has given up the brokers that are down (docs/reference/commands.md).
    */
   @Override
   public Optional<RepairRequest> unattended() {

@@ -25,8 +25,9 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * Collects what keeps one folder from being a plain log (docs/reference/disks.md#plain-logs). Each
- * check may be abandoned and repeated, as {@link dev.kafkarecovery.host.Host#batch} demands.
+ * Collects what keeps one folder from being a plain log
+ * (docs/reference/stopped-brokers.md#plain-logs). Each check may be abandoned and repeated, as
+ * {@link dev.kafkarecovery.host.Host#batch} demands.
  */
 final class LogFlawCollector {
   /** Of the files that are named after an offset. Remedies leave those that are set aside. */

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Works out the start, end and leader epochs of one log from its files. The batches are the
  * authority; a checkpoint counts only as far as they do not contradict it
- * (docs/reference/disks.md).
+ * (docs/reference/stopped-brokers.md).
  */
 final class LogScan {
   /** The default {@code log.flush.start.offset.checkpoint.interval.ms}. */

@@ -33,7 +33,7 @@ import java.util.function.BooleanSupplier;
 /**
  * Gives partitions whose replicas are all lost new, empty ones on live brokers. A reassignment adds
  * them, an unclean election makes one the leader, and the same reassignment sent once more removes
- * the lost ones (docs/reference/kafka-facts.md#reassignments).
+ * the lost ones (docs/contributing/kafka-facts.md#reassignments).
  */
 public final class EmptyReplicas {
   private static final Backoff STEPS = Backoff.every(500);

@@ -40,7 +40,7 @@ final class CausesTest {
             """
             # Causes of a failed start
 
-            What [keeps a broker from starting](../incident/down-brokers.md), in the order in which it is repaired. This page is [generated](../contributing/testing.md#generated-pages).
+            What [keeps a broker from starting](../incident/down-brokers.md), in the order in which it is repaired. This page is [generated](../../CONTRIBUTING.md).
             """);
     Causes.ALL.forEach(cause -> page.append(section(cause)));
     if (Boolean.getBoolean("golden.update")) {
