@@ -63,7 +63,7 @@ public final class Folders {
   }
 
   /** What a text file has from a byte on; empty when it has no such byte. */
-  static String textFrom(Path file, long from) {
+  public static String textFrom(Path file, long from) {
     try (SeekableByteChannel channel = Files.newByteChannel(file)) {
       channel.position(from);
       return new String(Channels.newInputStream(channel).readAllBytes(), StandardCharsets.UTF_8);

@@ -2,11 +2,13 @@ package dev.kafkarecovery.lab.incident;
 
 import dev.kafkarecovery.lab.Await;
 import dev.kafkarecovery.lab.Expected;
+import dev.kafkarecovery.lab.Folders;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.Progress;
 import dev.kafkarecovery.lab.ReplicaLog;
 import dev.kafkarecovery.lab.Topics;
 import dev.kafkarecovery.lab.Writer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -118,11 +120,37 @@ abstract class IncidentScript {
     Await.until(
         "replica " + broker + " of " + partition + " to end at " + end,
         LIMIT,
-        () ->
-            lab.replicaLog(broker, partition.topic(), partition.partition())
-                    .map(ReplicaLog::logEndOffset)
-                    .orElse(0L)
-                == end);
+        () -> logEnd(broker, partition.topic(), partition.partition()) == end);
+  }
+
+  /**
+   * Waits until no checkpointed high watermark of a broker lies beyond its log's end. For up to
+   * five seconds after a truncation one can, and a disk that is left so looks as if it had lost
+   * records.
+   */
+  final void awaitHighWatermarks(int broker) {
+    Await.until(
+        "broker " + broker + " to checkpoint its high watermarks",
+        LIMIT,
+        () -> highWatermarksFit(broker));
+  }
+
+  private boolean highWatermarksFit(int broker) {
+    for (Path directory : lab.logDirs(broker)) {
+      Path file = directory.resolve("replication-offset-checkpoint");
+      for (String line : Folders.textFrom(file, 0).lines().toList()) {
+        String[] fields = line.split(" ", -1);
+        if (fields.length == 3
+            && Long.parseLong(fields[2]) > logEnd(broker, fields[0], Integer.parseInt(fields[1]))) {
+          return false;
+        }
+      }
+    }
+    return true;
+  }
+
+  private long logEnd(int broker, String topic, int partition) {
+    return lab.replicaLog(broker, topic, partition).map(ReplicaLog::logEndOffset).orElse(0L);
   }
 
   /** Ends a broker with SIGTERM. */

@@ -135,6 +135,7 @@ final class LostIsr extends IncidentScript {
     say("Stopping 2, writing the last records, killing 3 ...");
     stop(2);
     write(ONLY3);
+    awaitHighWatermarks(3);
     kill(3);
 
     say("Starting brokers 1 and 2 with what they have ...");
