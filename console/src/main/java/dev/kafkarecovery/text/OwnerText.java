@@ -13,7 +13,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /**
  * What the owners of a topic need to know and do.
@@ -62,6 +64,8 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
 
   /** The original offsets of the missing records. */
   Optional<String> missingOffsets(int named) {
+    Map<Integer, List<Outage>> outages =
+        topic.outages().stream().collect(Collectors.groupingBy(Outage::partition));
     List<String> places = new ArrayList<>();
     for (SalvageBalance balance : topic.balances()) {
       List<String> ranges = new ArrayList<>();
@@ -80,7 +84,9 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
         places.add(
             "partition %d (%s)%s"
                 .formatted(
-                    balance.partition(), Words.few(ranges, 4), written(balance.partition())));
+                    balance.partition(),
+                    Words.few(ranges, 4),
+                    written(outages.getOrDefault(balance.partition(), List.of()))));
       }
     }
     if (places.isEmpty()) {
@@ -96,12 +102,10 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
   }
 
   /** The bounds of all that the partition's last election truncated. */
-  private String written(int partition) {
+  private String written(List<Outage> outages) {
     List<Impact> lossy = new ArrayList<>();
-    for (Outage outage : topic.outages()) {
-      if (outage.partition() == partition) {
-        outage.impact().filter(impact -> !impact.loss().none()).ifPresent(lossy::add);
-      }
+    for (Outage outage : outages) {
+      outage.impact().filter(impact -> !impact.loss().none()).ifPresent(lossy::add);
     }
     if (lossy.size() != 1
         || lossy.get(0).writesAfter().isEmpty()
