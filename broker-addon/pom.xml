@@ -46,6 +46,19 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+      </resource>
+      <resource>
+        <!-- kafka-clients has the classes of Protocol Buffers without their licence. -->
+        <directory>../dist/licenses</directory>
+        <includes>
+          <include>protobuf-*</include>
+        </includes>
+        <targetPath>META-INF/licenses</targetPath>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -89,6 +102,23 @@
               <includeScope>runtime</includeScope>
               <excludes>module-info.class,META-INF/**,common/message/**</excludes>
               <outputDirectory>${project.build.outputDirectory}/inner</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- The jar is copied to brokers without the installation, so it carries its libraries' notices. -->
+            <id>notices</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>unpack-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <excludeGroupIds>${project.groupId}</excludeGroupIds>
+              <includes>LICENSE*,NOTICE*,META-INF/*LICENSE*,META-INF/*NOTICE*</includes>
+              <useSubDirectoryPerArtifact>true</useSubDirectoryPerArtifact>
+              <stripVersion>true</stripVersion>
+              <markersDirectory>${project.build.directory}/notice-markers</markersDirectory>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/licenses</outputDirectory>
             </configuration>
           </execution>
         </executions>

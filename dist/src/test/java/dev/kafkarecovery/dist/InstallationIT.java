@@ -23,6 +23,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -115,14 +118,70 @@ final class InstallationIT {
   }
 
   @Test
-  void licence_of_every_jar_is_told() throws Exception {
-    String licences = Files.readString(home.resolve("licenses/README.md"));
-    try (var jars = Files.list(home.resolve("lib"))) {
-      assertThat(
-              jars.filter(file -> file.toString().endsWith(".jar"))
-                  .map(jar -> jar.getFileName().toString().replaceFirst("-\\d.*", "")))
-          .isNotEmpty()
-          .allSatisfy(jar -> assertThat(licences).containsPattern("[| ]" + jar + "[, ]"));
+  void the_table_of_licences_lists_exactly_the_bundled_jars() throws Exception {
+    List<String> listed =
+        Pattern.compile("(?m)^\\| ([a-z][^|]*) \\| [^|]")
+            .matcher(Files.readString(home.resolve("licenses/README.md")))
+            .results()
+            .flatMap(row -> Stream.of(row.group(1).split(", ")))
+            .toList();
+    assertThat(installed(".jar"))
+        .map(jar -> jar.getFileName().toString().replaceFirst("(-\\d.*)?\\.jar", ""))
+        .contains("kafka-clients")
+        .containsExactlyInAnyOrderElementsOf(listed);
+  }
+
+  @Test
+  void the_add_on_has_the_notices_of_the_libraries_in_it() throws Exception {
+    List<String> addOn = entries(home.resolve("broker-addon/kafka-recovery-addon.jar"));
+    Set<String> present = new HashSet<>(addOn);
+    List<String> notices = new ArrayList<>(List.of("protobuf-BSD-3-Clause.txt"));
+    for (Path jar : installed(".jar")) {
+      List<String> library = entries(jar);
+      if (library.stream()
+          .anyMatch(name -> name.endsWith(".class") && present.contains("inner/" + name))) {
+        String prefix = jar.getFileName().toString().replaceFirst("-\\d.*", "-jar/");
+        library.stream()
+            .filter(name -> name.matches(".*(LICENSE|NOTICE).*"))
+            .forEach(name -> notices.add(prefix + name));
+      }
+    }
+    assertThat(addOn)
+        .filteredOn(name -> name.startsWith("META-INF/licenses/") && !name.endsWith("/"))
+        .map(name -> name.substring("META-INF/licenses/".length()))
+        .containsExactlyInAnyOrderElementsOf(notices);
+  }
+
+  @Test
+  void the_runtime_has_its_licence() {
+    assertThat(home.resolve("runtime/legal/java.base/LICENSE")).isNotEmptyFile();
+  }
+
+  @Test
+  void the_pages_link_only_to_files_of_the_archive() throws Exception {
+    Pattern link = Pattern.compile("]\\((?!https?:)([^)#\\s]+)");
+    List<Path> targets = new ArrayList<>();
+    for (Path page : installed(".md")) {
+      link.matcher(Files.readString(page))
+          .results()
+          .forEach(found -> targets.add(page.resolveSibling(found.group(1))));
+    }
+    assertThat(targets).isNotEmpty().filteredOn(target -> !Files.exists(target)).isEmpty();
+  }
+
+  /** The files with this ending, outside the Java runtime. */
+  private static List<Path> installed(String ending) throws IOException {
+    try (Stream<Path> files = Files.walk(home)) {
+      return files
+          .filter(
+              file -> file.toString().endsWith(ending) && !file.startsWith(home.resolve("runtime")))
+          .toList();
+    }
+  }
+
+  private static List<String> entries(Path jar) throws IOException {
+    try (ZipFile zip = new ZipFile(jar.toFile())) {
+      return zip.stream().map(ZipEntry::getName).toList();
     }
   }
 

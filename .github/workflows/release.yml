@@ -1,0 +1,33 @@
+name: Release
+
+on:
+  push:
+    tags: ['v*']
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    uses: ./.github/workflows/ci.yml
+
+  archives:
+    needs: test
+    runs-on: ubuntu-latest
+    timeout-minutes: 30
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      # This JDK becomes the archive's runtime, so it must not be tied to one Linux distribution.
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: '17'
+      - run: .ci/release "$GITHUB_REF_NAME"
+      - run: gh release create "$GITHUB_REF_NAME" target/release/* --verify-tag --notes 'See CHANGELOG.md and docs/upgrading.md.'
+        env:
+          GH_TOKEN: ${{ github.token }}
