@@ -1,5 +1,5 @@
 # The console beside a Strimzi cluster. Put in your names for my-cluster, my-user and the image.
-# my-user is a KafkaUser that logs in with TLS and has the rights of docs/setup/permissions.md.
+# my-user is a KafkaUser that logs in with TLS and has the rights of docs/setup/access.md.
 #   kubectl apply -f strimzi-pod.yaml
 #   kubectl exec -it kafka-recovery-console -- kafka-recovery
 apiVersion: v1
