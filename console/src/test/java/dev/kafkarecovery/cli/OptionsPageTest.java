@@ -19,7 +19,7 @@ final class OptionsPageTest {
       """
       ## Options
 
-      This page is [generated](../../CONTRIBUTING.md) from `kafka-recovery help`. [The command line](commands.md) explains how the options work together, and [settings](../setup/install.md#settings) how to keep them in a file.
+      This section is generated from `kafka-recovery help`. Many options can be kept in the [settings](../setup/install.md#settings).
 
       ### Connection options
 
@@ -28,8 +28,7 @@ final class OptionsPageTest {
 
   @Test
   void the_manual_lists_every_option() throws IOException {
-    StringBuilder page =
-        new StringBuilder(INTRODUCTION).append(table(VerbHelp.connectionOptions()));
+    StringBuilder page = new StringBuilder(INTRODUCTION).append(list(VerbHelp.connectionOptions()));
     Set<String> explained = new HashSet<>();
     for (Verb verb : Verb.values()) {
       CommandSpec command = CommandModels.of(verb).getCommandSpec();
@@ -47,7 +46,7 @@ final class OptionsPageTest {
               .formatted(
                   verb.words(),
                   String.join(" ", command.usageMessage().description()),
-                  table(fresh)));
+                  list(fresh)));
       if (!repeated.isEmpty()) {
         page.append("\nAs above: %s.\n".formatted(String.join(", ", repeated)));
       }
@@ -55,20 +54,14 @@ final class OptionsPageTest {
     Golden.lastSection("commands", page.toString());
   }
 
-  private static String table(List<ArgSpec> arguments) {
+  private static String list(List<ArgSpec> arguments) {
     return arguments.isEmpty()
         ? ""
-        : arguments.stream()
-            .map(OptionsPageTest::row)
-            .collect(joining("", "\n| Option | Effect |\n| --- | --- |\n", ""));
+        : arguments.stream().map(OptionsPageTest::row).collect(joining("", "\n", ""));
   }
 
   private static String row(ArgSpec argument) {
-    return "| `%s` | %s |\n"
-        .formatted(cell(VerbHelp.usage(argument)), cell(String.join(" ", argument.description())));
-  }
-
-  private static String cell(String text) {
-    return text.replace("|", "\\|");
+    return "- `%s`: %s\n"
+        .formatted(VerbHelp.usage(argument), String.join(" ", argument.description()));
   }
 }

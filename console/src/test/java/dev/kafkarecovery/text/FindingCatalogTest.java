@@ -35,17 +35,15 @@ final class FindingCatalogTest {
       """
       ## Findings
 
-      [`kafka-recovery check`](#check) and the console list these in this order, which is the order in which their repairs are safe.
+      This list is generated from the code. It has each finding's `kind` and `severity` as in JSON, and an example of how it is shown.
 
       | Severity | Meaning | Exit status of `check` |
       | --- | --- | --- |
       | blocking | Something is shown to be stuck. | 1 |
       | unknown | It is unknown whether applications work. | 1 |
-      | pending | Applications work, but the recovery is not finished. | 0 |
-      | notice | Worth knowing. Nothing is shown to be stuck. | 0 |
+      | pending | Applications work, but the recovery is not finished. | 3 |
+      | notice | Nothing is shown to be stuck. | 0, if no step is left |
 
-      | `kind` | Severity | Shown as | Meaning |
-      | --- | --- | --- | --- |
       """;
 
   private static List<String> codes() {
@@ -90,7 +88,7 @@ final class FindingCatalogTest {
     StringBuilder page = new StringBuilder(INTRODUCTION);
     for (FindingKind<?> kind : FindingTexts.kinds()) {
       page.append(
-          "| `%s` | %s | %s | %s |\n"
+          "- `%s` (%s), *%s*: %s\n"
               .formatted(
                   kind.code(),
                   kind.severity().name().toLowerCase(Locale.ROOT),

@@ -111,7 +111,7 @@ class GoldenScreensTest {
             """
             # Keys
 
-            The footer of the [console](../incident/console.md) shows the main keys, and `?` all those of the main screen and the control keys of the reviews. A review offers only the keys that apply to it. The arrow keys, `pgup` and `pgdn` move and scroll. This page is [generated](../../CONTRIBUTING.md).
+            These are the keys of the [console](../incident/console.md); `^d` means Ctrl-D. A review offers only those that apply to it. The arrow keys, `pgup` and `pgdn` move and scroll. Copying with `y` also works over SSH; tmux needs `set -g set-clipboard on`. This page is generated from the key bindings.
             """);
     Set<String> listed = new HashSet<>();
     Map<String, Map<Key, String>> places = new LinkedHashMap<>();
