@@ -58,8 +58,6 @@ final class ProductionIT {
                   "METADATA",
                   lab.metadataLog(1).toString()));
 
-      // Its command names hosts that are only examples.
-      runbook.skip("--bootstrap-server");
       runbook.run("brokers", 0);
       runbook.run("partitions", 0);
       runbook.run("elect", 1);

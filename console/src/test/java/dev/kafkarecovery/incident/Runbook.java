@@ -13,34 +13,32 @@ import java.util.regex.Pattern;
 
 /** Runs the commands of docs/incident/runbook.md in a terminal, and types what they ask for. */
 final class Runbook {
-  private static final Pattern COMMAND =
-      Pattern.compile("(?m)^bin/kafka-recovery (?:.*\\\\\\n)*.*");
+  private static final Pattern COMMAND = Pattern.compile("(?m)^kr .*");
+  private static final Pattern WITH_DISKS = Pattern.compile("(?m)^kr\\(\\) .*--log-dirs.*");
   private static final Pattern END = Pattern.compile("status=(\\d+)");
   private static final Pattern QUESTION = Pattern.compile("type  (.+)  and press enter:|\\[y/N]");
 
   private final Shell shell;
   private final Path script;
+  private final String function;
   private final Matcher commands;
 
   Runbook(Shell shell, Path folder, Map<String, String> variables) throws IOException {
     this.shell = shell;
     script = folder.resolve("step");
-    commands =
-        COMMAND.matcher(Files.readString(Tool.BIN.resolveSibling("docs/incident/runbook.md")));
+    String page = Files.readString(Tool.BIN.resolveSibling("docs/incident/runbook.md"));
+    function = WITH_DISKS.matcher(page).results().findFirst().orElseThrow().group();
+    commands = COMMAND.matcher(page);
     shell.resize(400, 200).type("cd " + Words.path(Tool.BIN.resolve(".."))).press("Enter");
     variables.forEach(
         (name, value) -> shell.type("export " + name + "=" + Words.shell(value)).press("Enter"));
   }
 
-  /** Passes over the next command, whose arguments must begin like this. */
-  void skip(String arguments) {
-    assertThat(commands.find()).as("a command for %s", arguments).isTrue();
-    assertThat(commands.group()).startsWith("bin/kafka-recovery " + arguments);
-  }
-
+  /** Starts the next command, whose arguments must begin like this. */
   private Shell start(String arguments) throws IOException {
-    skip(arguments);
-    Files.writeString(script, commands.group());
+    assertThat(commands.find()).as("a command for %s", arguments).isTrue();
+    assertThat(commands.group()).startsWith("kr " + arguments);
+    Files.writeString(script, function + "\n" + commands.group());
     shell
         .type("clear")
         .press("Enter")
