@@ -59,7 +59,7 @@ class ApplyCommand extends VerbCommand {
         names = "--designated-leader",
         required = true,
         paramLabel = "<id>",
-        description = "Its new leader.")
+        description = "The new leader of that partition.")
     private int leader;
 
     PlannedElection election() {

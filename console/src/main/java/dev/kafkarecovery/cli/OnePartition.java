@@ -12,7 +12,11 @@ class OnePartition {
       description = "The topic of a single partition.")
   private String topic = "";
 
-  @Option(names = "--partition", required = true, paramLabel = "<n>", description = "Its number.")
+  @Option(
+      names = "--partition",
+      required = true,
+      paramLabel = "<n>",
+      description = "The number of that partition.")
   private int partition;
 
   TopicPartition id() {

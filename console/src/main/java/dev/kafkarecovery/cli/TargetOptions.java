@@ -19,7 +19,8 @@ final class TargetOptions {
       names = "--path-to-json-file",
       paramLabel = "<file>",
       converter = StandardInput.class,
-      description = "Or these: {\"partitions\":[{\"topic\":\"foo\", \"partitions\":[0,3]}]}.")
+      description =
+          "A file that lists partitions: {\"partitions\":[{\"topic\":\"foo\", \"partitions\":[0,3]}]}.")
   private @Nullable Path input;
 
   @ArgGroup(exclusive = false)
