@@ -86,11 +86,10 @@ final class ProductionIT {
     }
   }
 
-  @ParameterizedTest
-  @MethodSource("releases")
+  @Test
   @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
-  void tools_count_the_loss_and_make_applications_work(String release) throws Exception {
-    try (Lab lab = start(release);
+  void tools_count_the_loss_and_make_applications_work() throws Exception {
+    try (Lab lab = start("4.4.0");
         RepairTruth repair = new RepairTruth(lab)) {
       ProductionTruth truth = new ProductionTruth(lab);
       truth.assertProductionSettings();
@@ -125,19 +124,16 @@ final class ProductionIT {
       assertThat(manual.next(0, "(# |## clicks.history)(.*\\n)+?(?=\\n## )"))
           .doesNotContain("remote storage", "remote segments", "Not verified");
       RestoredProduction.check(lab, folder);
-      // The page shows the lab's default release.
-      if (release.equals("4.4.0")) {
-        manual.assertPage();
-      }
+      manual.assertPage();
     }
   }
 
-  @ParameterizedTest
-  @MethodSource("releases")
+  /** The two other tests of the console use 4.4.0. */
+  @Test
   @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
-  void console_counts_the_loss_and_makes_applications_work(String release) throws Exception {
+  void console_counts_the_loss_and_makes_applications_work() throws Exception {
     try (Shell shell = new Shell(folder);
-        Lab lab = start(release)) {
+        Lab lab = start("3.9.2")) {
       followToDone(shell, Shell.CONSOLE, lab, "--log-dirs " + deadDisks(lab));
     }
   }

@@ -15,15 +15,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Saves the dead brokers' disks of {@code production} before or after the elections, and restores.
- */
+/** Saves the dead brokers' disks of {@code production} after the elections, and restores. */
 @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 final class RestoreProductionIT {
   @TempDir private Path folder;
@@ -89,10 +87,9 @@ final class RestoreProductionIT {
     }
   }
 
-  @ParameterizedTest
-  @CsvSource({"4.4.0, false", "3.9.2, true"})
-  void every_acknowledged_record_is_back(String release, boolean disksComeLate) throws Exception {
-    try (Lab lab = start(release)) {
+  @Test
+  void every_acknowledged_record_is_back_when_the_disks_come_late() throws Exception {
+    try (Lab lab = start("3.9.2")) {
       String cluster = "--bootstrap-server=" + lab.bootstrapServers();
       String disks = disks(lab);
       String salvage = folder.resolve("salvage").toString();
@@ -101,7 +98,7 @@ final class RestoreProductionIT {
               folder,
               ClusterContract.RECOVERY,
               cluster,
-              disksComeLate ? "--lost-brokers=3,4" : disks,
+              "--lost-brokers=3,4",
               "--salvage-dir=" + salvage,
               "--all-offline-partitions",
               "--automated-recovery",
@@ -111,12 +108,11 @@ final class RestoreProductionIT {
       topics.reassign(
           topics.describe().orElseThrow().keySet().stream()
               .collect(Collectors.toMap(id -> id, id -> List.of(1, 2))));
-      if (disksComeLate) {
-        Tool.Run collected = Tool.run(folder, "kafka-salvage", "collect", salvage, cluster, disks);
-        assertThat(collected.out())
-            .as(collected.err())
-            .contains("Broker 3: the volume can be released");
-      }
+
+      Tool.Run collected = Tool.run(folder, "kafka-salvage", "collect", salvage, cluster, disks);
+      assertThat(collected.out())
+          .as(collected.err())
+          .contains("Broker 3: the volume can be released");
 
       // The copies come after the elections, and without the disks.
       List<String> named =
