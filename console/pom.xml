@@ -127,6 +127,10 @@
           <value>!true</value>
         </property>
       </activation>
+      <properties>
+        <!-- They run with the integration tests, so that mvn test answers sooner. -->
+        <slow.tests>ReleasesTest, *PropertyTest, MutatedFilesTest, KeysTest, RecoveryTest</slow.tests>
+      </properties>
       <dependencies>
         <dependency>
           <groupId>dev.kafkarecovery</groupId>
@@ -167,7 +171,22 @@
         <plugins>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <excludes>
+                <exclude>**/*$*, ${slow.tests}</exclude>
+              </excludes>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <forkCount>4</forkCount>
+              <includes>
+                <include>*IT, ${slow.tests}</include>
+              </includes>
+            </configuration>
           </plugin>
         </plugins>
       </build>

@@ -28,10 +28,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Finding, saving and failing sources of log recovery progress, with an exporter on loopback. */
+@Execution(ExecutionMode.CONCURRENT)
 final class ProgressSourceTest {
   private static final String CONFIG = "config/kafka-recovery-console/config.properties";
   @TempDir private Path folder;

@@ -15,17 +15,20 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Opens every file and uses every option of each release (releases/README.md). */
-@Isolated("--debug-log changes the loggers of the process")
 final class ReleasesTest {
   /** An option where a help text lists it, not in a description or example. */
   private static final Pattern LISTED =
@@ -33,6 +36,12 @@ final class ReleasesTest {
 
   private static final Set<String> USED_BY_THE_RIG =
       Set.of("help", "journals", "snapshot-before-journals.json");
+
+  /** The option --debug-log changes the loggers of the process, so its cases run alone. */
+  private static final ReadWriteLock LOGGERS = new ReentrantReadWriteLock();
+
+  /** Cases run at once, and a client that stays connected must not hold up the others. */
+  private static final int SERVER_THREADS = 16;
 
   private static ServerSocket metrics;
 
@@ -42,25 +51,24 @@ final class ReleasesTest {
   @BeforeAll
   static void serve_metrics() throws IOException {
     metrics = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
-    Thread thread =
-        new Thread(
-            () -> {
-              while (!metrics.isClosed()) {
-                try (Socket client = metrics.accept()) {
-                  client
-                      .getOutputStream()
-                      .write(
-                          "HTTP/1.0 200 OK\r\n\r\nleft{dir=\"logs\"} 7\n"
-                              .getBytes(StandardCharsets.UTF_8));
-                  client.shutdownOutput();
-                  client.getInputStream().transferTo(OutputStream.nullOutputStream());
-                } catch (IOException e) {
-                  // Clients of other protocols hang up.
-                }
-              }
-            });
-    thread.setDaemon(true);
-    thread.start();
+    for (int i = 0; i < SERVER_THREADS; i++) {
+      Thread thread = new Thread(ReleasesTest::answerClients);
+      thread.setDaemon(true);
+      thread.start();
+    }
+  }
+
+  private static void answerClients() {
+    byte[] page = "HTTP/1.0 200 OK\r\n\r\nleft{dir=\"logs\"} 7\n".getBytes(StandardCharsets.UTF_8);
+    while (!metrics.isClosed()) {
+      try (Socket client = metrics.accept()) {
+        client.getOutputStream().write(page);
+        client.shutdownOutput();
+        client.getInputStream().transferTo(OutputStream.nullOutputStream());
+      } catch (IOException e) {
+        // Clients of other protocols hang up.
+      }
+    }
   }
 
   @AfterAll
@@ -74,8 +82,15 @@ final class ReleasesTest {
 
   @ParameterizedTest
   @MethodSource("cases")
+  @Execution(ExecutionMode.CONCURRENT)
   void released_command_keeps_its_effect(ReleaseCase one) throws Exception {
-    one.runOnFakeCluster(folder, metrics.getLocalPort());
+    Lock lock = one.line().contains("--debug-log") ? LOGGERS.writeLock() : LOGGERS.readLock();
+    lock.lock();
+    try {
+      one.runOnFakeCluster(folder, metrics.getLocalPort());
+    } finally {
+      lock.unlock();
+    }
   }
 
   /** How a case names each file. */

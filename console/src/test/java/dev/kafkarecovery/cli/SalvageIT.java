@@ -35,6 +35,7 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What elections remove is saved and produced, also what only a dead broker has. */
@@ -105,6 +106,7 @@ final class SalvageIT {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
   void nothing_is_lost_where_the_disks_of_dead_brokers_are_read() throws Exception {
     try (Lab lab = Lab.start(LabSpec.defaults(), Scenario.LOST_ISR, line -> {})) {
       String cluster = " --bootstrap-server " + lab.bootstrapServers();
@@ -168,7 +170,7 @@ final class SalvageIT {
   @Test
   void partitions_whose_brokers_are_all_lost_begin_anew_and_get_their_records_back()
       throws Exception {
-    try (Lab lab = Lab.start(LabSpec.defaults(), Scenario.LOST_ISR, line -> {})) {
+    try (Lab lab = Lab.start(LabSpec.defaults().withOneJvm(true), Scenario.LOST_ISR, line -> {})) {
       Predicate<String> gone = Set.of("shipping.labels", "audit.trail")::contains;
       Set<String> acknowledged = new TreeSet<>();
       held(lab, List.of(3, 4), gone).forEach(acknowledged::addAll);

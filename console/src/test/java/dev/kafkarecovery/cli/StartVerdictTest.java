@@ -21,10 +21,13 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The verdict on broker 3, by its disk and the cluster. */
+@Execution(ExecutionMode.CONCURRENT)
 final class StartVerdictTest {
   @TempDir private Path folder;
   private StoppedDisk broker;

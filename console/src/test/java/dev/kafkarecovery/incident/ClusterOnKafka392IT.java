@@ -7,8 +7,10 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** The main path on a release without ELR, to its end. */
+@EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 final class ClusterOnKafka392IT extends ClusterContract {
   ClusterOnKafka392IT() {
     super("3.9.2");

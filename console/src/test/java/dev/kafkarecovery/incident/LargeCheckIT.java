@@ -16,8 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * {@code kafka-repair check} on 100,000 partitions and as many commits, in the launcher's heap.
  *
- * <p>The broker is a fake. The long run adds repeated checks with a growing journal.
+ * <p>The broker is a fake.
  */
+@EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 final class LargeCheckIT {
   private static final int PARTITIONS = 100_000;
 
@@ -37,7 +38,6 @@ final class LargeCheckIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
   void checks_follow_an_incident_with_a_growing_journal() throws Exception {
     assertThat(check(State.OFFLINE, 150, 1)).containsEntry("OFFLINE", PARTITIONS);
     Map<String, Integer> first = check(State.BELOW_MIN_ISR, 150, 1);

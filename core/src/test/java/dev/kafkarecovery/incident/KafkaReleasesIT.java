@@ -75,7 +75,9 @@ final class KafkaReleasesIT {
   }
 
   static Stream<String> releases() {
-    return Stream.of(System.getProperty("recovery.releases", "3.3.2,3.9.2-zookeeper").split(","));
+    String usual =
+        Boolean.getBoolean("recovery.long") ? "3.3.2,3.9.2-zookeeper" : "3.9.2-zookeeper";
+    return Stream.of(System.getProperty("recovery.releases", usual).split(","));
   }
 
   @ParameterizedTest

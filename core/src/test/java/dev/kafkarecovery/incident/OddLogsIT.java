@@ -44,10 +44,12 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Odd logs, and brokers and controllers that are killed or frozen in the middle. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 final class OddLogsIT {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final TopicPartition PLAIN = new TopicPartition("plain", 0);
