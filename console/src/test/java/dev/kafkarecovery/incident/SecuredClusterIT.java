@@ -113,20 +113,14 @@ final class SecuredClusterIT {
   @Test
   @Order(1)
   void tls_and_login_work_through_a_shell() throws Exception {
-    // The search for hidden topics has 2 s. On a busy machine a new shell, TLS and a login can take
-    // longer, and the tool then rightly reports the result as unknown.
-    Tool.Run run;
-    int attempts = 0;
-    do {
-      run =
-          run(
-              access.clientProperties("oncall"),
-              "--connect-via",
-              "env",
-              "--show-replica-info",
-              "--output",
-              "json");
-    } while (++attempts < 4 && run.status() == 1 && run.err().contains("no response within"));
+    Tool.Run run =
+        run(
+            access.clientProperties("oncall"),
+            "--connect-via",
+            "env",
+            "--show-replica-info",
+            "--output",
+            "json");
     assertThat(run.status()).as(run.err()).isZero();
     assertThat(run.json().get("partitions")).hasSize(lab.expected().partitions().size());
   }

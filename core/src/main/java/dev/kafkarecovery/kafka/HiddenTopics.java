@@ -21,8 +21,11 @@ import org.jspecify.annotations.Nullable;
  * cluster.
  */
 final class HiddenTopics {
-  /** A broker that is silent for so long is not waited for: others know most of the topics, too. */
-  private static final Duration LIMIT = Duration.ofSeconds(2);
+  /**
+   * A broker that is silent for so long is not waited for: others know most of the topics, too. The
+   * time includes a new tunnel, TLS and a login.
+   */
+  private static final Duration LIMIT = Duration.ofSeconds(5);
 
   /** While nothing is offline, or topics seem hidden, the answer is read again after so long. */
   private static final Duration AGE = Duration.ofMinutes(1);
