@@ -23,23 +23,36 @@ public final class HelpScreen {
 
   /** With the keys of the screens that this one leads to, by their names. */
   public static TextScreen of(App app, Screen screen, Map<String, Map<Key, String>> others) {
+    List<Binding> bindings = screen.bindings();
+    return new TextScreen(app, () -> "Keys", width -> lines(bindings, others, width));
+  }
+
+  private static List<TextScreen.Line> lines(
+      List<Binding> bindings, Map<String, Map<Key, String>> others, int width) {
     List<TextScreen.Line> lines = new ArrayList<>();
-    for (Binding binding : screen.bindings()) {
+    for (Binding binding : bindings) {
       if (binding.help().isEmpty()) {
         continue;
       }
       String keys =
           binding.keys().stream().map(key -> key.shown()).collect(Collectors.joining(", "));
-      lines.add(new TextScreen.Line(Text.left(keys, KEYS) + binding.help(), Role.TEXT));
+      lines.addAll(entry(keys, binding.help(), width));
     }
     lines.add(TextScreen.Line.of(Text.left("↑ ↓ pgup pgdn", KEYS) + "move; also k j home end"));
     WORDS.forEach(words -> lines.add(new TextScreen.Line(words, Role.DIM)));
     others.forEach(
         (name, keys) -> {
           lines.add(new TextScreen.Line(name, Role.STRONG));
-          keys.forEach(
-              (key, help) -> lines.add(TextScreen.Line.of(Text.left(key.shown(), KEYS) + help)));
+          keys.forEach((key, help) -> lines.addAll(entry(key.shown(), help, width)));
         });
-    return new TextScreen(app, () -> "Keys", width -> lines);
+    return lines;
+  }
+
+  private static List<TextScreen.Line> entry(String keys, String help, int width) {
+    List<TextScreen.Line> lines = new ArrayList<>();
+    for (String part : Text.wrap(help, width - KEYS)) {
+      lines.add(TextScreen.Line.of(Text.left(lines.isEmpty() ? keys : "", KEYS) + part));
+    }
+    return lines;
   }
 }
