@@ -122,7 +122,10 @@ final class FailureTest {
     Rig.Run run = collect();
     assertThat(rig.tools.left).isEmpty();
     assertThat(run.status()).isEqualTo(130);
-    assertThat(rig.state(".jsonl")).contains("\"running\":false");
+    // The end is journalled too, and the save stays open because records are left.
+    assertThat(rig.state(".jsonl").lines())
+        .filteredOn(line -> line.contains("\"running\":true"))
+        .hasSize(2);
   }
 
   @Test

@@ -103,9 +103,31 @@ final class SaveParityTest {
     Rig.Run run = rig.tools.run(SalvageCommand::new, "collect", "@" + RUN, "--log-dirs", "@disk");
 
     assertThat(run.status()).as("%s", run).isEqualTo(fails ? 1 : 0);
-    IncidentLog log =
+    assertThat(countsAsSaved(rig)).isNotEqualTo(fails);
+  }
+
+  @Test
+  void a_save_that_lacks_an_elected_log_lets_no_start_go_on() throws IOException {
+    OperationRig rig =
+        prepare(
+            "tool",
+            (incident, disk) -> {
+              incident.cluster.put(partition("elsewhere", 0).alive(1, "0:5").dead(3).isr(3));
+              assertThat(incident.recover().status()).isZero();
+            });
+
+    Rig.Run run = rig.tools.run(SalvageCommand::new, "collect", "@" + RUN, "--log-dirs", "@disk");
+
+    assertThat(run.status()).isEqualTo(1);
+    assertThat(saved(rig)).containsExactly(LED);
+    assertThat(run.out() + run.err()).contains("elsewhere-0");
+    assertThat(countsAsSaved(rig)).isFalse();
+  }
+
+  private static boolean countsAsSaved(OperationRig rig) {
+    IncidentLog journals =
         new IncidentLog(Journals.store(null, rig.tools.environment()), FakeCluster.ID);
-    assertThat(log.history().salvage().collectedSinceElection(3)).isNotEqualTo(fails);
+    return journals.history().salvage().collectedSinceElection(3);
   }
 
   private void assertBothSave(Situation offlineCase, String... ranges) throws IOException {

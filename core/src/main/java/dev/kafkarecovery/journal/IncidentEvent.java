@@ -140,7 +140,7 @@ public sealed interface IncidentEvent {
   /**
    * The salvage of a stopped broker's disk began or ended.
    *
-   * @param running also at the end of a run that could not read or save one of its logs
+   * @param running also at the end of a run that could not find, read or save one of its logs
    * @param complete the partitions of which the disk holds nothing unsaved
    */
   record Collected(int broker, boolean running, List<TopicPartition> complete)

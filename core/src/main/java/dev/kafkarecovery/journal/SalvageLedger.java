@@ -216,7 +216,7 @@ public final class SalvageLedger {
     List<String> unfinished = new ArrayList<>();
     for (int broker : collecting) {
       unfinished.add(
-          "the end of the salvage of broker %d, which failed, was killed or is still running. Save its disk again"
+          "the end of the salvage of broker %d, which was incomplete, was killed or is still running. Save its disk again"
               .formatted(broker));
     }
     if (partitions.values().stream().anyMatch(ledger -> ledger.untracked().isPresent())) {

@@ -32,7 +32,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -73,9 +72,11 @@ public record UnsavedCheck(
       boolean awaitsSave =
           found.unread().contains(node.broker())
               && !history.salvage().collectedSinceElection(node.broker());
+      Optional<StartVerdict> verdict =
+          node.start().verdict().map(ofDisk -> found.apply(node.broker(), ofDisk));
       if (journalled
           && awaitsSave
-          && node.start().verdict().filter(UnsavedCheck::leavesNothingToSave).isPresent()) {
+          && verdict.filter(UnsavedCheck::leavesNothingToSave).isPresent()) {
         // No save will follow, and later runs could not tell its start from one without a verdict.
         try {
           log.record(
@@ -118,7 +119,7 @@ public record UnsavedCheck(
         (broker, seen) ->
             seen.forEach(tail -> (tail.broker() == broker ? tails : ofFollowers).add(tail)));
     if (ledger.open().isEmpty() && tails.isEmpty() && ofFollowers.isEmpty()) {
-      return UnsavedRecords.NONE.withUnread(unread(history));
+      return UnsavedRecords.NONE.withUnread(electedUnread(history).keySet());
     }
     SavedRanges ranges = new SavedRanges(history);
     List<LogTail> unsettled = new ArrayList<>();
@@ -157,7 +158,7 @@ public record UnsavedCheck(
         settled,
         dismissed,
         Optional.of(directory),
-        unread(history),
+        electedUnread(history).keySet(),
         Salvager.cannotTake(directory, bytes));
   }
 
@@ -190,14 +191,14 @@ public record UnsavedCheck(
     return kept;
   }
 
-  private Set<Integer> unread(IncidentHistory history) {
+  /** For each broker, the partitions that were elected without its log, which is not saved yet. */
+  public Map<Integer, Set<TopicPartition>> electedUnread(IncidentHistory history) {
     Instant since = log.now().minus(RECENT);
-    Set<Integer> brokers = new TreeSet<>();
+    Map<Integer, Set<TopicPartition>> logs = new TreeMap<>();
     for (Map.Entry<TopicPartition, Outage> entry : history.outages().entrySet()) {
       Outage outage = entry.getValue();
       if (outage.impact().isPresent() && outage.backOnlineAt().orElse(Instant.MAX).isAfter(since)) {
-        brokers.addAll(
-            notCollected(history, entry.getKey(), outage.impact().get().loss().unreadBrokers()));
+        addUnsaved(logs, history, entry.getKey(), outage.impact().get().loss().unreadBrokers());
       }
     }
     for (ExternalElection election : history.externalElections()) {
@@ -210,15 +211,22 @@ public record UnsavedCheck(
           }
         }
         election.elected().ifPresent(elected -> unread.removeAll(elected.rejoined()));
-        brokers.addAll(notCollected(history, election.id(), unread));
+        addUnsaved(logs, history, election.id(), unread);
       }
     }
-    return brokers;
+    return logs;
   }
 
-  private static List<Integer> notCollected(
-      IncidentHistory history, TopicPartition id, List<Integer> brokers) {
-    return brokers.stream().filter(broker -> !history.salvage().collected(id, broker)).toList();
+  private static void addUnsaved(
+      Map<Integer, Set<TopicPartition>> logs,
+      IncidentHistory history,
+      TopicPartition id,
+      List<Integer> brokers) {
+    for (int broker : brokers) {
+      if (!history.salvage().collected(id, broker)) {
+        logs.computeIfAbsent(broker, any -> new HashSet<>()).add(id);
+      }
+    }
   }
 
   /** A new salvage directory beside the journals. */

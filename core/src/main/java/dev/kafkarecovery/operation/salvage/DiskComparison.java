@@ -18,6 +18,7 @@ import dev.kafkarecovery.journal.SavedRanges;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.NodeLayout;
 import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.operation.UnsavedCheck;
 import dev.kafkarecovery.operation.salvage.SaveProposal.Tail;
 import dev.kafkarecovery.operation.salvage.SaveProposal.Unreadable;
 import dev.kafkarecovery.plan.PlannedElection;
@@ -74,10 +75,21 @@ public final class DiskComparison {
   public synchronized SaveProposal propose(BrokerDisks disks, Set<Integer> brokers)
       throws InterruptedException {
     Map<Integer, String> unlisted = addConfiguredDirectories(disks, brokers);
+    Map<Integer, Set<TopicPartition>> expected =
+        new UnsavedCheck(context).electedUnread(context.log().history());
     Set<TopicPartition> partitions = new HashSet<>();
     for (Map.Entry<Integer, DiskContents> disk : disks.listing().contents().entrySet()) {
       if (brokers.contains(disk.getKey())) {
-        partitions.addAll(disk.getValue().folders().keySet());
+        Set<TopicPartition> found = disk.getValue().folders().keySet();
+        partitions.addAll(found);
+        Set<TopicPartition> missing = new HashSet<>(expected.getOrDefault(disk.getKey(), Set.of()));
+        missing.removeAll(found);
+        if (!missing.isEmpty()) {
+          unlisted.putIfAbsent(
+              disk.getKey(),
+              "none has its log of %s, which a start would truncate"
+                  .formatted(Collections.min(missing)));
+        }
       }
     }
     ClusterSnapshot snapshot = context.cluster().snapshot(Targets.of(partitions), READ_TIMEOUT);

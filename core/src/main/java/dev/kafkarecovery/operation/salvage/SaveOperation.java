@@ -58,6 +58,7 @@ public final class SaveOperation
     @Override
     public boolean complete() {
       return after.whole()
+          && after.unlisted().isEmpty()
           && after.running().isEmpty()
           && saved.failed().isEmpty()
           && journalFailure.isEmpty();
@@ -223,7 +224,8 @@ public final class SaveOperation
       }
     }
     boolean unfinished =
-        after.unsaved().stream().anyMatch(tail -> tail.broker() == broker)
+        after.unlisted().containsKey(broker)
+            || after.unsaved().stream().anyMatch(tail -> tail.broker() == broker)
             || after.unreadable().stream().anyMatch(log -> log.replica().broker() == broker);
     return new IncidentEvent.Collected(broker, /* running= */ unfinished, List.copyOf(complete));
   }
