@@ -40,7 +40,7 @@ record ElectionBasis(
     AT_ONCE,
     /** For {@code --yes} with {@code --wait}, which holds back what starting brokers bring. */
     VERDICTS,
-    /** Somebody reads the output. */
+    /** Somebody reads the output, and no change waits for it. */
     ESTIMATES,
     /** The same before a change, whose review warns of the findings that come first. */
     ALL
@@ -58,7 +58,8 @@ record ElectionBasis(
       Reading reading,
       Output output)
       throws InterruptedException {
-    RecoveryContext context = sources.connect(opened, /* throughShells= */ false);
+    RecoveryContext context =
+        sources.connect(opened, /* throughShells= */ reading == Reading.ESTIMATES);
     Collector collector = sources.collector();
     ClusterSnapshot snapshot = context.log().lastSeen().withLastSeen(seen, targets);
     collector.take(snapshot);

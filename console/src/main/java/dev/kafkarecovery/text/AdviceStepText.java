@@ -143,6 +143,10 @@ public record AdviceStepText(Advice advice, Step step) {
     if (step.action() == Action.RESTORE_HOLD) {
       sentences.add("A new pod starts by itself, so take the next steps at once.");
     }
+    if (step.action() == Action.WAIT && step.partitionCount() > 0) {
+      sentences.add(
+          "Stop a broker that restarted by itself after a power cut or a disk change: others may truncate to it.");
+    }
     if (advice.overtakesRewind(step)) {
       sentences.add(
           "First stop the groups that need a rewind, or they skip records once producers resume.");
