@@ -17,7 +17,7 @@ final class RunOptions extends ChangeOptions {
   @Option(
       names = "--max-loss",
       paramLabel = "<records>",
-      description = "Maximum records an election may lose, e.g. 0.")
+      description = "Maximum records each partition may lose, e.g. 0.")
   private @Nullable Long maxLoss;
 
   @Option(
