@@ -28,6 +28,7 @@ class CleanUpIT {
     Process up = fork("up", "--scenario", "none", "--brokers", "1", "--dir", dir.toString());
     Await.until("all brokers to start", LIMIT, () -> processes(dir).size() == 2);
     List<ProcessHandle> started = processes(dir);
+    assertThat(execute("down", "--dir", dir.toString())).as("while up has the lock").isEqualTo(2);
 
     up.destroy();
 

@@ -6,11 +6,9 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,9 +50,10 @@ final class LabLock implements AutoCloseable {
 
   /** False when the last holder deleted the file between our opening and our locking it. */
   private static boolean isStillThere(Path file, FileChannel channel) throws IOException {
-    String token = UUID.randomUUID().toString();
-    channel.truncate(0).write(ByteBuffer.wrap(token.getBytes(StandardCharsets.UTF_8)));
-    return Files.exists(file) && Files.readString(file).equals(token);
+    // The file is recognized by its length, because reading it would release the lock.
+    long length = ProcessHandle.current().pid();
+    channel.truncate(0).write(ByteBuffer.allocate(1), length - 1);
+    return file.toFile().length() == length;
   }
 
   private static @Nullable FileLock tryLock(FileChannel channel) throws IOException {
