@@ -40,7 +40,6 @@ public final class KubernetesLab {
 
   /** Refuses, before a lab is started, a machine or a lab that cannot do this. */
   public static void check(LabSpec spec) {
-    var unused = KubernetesNode.programs();
     if (spec.secured()
         || spec.addOn()
         || spec.tieredStorage()
@@ -48,6 +47,7 @@ public final class KubernetesLab {
       throw new LabException.Usage(
           "--kubernetes: the pods have no ZooKeeper, login, add-on or tiered storage.");
     }
+    var unused = KubernetesNode.programs();
   }
 
   /**

@@ -46,7 +46,7 @@ final class UpCommand implements Callable<Integer> {
   public Integer call() {
     Scenario scenario = options.scenario();
     boolean quorum = scenario.equals(Scenario.LOST_QUORUM);
-    Optional<PodModel> model = model(options.spec(), quorum);
+    Optional<PodModel> model = model(quorum);
     boolean combinedPods = model.isPresent() && model.get().combined();
     int brokers = Objects.requireNonNullElse(wantedBrokers, quorum || combinedPods ? 3 : 4);
     if (combinedPods) {
@@ -61,6 +61,9 @@ final class UpCommand implements Callable<Integer> {
     }
     LabSpec one = options.spec().withDir(where.dir());
     LabSpec spec = LabOptions.argument("--brokers", () -> one.withBrokers(brokers));
+    if (model.isPresent()) {
+      KubernetesLab.check(scenario.fit(spec));
+    }
 
     try (LabLock lock = LabLock.take(where.dir());
         LabSession session = new LabSession(RecoveryLab::say, lock::close)) {
@@ -110,7 +113,7 @@ final class UpCommand implements Callable<Integer> {
     }
   }
 
-  private Optional<PodModel> model(LabSpec spec, boolean combined) {
+  private Optional<PodModel> model(boolean combined) {
     if (pods == null) {
       return Optional.empty();
     }
@@ -118,7 +121,7 @@ final class UpCommand implements Callable<Integer> {
       throw new LabException.Usage(
           "--kubernetes: the pods need a dedicated controller, which lost-quorum lacks.");
     }
-    KubernetesLab.check(spec);
+
     for (PodModel model : PodModel.values()) {
       if (model.name().replace('_', '-').equalsIgnoreCase(pods)) {
         return Optional.of(model);

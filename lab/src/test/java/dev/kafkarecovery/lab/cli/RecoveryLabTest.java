@@ -29,6 +29,7 @@ class RecoveryLabTest {
     "up --scenario production --partitions 33,--partitions",
     "--scenario production --kafka-version 3.7.2,needs Kafka 3.9",
     "--console-command true --partitions 3,--partitions: the scenario",
+    "up --scenario production --kubernetes strimzi,tiered storage",
     "up --cause checkpoint,--cause",
     "up --scenario will-not-start --cause rain,--cause",
     "--scenario power-cut --secured,--secured",
