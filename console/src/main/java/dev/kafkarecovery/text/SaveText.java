@@ -120,7 +120,7 @@ public final class SaveText {
     List<String> older =
         proposal.olderRecords(broker).stream().map(TopicPartition::toString).toList();
     return verdict
-        + " Keep it if the broker is to start again."
+        + " Keep it if the broker is to start again, or has log directories that were not read."
         + (disk.metadataLog()
             ? " If this node is also a controller, keep it for its metadata log."
             : "")

@@ -87,7 +87,7 @@ public final class DiskComparison {
         if (!missing.isEmpty()) {
           unlisted.putIfAbsent(
               disk.getKey(),
-              "none has its log of %s, which a start would truncate"
+              "none has its log of %s, which a start may truncate"
                   .formatted(Collections.min(missing)));
         }
       }

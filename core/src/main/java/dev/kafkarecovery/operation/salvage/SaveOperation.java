@@ -58,7 +58,6 @@ public final class SaveOperation
     @Override
     public boolean complete() {
       return after.whole()
-          && after.unlisted().isEmpty()
           && after.running().isEmpty()
           && saved.failed().isEmpty()
           && journalFailure.isEmpty();

@@ -79,11 +79,12 @@ public record SaveProposal(
         .toList();
   }
 
-  /** Whether every log on the disks could be read and compared. */
+  /** Whether every log on the disks could be found, read and compared. */
   public boolean whole() {
     return !snapshot.has(MissingEvidence.Kind.TOPIC)
         && !snapshot.has(MissingEvidence.Kind.LOG_DIRS)
         && unreadable.isEmpty()
+        && unlisted.isEmpty()
         && undecided.isEmpty();
   }
 
