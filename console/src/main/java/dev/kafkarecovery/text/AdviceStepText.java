@@ -129,9 +129,8 @@ public record AdviceStepText(Advice advice, Step step) {
   /** What to know before taking the step, in sentences; may be empty. */
   public String caveat() {
     List<String> sentences = new ArrayList<>();
-    String quorum = step.action().stops() ? VoterText.beforeStop(advice, step.nodes()) : "";
-    if (!quorum.isEmpty()) {
-      sentences.add(quorum);
+    if (step.action().stops()) {
+      sentences.add(VoterText.beforeStop(advice, step.nodes()));
     }
     if (step.action().stops() && advice.onlyElectedUnread(step.nodes())) {
       sentences.add(
@@ -146,6 +145,7 @@ public record AdviceStepText(Advice advice, Step step) {
     if (step.action() == Action.WAIT && step.partitionCount() > 0) {
       sentences.add(
           "Stop a broker that restarted by itself after a power cut or a disk change: others may truncate to it.");
+      sentences.add(VoterText.beforeStop(advice, step.nodes()));
     }
     if (advice.overtakesRewind(step)) {
       sentences.add(
@@ -169,6 +169,7 @@ public record AdviceStepText(Advice advice, Step step) {
           "If %s can run after all, a start is better."
               .formatted(Words.brokers(advice.couldReturn(step))));
     }
+    sentences.removeIf(String::isEmpty);
     return String.join(" ", sentences);
   }
 
