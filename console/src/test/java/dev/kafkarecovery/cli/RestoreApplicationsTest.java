@@ -283,4 +283,15 @@ final class RestoreApplicationsTest {
         .filteredOn("10 -> 13"::equals)
         .hasSize(skips);
   }
+
+  @Test
+  void a_status_topic_beyond_the_limit_is_named_as_unread() {
+    incident.lose(plain(0, 10, POSITION));
+    for (int i = 10; i <= 30; i++) {
+      incident.rig.cluster.put(partition("status" + i, 0).alive(1, "0:1").leader(1).isr(1));
+    }
+    assertThat(repair("check", "--output=json").out())
+        .contains("status30")
+        .doesNotContain("status29");
+  }
 }

@@ -223,7 +223,7 @@ public final class ApplicationCheck implements Check {
     }
     if (!topics.unread().isEmpty()) {
       found.limit(
-          "Applications may be missed, because topics such as %s could not be read in time, or without READ and DESCRIBE_CONFIGS."
+          "Applications may be missed, because topics such as %s were not read: there are too many, time ran out, or READ or DESCRIBE_CONFIGS is denied."
               .formatted(topics.unread().iterator().next()));
     }
     if (!topics.partlyRead().isEmpty()) {

@@ -33,7 +33,6 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 
 /**
  * What the topics that lost records, or are about to, are for. It is read once for each state of
@@ -81,10 +80,13 @@ record ApplicationTopics(
     SalvageLedger ledger = evidence.incident().salvage();
     TopicRecognizer recognizer =
         new TopicRecognizer(client, salvages(ledger), ledger.applications().corrections());
-    Set<String> lists = lists(evidence.health());
+    List<String> lists = lists(evidence.health());
+    int limit = Math.min(MAX_LISTS, lists.size());
+    found.unread.addAll(lists.subList(limit, lists.size()));
     Set<String> names = new TreeSet<>(topics);
-    names.addAll(lists);
+    names.addAll(lists.subList(0, limit));
     names.addAll(namedAfterReaders(evidence, topics));
+    found.unread.removeAll(names);
     Map<String, TopicClient.TopicInfo> infos = names.isEmpty() ? Map.of() : client.describe(names);
     for (String topic : names) {
       Optional<TopicClient.TopicInfo> info = Optional.ofNullable(infos.get(topic));
@@ -145,7 +147,7 @@ record ApplicationTopics(
   }
 
   /** Those with a usual name come first. */
-  private static Set<String> lists(ClusterHealth health) {
+  private static List<String> lists(ClusterHealth health) {
     return health.partitions().keySet().stream()
         .filter(id -> id.partition() == 0)
         .map(TopicPartition::topic)
@@ -156,8 +158,7 @@ record ApplicationTopics(
                         !TopicKind.CONNECT_STATUS.isUsualName(topic)
                             && !TopicKind.MIRROR_OFFSET_SYNCS.isUsualName(topic))
                 .thenComparing(Comparator.naturalOrder()))
-        .limit(MAX_LISTS)
-        .collect(Collectors.toSet());
+        .toList();
   }
 
   private static List<SalvageContents> salvages(SalvageLedger ledger) {
