@@ -47,6 +47,7 @@ final class ConfigFile implements IDefaultValueProvider {
   private static final Set<String> PATHS =
       Set.of(
           "addon-config",
+          "broker-log",
           "command-config",
           "dump-folder",
           "journal",
@@ -58,7 +59,6 @@ final class ConfigFile implements IDefaultValueProvider {
           "addon",
           "addon-keys",
           "bootstrap-server",
-          "broker-log",
           "broker-log-command",
           "broker-shell",
           "connect-via",

@@ -139,7 +139,8 @@ public final class Words {
 
   /** The path as Java takes it: {@code ~/} is known to shells only. */
   public static String withHome(String path) {
-    return path.startsWith("~/") ? System.getProperty("user.home") + path.substring(1) : path;
+    String home = System.getenv().getOrDefault("HOME", home().toString());
+    return path.startsWith("~/") ? home + path.substring(1) : path;
   }
 
   /** The verb behind such a {@link #count}. */

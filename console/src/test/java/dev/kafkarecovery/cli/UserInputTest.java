@@ -254,6 +254,14 @@ final class UserInputTest {
   }
 
   @Test
+  void a_configured_log_can_be_below_home() {
+    rig.file(CONFIG, "cluster.x.broker-log=~/server.log");
+    rig.variables.put("HOME", "/home/ops");
+    assertThat(new ConfigFile(rig.variables).byCluster("broker-log"))
+        .containsEntry("x", "/home/ops/server.log");
+  }
+
+  @Test
   void json_version_comes_from_option_then_variable_then_config() {
     String line = "--show-replica-info --output json";
     rig.file(CONFIG, "json-version=1");
