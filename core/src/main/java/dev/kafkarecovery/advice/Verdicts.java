@@ -2,6 +2,7 @@ package dev.kafkarecovery.advice;
 
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Remedy;
@@ -22,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /** Joins the verdict of each node's disk with the cluster and the journals. */
 final class Verdicts {
@@ -140,6 +142,8 @@ final class Verdicts {
   private static List<Integer> unsavedFollowers(int node, Evidence evidence) {
     Set<Integer> unsaved = new TreeSet<>(evidence.unsaved().unread());
     evidence.unsaved().open().forEach(tail -> unsaved.add(tail.broker()));
+    Map<TopicPartition, List<LogTail>> open =
+        evidence.unsaved().open().stream().collect(Collectors.groupingBy(LogTail::id));
     Set<Integer> followers = new TreeSet<>();
     for (PartitionState partition :
         evidence.cluster().asOptional().map(ClusterSnapshot::partitions).orElse(List.of())) {
@@ -153,7 +157,7 @@ final class Verdicts {
         if (waits
             && partition.offline()
             && partition.wasInSync(node)
-            && !savedInOutage(partition.id(), other, evidence)) {
+            && !savedInOutage(partition.id(), other, open, evidence)) {
           followers.add(other);
         }
       }
@@ -161,10 +165,10 @@ final class Verdicts {
     return List.copyOf(followers);
   }
 
-  private static boolean savedInOutage(TopicPartition id, int broker, Evidence evidence) {
+  private static boolean savedInOutage(
+      TopicPartition id, int broker, Map<TopicPartition, List<LogTail>> open, Evidence evidence) {
     boolean someLeft =
-        evidence.unsaved().open().stream()
-            .anyMatch(tail -> tail.broker() == broker && tail.id().equals(id));
+        open.getOrDefault(id, List.of()).stream().anyMatch(tail -> tail.broker() == broker);
     return !someLeft
         && evidence.salvage().filter(ledger -> ledger.savedInOutage(id, broker)).isPresent();
   }

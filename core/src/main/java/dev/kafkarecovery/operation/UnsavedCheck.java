@@ -72,11 +72,12 @@ public record UnsavedCheck(
       boolean awaitsSave =
           found.unread().contains(node.broker())
               && !history.salvage().collectedSinceElection(node.broker());
+      if (!journalled || !awaitsSave) {
+        continue;
+      }
       Optional<StartVerdict> verdict =
           node.start().verdict().map(ofDisk -> found.apply(node.broker(), ofDisk));
-      if (journalled
-          && awaitsSave
-          && verdict.filter(UnsavedCheck::leavesNothingToSave).isPresent()) {
+      if (verdict.filter(UnsavedCheck::leavesNothingToSave).isPresent()) {
         // No save will follow, and later runs could not tell its start from one without a verdict.
         try {
           log.record(
