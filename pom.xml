@@ -45,6 +45,8 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>1.28.0</google-java-format.version>
+    <!-- Saves CPU time in virtual machines. Only Linux has the option. -->
+    <huge.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:disable</huge.pages>
   </properties>
 
   <dependencyManagement>
@@ -195,7 +197,7 @@
             <trimStackTrace>false</trimStackTrace>
             <!-- More than cores: many tests wait, for deadlines that they are about. -->
             <forkCount>4</forkCount>
-            <argLine>-Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+            <argLine>-Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${huge.pages}</argLine>
             <systemPropertyVariables>
               <recovery.home>${maven.multiModuleProjectDirectory}</recovery.home>
             </systemPropertyVariables>
@@ -210,7 +212,7 @@
             <!-- The slow ones begin first by their names, so that none runs alone at the end. -->
             <runOrder>reversealphabetical</runOrder>
             <forkCount>3</forkCount>
-            <argLine>-Xmx768m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+            <argLine>-Xmx768m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${huge.pages}</argLine>
             <systemPropertyVariables>
               <recovery.home>${maven.multiModuleProjectDirectory}</recovery.home>
             </systemPropertyVariables>

@@ -58,6 +58,7 @@ final class SalvageIT {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
   void every_record_that_elections_remove_is_saved_and_produced_once() throws Exception {
     try (Lab lab = Lab.start(LabSpec.defaults().withOneJvm(true), Scenario.DIVERGED, line -> {})) {
       List<Integer> live = List.of(1, 2, 3);

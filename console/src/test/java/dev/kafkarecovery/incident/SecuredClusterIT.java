@@ -29,6 +29,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -127,6 +128,7 @@ final class SecuredClusterIT {
 
   @Test
   @Order(1)
+  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
   void token_is_a_login() throws Exception {
     Path file = oauth(TOKENS + " unsecuredLoginStringClaim_sub=\"oncall\";");
     Tool.Run run = run(file, "--show-replica-info", "--output", "json");

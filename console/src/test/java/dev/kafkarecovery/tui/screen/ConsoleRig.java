@@ -374,8 +374,8 @@ class ConsoleRig implements Display {
 
   private void moveTo(String words) {
     press("home");
-    for (int moves = 0; !row("▶").contains(words); moves++) {
-      assertThat(moves).as("%s in %s", words, row("▶")).isLessThan(200);
+    for (int moves = 0; !shownRow("▶").contains(words); moves++) {
+      assertThat(moves).as("moves to %s", words).isLessThan(200);
       press("down");
     }
   }
@@ -467,7 +467,12 @@ class ConsoleRig implements Display {
 
   /** The first line with these words. */
   String row(String words) {
-    return text().lines().filter(line -> line.contains(words)).findFirst().orElse("");
+    canvas();
+    return shownRow(words);
+  }
+
+  private String shownRow(String words) {
+    return shown.lines().stream().filter(line -> line.contains(words)).findFirst().orElse("");
   }
 
   /** The first line of each numbered step that is shown, from its mark on. */
