@@ -51,7 +51,7 @@ final class ReplicasCommand extends VerbCommand {
   @Option(
       names = "--salvage-dir",
       paramLabel = "<dir>",
-      description = "Where records from --log-dirs are saved first.")
+      description = "Where records from --log-dirs are saved first, or none.")
   private @Nullable Path salvage;
 
   @Option(

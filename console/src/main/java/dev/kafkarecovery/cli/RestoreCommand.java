@@ -57,7 +57,7 @@ final class RestoreCommand extends VerbCommand {
 
   @Option(
       names = "--older-values",
-      description = "In compacted topics, include keys that have a newer value.")
+      description = "In compacted topics, include keys that have a newer value or may be deleted.")
   private boolean olderValues;
 
   @Option(names = "--with-aborted", description = "Include records of aborted transactions.")

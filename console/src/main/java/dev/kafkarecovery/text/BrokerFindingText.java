@@ -174,7 +174,7 @@ final class BrokerFindingText {
     }
     return switch (coordinator.fault()) {
       case LOADING ->
-          "broker %d says that it is still loading. Kafka does not tell how far it is"
+          "broker %d says that it is still loading. Kafka does not tell how far it is. It reads the whole log, which takes long if the log cleaner has not compacted it"
               .formatted(leader);
       case NOT_LOADED ->
           "broker %d leads it and is not loading it, so the load has probably failed. Kafka tries again only after a restart or a change of leader"

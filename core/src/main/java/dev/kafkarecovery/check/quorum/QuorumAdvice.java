@@ -33,6 +33,7 @@ public record QuorumAdvice(
    * @param shell empty if they are on this machine
    * @param directories those that exist
    * @param metadata the one for its metadata log; empty if it does not exist
+   * @param pod through which the files are read; empty if the node has a shell of its own
    */
   public record Place(
       Optional<ShellCommand> shell,

@@ -29,7 +29,7 @@ record FullVolume(StorageDirectory directory) implements DiskFault {
           .warning(Warnings.NO_RESTART)
           .onDisk(
               FullVolume::find,
-              "Moves to another volume what is not Kafka's, and then replicas whose leaders have all their records.");
+              "Moves to another volume what is not Kafka's or is marked for deletion, and then replicas whose leaders have all their records.");
 
   /** Kafka writes its checkpoints and indexes before it deletes anything. */
   private static final long LEAST_ROOM = 16L << 20;

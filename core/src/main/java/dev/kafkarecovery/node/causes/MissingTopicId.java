@@ -29,8 +29,7 @@ public record MissingTopicId(LogFolder folder) implements DiskFault {
           .warning(
               "Do not delete the file or guess the ID: Kafka can then delete the log, or serve the records of a deleted topic.")
           .onDisk(
-              MissingTopicId::find,
-              "Writes the file, if the node's metadata log, the topic's other folders or a live replica prove the ID.");
+              MissingTopicId::find, "Writes the file, if the disk or the cluster proves the ID.");
 
   private static List<DiskFault> find(ProbeInput evidence) {
     List<DiskFault> faults = new ArrayList<>();
