@@ -138,9 +138,9 @@ final class SaveCommand extends VerbCommand {
       }
       ClusterSnapshot snapshot =
           cluster.snapshot(Targets.of(Set.of()), DiskComparison.READ_TIMEOUT);
+      Contexts readOnly = Contexts.of(environment, journal, Optional.of("This is a dry run."));
       RecoveryContext context =
-          Contexts.of(environment, journal, Optional.empty())
-              .neverReadOnly()
+          (dryRun ? readOnly : readOnly.neverReadOnly())
               .open(cluster, snapshot.clusterId())
               .searching(connection.electionSources(disks, /* throughShells= */ false));
       Journals.notices(context.log()).forEach(output::error);

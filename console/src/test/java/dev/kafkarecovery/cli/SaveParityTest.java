@@ -3,18 +3,22 @@ package dev.kafkarecovery.cli;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.node.disk.DiskFolder;
+import dev.kafkarecovery.operation.salvage.SaveProposal;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SavedRange;
+import dev.kafkarecovery.text.SaveText;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -122,6 +126,29 @@ final class SaveParityTest {
     assertThat(saved(rig)).containsExactly(LED);
     assertThat(run.out() + run.err()).contains("elsewhere-0");
     assertThat(countsAsSaved(rig)).isFalse();
+  }
+
+  @Test
+  void the_volume_of_a_voter_is_kept_after_its_save() throws IOException {
+    OperationRig rig = prepare("tool", (any, disk) -> {});
+    List<Controllers.Member> voters =
+        Stream.of(1, 2, 3).map(id -> new Controllers.Member(id, "", "", 0, id != 3)).toList();
+    rig.cluster.controllers(new Controllers(/* zooKeeper= */ false, 1, 1, voters, List.of()));
+
+    Rig.Run run = rig.tools.verb("save @saved --log-dirs @disk");
+
+    assertThat(run.out()).contains(SaveText.volume(SaveProposal.Volume.VOTER));
+  }
+
+  @Test
+  void a_dry_run_journals_nothing() throws IOException {
+    OperationRig rig = prepare("tool", (any, disk) -> {});
+    String before = rig.state(".jsonl");
+
+    Rig.Run run = rig.tools.verb("save @saved --log-dirs @disk --dry-run");
+
+    assertThat(run.status()).as("%s", run).isZero();
+    assertThat(rig.state(".jsonl")).isEqualTo(before);
   }
 
   private static boolean countsAsSaved(OperationRig rig) {

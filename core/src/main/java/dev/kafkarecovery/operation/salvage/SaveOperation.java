@@ -161,7 +161,7 @@ public final class SaveOperation
                 Stream.concat(before.gaps().stream(), now.gaps().stream()).distinct().toList(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty()),
+                now.controllers().or(before::controllers)),
             proposal.brokers(),
             proposal.removals(),
             proposal.unsaved().stream()
