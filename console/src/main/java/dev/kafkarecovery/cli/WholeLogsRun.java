@@ -92,6 +92,7 @@ record WholeLogsRun(Environment environment, ConnectionOptions connection, Outpu
             (log, why) ->
                 output.error(
                     "Not saved: %s on broker %d: %s.".formatted(log.id(), log.broker(), why)));
+    result.gaps().forEach(output::error);
     int saved = result.logs().size() - result.failed().size();
     output.line(
         "%s %s in %s."

@@ -143,13 +143,22 @@ public final class Salvager implements RecordSaver, AutoCloseable {
         failed, notes.stream().filter(reported::add).toList(), bytesWritten.get() > before);
   }
 
-  /** Saves one range that no snapshot shows; gives why it is not saved. */
+  /**
+   * Saves one range that no snapshot shows; gives why it is not saved.
+   *
+   * @param notes takes a line for each part that is deleted or damaged
+   */
   public Optional<String> save(
-      TruncatedRange range, Optional<SavedRange.Election> election, BooleanSupplier stop)
+      TruncatedRange range,
+      Optional<SavedRange.Election> election,
+      BooleanSupplier stop,
+      Consumer<String> notes)
       throws InterruptedException {
     election.ifPresent(known -> elections.put(range, known));
-    return Optional.ofNullable(
-        save(List.of(range), stop, new ConcurrentLinkedQueue<>()).get(range));
+    Queue<String> gaps = new ConcurrentLinkedQueue<>();
+    Map<TruncatedRange, String> unsaved = save(List.of(range), stop, gaps);
+    gaps.forEach(notes);
+    return Optional.ofNullable(unsaved.get(range));
   }
 
   /** The partitions for which {@link #save} would fail before copying anything, and why. */

@@ -178,24 +178,23 @@ public record NodeDisk(
   }
 
   /**
-   * Each log that has records and a topic ID, from its start, stray ones included. Reads their
-   * ends.
+   * Each log that has records, from its start, stray ones included. A missing topic ID is empty.
+   * Reads their ends.
    */
   public List<LogTail> wholeLogs(Predicate<String> topicIds) {
     List<LogTail> logs = new ArrayList<>();
     for (StorageDirectory directory : directories) {
       for (LogFolder folder : directory.folders()) {
         Optional<TopicPartition> id = folder.anyPartition();
-        if (id.isPresent()
-            && folder.hasRecords()
-            && folder.topicId().filter(topicIds).isPresent()) {
+        String topicId = folder.topicId().orElse("");
+        if (id.isPresent() && folder.hasRecords() && topicIds.test(topicId)) {
           long start = folder.segments().firstKey();
           // A log whose end cannot be read must not pass for an empty one.
           long end = folder.log().map(ReplicaLog::endOffset).orElse(Long.MAX_VALUE);
           logs.add(
               new LogTail(
                   id.get(),
-                  folder.topicId().orElseThrow(),
+                  topicId,
                   node,
                   Math.max(start, folder.log().map(ReplicaLog::startOffset).orElse(start)),
                   end));

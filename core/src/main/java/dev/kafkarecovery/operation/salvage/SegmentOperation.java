@@ -96,7 +96,7 @@ public final class SegmentOperation implements Operation<Long, SegmentOperation.
         salvager.reportTo(this::journalSaved);
         for (RemoteLoss.Join join : joins.values()) {
           salvager
-              .save(join.range(), join.election(), stop)
+              .save(join.range(), join.election(), stop, gap -> {})
               .ifPresent(why -> failed.put(join.range().partition(), why));
           progress.accept(salvager.bytesWritten());
         }

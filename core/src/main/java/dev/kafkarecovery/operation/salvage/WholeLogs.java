@@ -38,8 +38,9 @@ public final class WholeLogs {
    * What was saved.
    *
    * @param failed why each of the others is not
+   * @param gaps the parts of saved logs that are deleted or damaged
    */
-  public record Result(List<LogTail> logs, Map<LogTail, String> failed) {}
+  public record Result(List<LogTail> logs, Map<LogTail, String> failed, List<String> gaps) {}
 
   private WholeLogs() {}
 
@@ -73,8 +74,20 @@ public final class WholeLogs {
       }
     }
     logs.removeIf(log -> !topics.isEmpty() && !topics.contains(log.id().topic()));
+    Map<LogTail, String> failed = new LinkedHashMap<>();
+    List<LogTail> identified = new ArrayList<>();
+    for (LogTail log : logs) {
+      if (log.topicId().isEmpty()) {
+        // It could not be told from another folder of the same partition.
+        failed.put(log, "it has no valid partition.metadata, so keep a copy of its folder");
+      } else {
+        identified.add(log);
+      }
+    }
     try (Salvager salvager = new Salvager(directory, clusterId, BrokerDisks.of(read)::readLog)) {
-      return copy(logs, salvager, write, stop);
+      Result copied = copy(identified, salvager, write, stop);
+      failed.putAll(copied.failed());
+      return new Result(logs, failed, copied.gaps());
     }
   }
 
@@ -82,6 +95,7 @@ public final class WholeLogs {
       List<LogTail> logs, Salvager salvager, boolean write, BooleanSupplier stop)
       throws InterruptedException {
     Map<LogTail, String> failed = new LinkedHashMap<>();
+    List<String> gaps = new ArrayList<>();
     salvager.check();
     for (LogTail log : write ? logs : List.<LogTail>of()) {
       if (log.to() == Long.MAX_VALUE) {
@@ -96,10 +110,12 @@ public final class WholeLogs {
                 log.from(),
                 log.to(),
                 log.from());
-        salvager.save(range, Optional.empty(), stop).ifPresent(why -> failed.put(log, why));
+        salvager
+            .save(range, Optional.empty(), stop, gaps::add)
+            .ifPresent(why -> failed.put(log, why));
       }
     }
-    return new Result(logs, failed);
+    return new Result(logs, failed, gaps);
   }
 
   public static NodeDisk read(BrokerDisks disks, Broker node) throws InterruptedException {
