@@ -9,7 +9,7 @@ import picocli.CommandLine.Option;
     customSynopsis = "",
     description = {
       "Shows why brokers do not start, whether a start is safe, and how long their log recovery takes. Never changes the cluster.",
-      "Add --broker-shell, or --log-dirs and --broker-log. A log alone shows the cause. It exits with 0 if the cluster answered, whatever the verdicts."
+      "Add --broker-shell, or --log-dirs and --broker-log. A log alone shows the cause. The verdicts do not affect its exit status."
     },
     footer = "--broker-log server.log")
 final class BrokersCommand extends OfflineCommand {

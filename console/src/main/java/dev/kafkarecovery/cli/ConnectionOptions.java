@@ -450,7 +450,7 @@ final class ConnectionOptions {
   void checkCanWait() {
     if (!hasProgressSource()) {
       throw new UsageException(
-          "--wait needs --jmx, --metrics-url or --addon, or --broker-log, to detect that a broker is starting");
+          "--wait needs --jmx, --metrics-url or --addon, or a log through --broker-shell, --kubernetes or --broker-log, to detect that a broker is starting");
     }
   }
 

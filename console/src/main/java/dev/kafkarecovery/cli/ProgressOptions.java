@@ -169,7 +169,7 @@ final class ProgressOptions {
       return (broker, timeLimit) ->
           Observed.unknown(
               Observed.Reason.UNSUPPORTED,
-              "JMX does not work through --connect-via; use --broker-shell, --broker-log-command or --metrics-url");
+              "JMX does not work through --connect-via or --kubernetes; use --broker-shell, --broker-log-command or --metrics-url");
     }
     if (jmxTls || addresses.text().contains("https:")) {
       TrustStore.hand(client);

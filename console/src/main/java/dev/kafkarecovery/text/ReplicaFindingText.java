@@ -53,7 +53,7 @@ final class ReplicaFindingText {
             ReplicaCheck.REPLICAS_SWAPPED,
             "partition",
             "with swapped replicas",
-            "A run of [`min-isr`](#minimum-isr) was killed before it had restored a replica order.",
+            "A run of [`min-isr`](#minimum-isr) ended before it had restored a replica order.",
             ReplicaFindingText::swapped),
         new KindText<>(
             ReplicaCheck.REPLICAS_OFFLINE,

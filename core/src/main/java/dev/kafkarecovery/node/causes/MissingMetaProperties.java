@@ -26,7 +26,7 @@ record MissingMetaProperties(StorageDirectory directory) implements DiskFault {
               "Do not format an empty directory and start on it: the broker could lead with empty logs.")
           .onDisk(
               MissingMetaProperties::find,
-              "Writes the file, if the data in that directory proves the cluster and the node. The directory ID comes from the metadata log. With ZooKeeper, Kafka writes the file itself.");
+              "Writes the file, if the data in that directory proves the cluster and matches the node. The directory ID comes from the metadata log. With ZooKeeper, Kafka writes the file itself.");
 
   private static List<DiskFault> find(ProbeInput evidence) {
     List<DiskFault> faults = new ArrayList<>();
