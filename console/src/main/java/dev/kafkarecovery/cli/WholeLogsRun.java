@@ -8,6 +8,7 @@ import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.salvage.WholeLogs;
 import dev.kafkarecovery.text.RestoreText;
+import dev.kafkarecovery.text.SaveText;
 import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.Words;
 import java.nio.file.Path;
@@ -42,14 +43,20 @@ record WholeLogsRun(Environment environment, ConnectionOptions connection, Outpu
             disks, nodes, topics, directory, /* write= */ !dryRun, environment.stop()::requested);
     result.logs().forEach(log -> topics.remove(log.id().topic()));
     topics.forEach(
-        topic -> output.error("No log of '%s' with records is on these disks.".formatted(topic)));
+        topic ->
+            output.error(
+                "No log of '%s' on these disks has records that can be saved.".formatted(topic)));
+    for (String folder : result.refused()) {
+      output.error("Not saved: %s. Copy that folder yourself.".formatted(folder));
+    }
     int saved = report(result, "whole log", directory, dryRun);
+    output.line(SaveText.NOT_READ);
     if (saved > 0 && !dryRun) {
       output.line(
           "To restore a topic, create it again, and then: "
               + RestoreText.wholeLog(Words.path(directory), connection.asTyped()));
     }
-    return result.failed().isEmpty() && topics.isEmpty() && saved > 0
+    return result.failed().isEmpty() && result.refused().isEmpty() && topics.isEmpty() && saved > 0
         ? ExitStatus.FINE
         : ExitStatus.FAILED;
   }

@@ -18,6 +18,8 @@ import java.util.stream.Stream;
 /** The review and the results of collecting from disks. */
 public final class SaveText {
 
+  public static final String NOT_READ = "Renamed folders and other log directories were not read.";
+
   private SaveText() {}
 
   public static String notSaved(TopicPartition id, String why) {
@@ -120,7 +122,8 @@ public final class SaveText {
     List<String> older =
         proposal.olderRecords(broker).stream().map(TopicPartition::toString).toList();
     return verdict
-        + " Keep it if the broker is to start again, or has log directories that were not read."
+        + " Keep it if the broker is to start again. "
+        + NOT_READ
         + (disk.metadataLog()
             ? " If this node is also a controller, keep it for its metadata log."
             : "")

@@ -14,18 +14,21 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A save without a cluster names whatever it leaves out. */
 final class WholeLogsTest {
   @TempDir private Path folder;
   private Rig rig;
+  private DiskFolder disk;
   private DiskFolder.Log faulty;
 
   @BeforeEach
   void write_two_logs() throws IOException {
     rig = new Rig(folder);
     rig.variables.put("BARE", "");
-    DiskFolder disk = new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID);
+    disk = new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID);
     disk.log(partition("sound", 0).onDisk(3, "0:20").build()).fill(0, 20);
     faulty = disk.log(partition("faulty", 0).onDisk(3, "0:20").build()).fill(0, 10);
   }
@@ -58,5 +61,20 @@ final class WholeLogsTest {
 
     assertThat(saved()).flatExtracting(SavedRange::deleted).hasSize(1);
     assertThat(run.err()).contains("faulty-0").doesNotContain("sound-0");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"stray, 1", "future, 0"})
+  void an_older_folder_of_a_partition_does_not_pass_for_saved(String role, int status)
+      throws IOException {
+    String name = "faulty-0." + "a".repeat(32) + "-" + role;
+    Files.move(faulty.folder, faulty.folder.resolveSibling(name));
+    disk.log(partition("faulty", 0).onDisk(3, "3:20").build()).fill(3, 20);
+
+    Rig.Run run = save();
+
+    assertThat(run.status()).isEqualTo(status);
+    assertThat(run.err().contains(name)).isEqualTo(status == 1);
+    assertThat(saved()).extracting(one -> one.range().to()).containsExactly(20L, 20L);
   }
 }

@@ -2,7 +2,6 @@ package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.FileOperation;
-import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -26,7 +25,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -175,34 +173,6 @@ public record NodeDisk(
           .forEach(folder -> folder.diskLog().ifPresent(log -> partitions.add(log.id())));
     }
     return partitions;
-  }
-
-  /**
-   * Each log that has records, from its start, stray ones included. A missing topic ID is empty.
-   * Reads their ends.
-   */
-  public List<LogTail> wholeLogs(Predicate<String> topicIds) {
-    List<LogTail> logs = new ArrayList<>();
-    for (StorageDirectory directory : directories) {
-      for (LogFolder folder : directory.folders()) {
-        Optional<TopicPartition> id = folder.anyPartition();
-        String topicId = folder.topicId().orElse("");
-        if (id.isPresent() && folder.hasRecords() && topicIds.test(topicId)) {
-          long start = folder.segments().firstKey();
-          // A log whose end cannot be read must not pass for an empty one.
-          long end = folder.log().map(ReplicaLog::endOffset).orElse(Long.MAX_VALUE);
-          logs.add(
-              new LogTail(
-                  id.get(),
-                  topicId,
-                  node,
-                  Math.max(start, folder.log().map(ReplicaLog::startOffset).orElse(start)),
-                  end));
-        }
-      }
-    }
-    logs.removeIf(log -> log.from() >= log.to());
-    return logs;
   }
 
   public DiskCheck check() {

@@ -8,6 +8,7 @@ import dev.kafkarecovery.node.disk.BrokerSite;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import dev.kafkarecovery.node.disk.NodeLayout;
 import dev.kafkarecovery.node.disk.StorageDirectory;
+import dev.kafkarecovery.node.disk.WholeLogFolders;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.Salvager;
@@ -38,9 +39,11 @@ public final class WholeLogs {
    * What was saved.
    *
    * @param failed why each of the others is not
-   * @param gaps the parts of saved logs that are deleted or damaged
+   * @param refused each folder that is not among the logs, with the reason
+   * @param gaps what saved logs may lack
    */
-  public record Result(List<LogTail> logs, Map<LogTail, String> failed, List<String> gaps) {}
+  public record Result(
+      List<LogTail> logs, Map<LogTail, String> failed, List<String> refused, List<String> gaps) {}
 
   private WholeLogs() {}
 
@@ -61,6 +64,8 @@ public final class WholeLogs {
       throws InterruptedException {
     List<NodeDisk> read = new ArrayList<>();
     List<LogTail> logs = new ArrayList<>();
+    List<String> refused = new ArrayList<>();
+    List<String> gaps = new ArrayList<>();
     String clusterId = "";
     for (Broker node : nodes) {
       NodeDisk disk = read(disks, node);
@@ -68,26 +73,26 @@ public final class WholeLogs {
         throw unreadable(node, disk.running() ? "a process runs on it" : disk.unread().get(0));
       }
       read.add(disk);
-      logs.addAll(disk.wholeLogs(any -> true));
+      WholeLogFolders folders =
+          WholeLogFolders.of(disk, topic -> topics.isEmpty() || topics.contains(topic));
+      logs.addAll(folders.logs());
+      folders
+          .refused()
+          .forEach(
+              (path, why) -> refused.add("%s on broker %d: %s".formatted(path, node.id(), why)));
+      for (Path path : folders.damaged()) {
+        gaps.add(
+            "%s on broker %d is damaged, and may hold more than is saved"
+                .formatted(path, node.id()));
+      }
       for (StorageDirectory logDir : disk.directories()) {
         clusterId = clusterId.isEmpty() ? logDir.meta().clusterId() : clusterId;
       }
     }
-    logs.removeIf(log -> !topics.isEmpty() && !topics.contains(log.id().topic()));
-    Map<LogTail, String> failed = new LinkedHashMap<>();
-    List<LogTail> identified = new ArrayList<>();
-    for (LogTail log : logs) {
-      if (log.topicId().isEmpty()) {
-        // It could not be told from another folder of the same partition.
-        failed.put(log, "it has no valid partition.metadata, so keep a copy of its folder");
-      } else {
-        identified.add(log);
-      }
-    }
     try (Salvager salvager = new Salvager(directory, clusterId, BrokerDisks.of(read)::readLog)) {
-      Result copied = copy(identified, salvager, write, stop);
-      failed.putAll(copied.failed());
-      return new Result(logs, failed, copied.gaps());
+      Result copied = copy(logs, salvager, write, stop);
+      gaps.addAll(copied.gaps());
+      return new Result(logs, copied.failed(), refused, gaps);
     }
   }
 
@@ -115,7 +120,7 @@ public final class WholeLogs {
             .ifPresent(why -> failed.put(log, why));
       }
     }
-    return new Result(logs, failed, gaps);
+    return new Result(logs, failed, List.of(), gaps);
   }
 
   public static NodeDisk read(BrokerDisks disks, Broker node) throws InterruptedException {
@@ -144,7 +149,10 @@ public final class WholeLogs {
         "the disk of broker %d cannot be read: %s".formatted(node.id(), problem));
   }
 
-  /** For each of these disks, the IDs of the topics of which the directory has all its records. */
+  /**
+   * For each of these disks, the IDs of the topics of which the directory has all that can be
+   * saved.
+   */
   public static Map<Integer, Set<String>> saved(Path directory, Collection<NodeDisk> disks) {
     List<TruncatedRange> ranges;
     try {
@@ -165,7 +173,8 @@ public final class WholeLogs {
       }
       Set<String> topicIds =
           held.stream().map(LogTail::topicId).collect(Collectors.toCollection(HashSet::new));
-      disk.wholeLogs(Set.copyOf(topicIds)::contains).stream()
+      Set<String> topics = held.stream().map(log -> log.id().topic()).collect(Collectors.toSet());
+      WholeLogFolders.of(disk, topics::contains).logs().stream()
           .filter(log -> !held.contains(log))
           .forEach(log -> topicIds.remove(log.topicId()));
       saved.put(disk.node(), topicIds);

@@ -268,7 +268,8 @@ class CrashedDiskTest {
     Files.move(log.segment(), Path.of(log.segment() + ".swap"));
     log.roll().fill(0, 30);
 
-    assertThat(LocalDisks.read(3, List.of(disk.directory)).wholeLogs(id -> true))
+    assertThat(
+            WholeLogFolders.of(LocalDisks.read(3, List.of(disk.directory)), topic -> true).logs())
         .containsExactly(new LogTail(P, topicId, 3, 0, 30));
   }
 
