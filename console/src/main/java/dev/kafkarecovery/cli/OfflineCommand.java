@@ -78,7 +78,9 @@ abstract class OfflineCommand extends VerbCommand {
       description = "Read a saved snapshot instead of a cluster.")
   @Nullable Path snapshotFile;
 
-  @Option(names = "--overwrite", description = "Replace an existing plan or snapshot file.")
+  @Option(
+      names = "--overwrite",
+      description = "Replace the plan or snapshot file, if this run writes one.")
   private boolean overwrite;
 
   @Mixin private final RunOptions options = new RunOptions();

@@ -23,7 +23,7 @@ final class OptionsPageTest {
 
       ### Connection options
 
-      Every verb takes these, except `saved`, `clusters` and `prepare`.
+      The verbs that work on a cluster take these.
       """;
 
   @Test

@@ -43,7 +43,7 @@ public final class ConsentScreen extends Screen {
         Binding.of(
                 words.isEmpty() ? Key.of('y') : Key.of(Key.Kind.ENTER),
                 page.verb(),
-                "confirm the review",
+                "confirm the typed words; y if none are asked",
                 () -> confirm(agreed))
             .changing()
             .unless(blocker);
