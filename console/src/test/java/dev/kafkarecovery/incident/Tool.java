@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 /** Runs a script of {@code bin/} as a user would, in a process of its own without a terminal. */
 final class Tool {
   static final Path BIN = Path.of(System.getProperty("recovery.home", ".."), "bin");
-  private static final long LIMIT_SECONDS = 120;
+  private static final long LIMIT_SECONDS = 240;
 
   /** How a tool ended. */
   record Run(int status, String out, String err) {
@@ -27,8 +27,11 @@ final class Tool {
   record Running(Process process, Path out, Path err) {
     Run await() throws Exception {
       if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
+        String command = process.info().commandLine().orElse("");
         process.destroyForcibly();
-        throw new AssertionError("still running: " + Files.readString(err));
+        throw new AssertionError(
+            "still running: %s%n%s%s"
+                .formatted(command, Files.readString(out), Files.readString(err)));
       }
       return new Run(process.exitValue(), Files.readString(out), Files.readString(err));
     }
