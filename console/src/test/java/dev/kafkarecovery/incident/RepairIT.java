@@ -56,7 +56,8 @@ final class RepairIT {
       assertThat(truth.abandoned()).isEqualTo(abandoned);
       tools.run(0, RepairTools.transactions(abandoned));
 
-      assertThat(tools.check(0)).isSubsetOf("GROUPS_SET_BACK");
+      // On a slow machine, the live transaction is over a minute old by now.
+      assertThat(tools.check(0)).isSubsetOf("GROUPS_SET_BACK", "LONG_TRANSACTIONS");
       truth.assertRepaired(folder);
       assertThat(tools.run(0, "report").findValuesAsText("action"))
           .contains("MOVE", "REWIND", "ABORT");
