@@ -47,7 +47,7 @@ final class SaveCommand extends VerbCommand {
   @Option(
       names = "--journal",
       paramLabel = "<file>",
-      description = "Record it in this journal, for the incident report.")
+      description = "Record it in this journal, for the incident report. Not with --whole-logs.")
   private @Nullable Path journal;
 
   @Option(
