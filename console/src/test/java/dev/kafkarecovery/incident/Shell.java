@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 
 /**
@@ -20,6 +21,11 @@ final class Shell implements AutoCloseable {
   static final String CONSOLE = Tool.BIN.resolve("kafka-recovery").toString();
 
   private static final Duration LIMIT = Duration.ofSeconds(60);
+
+  private static final AtomicInteger SERVERS = new AtomicInteger();
+
+  /** Its own, because the server of an earlier shell may still be exiting. */
+  private final String socket = "socket" + SERVERS.incrementAndGet();
 
   private final Path folder;
   private final String before;
@@ -43,7 +49,7 @@ final class Shell implements AutoCloseable {
 
   private String tmux(String command, String... last) {
     List<String> all =
-        new ArrayList<>(List.of("tmux", "-u", "-S", folder.resolve("socket").toString()));
+        new ArrayList<>(List.of("tmux", "-u", "-S", folder.resolve(socket).toString()));
     all.addAll(List.of(command.split(" ", -1)));
     all.addAll(List.of(last));
     return output(all);
