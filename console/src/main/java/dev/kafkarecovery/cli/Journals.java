@@ -118,10 +118,13 @@ final class Journals {
   /** Writes the incident report and names its file. A failure to do so is only a warning. */
   static ReportText writeReport(
       IncidentLog log, IncidentReport report, ConnectionOptions connection, Output output) {
-    ReportText text =
-        new ReportText(
-            report,
-            connection.clusterName().isEmpty() ? report.clusterId() : connection.clusterName());
+    String name = connection.clusterName();
+    return writeReport(log, report, name.isEmpty() ? report.clusterId() : name, output);
+  }
+
+  static ReportText writeReport(
+      IncidentLog log, IncidentReport report, String clusterName, Output output) {
+    ReportText text = new ReportText(report, clusterName);
     try {
       output.line("report: " + log.write(report, text::markdown));
     } catch (FileException e) {

@@ -61,7 +61,9 @@ final class ReportCommand extends VerbCommand {
           Journals.withIncident(contexts.journals(), fromJournals == null ? "" : fromJournals);
       run.clusterId = log.clusterId();
       Journals.notices(log).forEach(new Output(environment, run.format)::error);
-      return print(log, log.report(), contexts.readOnly().apply(run.clusterId).isEmpty());
+      // Nothing shows that a configured name belongs to the cluster of these journals.
+      return print(
+          log, log.report(), log.clusterId(), contexts.readOnly().apply(run.clusterId).isEmpty());
     }
     Output output = new Output(environment, run.format);
     BrokerDisks disks = run.connection.disksIncludingRunning(environment);
@@ -77,7 +79,7 @@ final class ReportCommand extends VerbCommand {
       run.journalBrokers(context, found, found.health().downBrokers(), output);
       Optional<IncidentReport> report =
           context.report().map(incidentReport -> incidentReport.checked(found.asCheck()));
-      int status = print(context.log(), report, context.readOnly().isEmpty());
+      int status = print(context.log(), report, run.name(), context.readOnly().isEmpty());
       if (!advice.steps().isEmpty()) {
         sources.next(advice).forEach(output::error);
       }
@@ -91,23 +93,24 @@ final class ReportCommand extends VerbCommand {
     }
   }
 
-  private int print(IncidentLog log, Optional<IncidentReport> report, boolean write) {
+  private int print(
+      IncidentLog log, Optional<IncidentReport> report, String clusterName, boolean write) {
     Output output = new Output(environment, run.format);
     if (report.isEmpty()) {
       String finding =
           log.history().unreadable().isEmpty()
               ? "No incident of %s is in this user's journals."
               : "It is unknown whether %s had an incident, because a journal could not be read.";
-      String error = finding.formatted(run.name()) + " Name a journal with --journal.";
+      String error = finding.formatted(clusterName) + " Name a journal with --journal.";
       output.error(error);
       environment.stop().printFinalOutput(error, ExitStatus.FAILED);
       return ExitStatus.FAILED;
     }
     environment.envelope().ifPresent(json -> json.reported(report.get()));
     if (topic != null) {
-      return reportOn(topic, report.get());
+      return reportOn(topic, report.get(), clusterName);
     }
-    ReportText text = new ReportText(report.get(), run.name());
+    ReportText text = new ReportText(report.get(), clusterName);
     switch (run.format) {
       case table -> output.lines(text.summary(List.of()));
       case markdown ->
@@ -119,13 +122,13 @@ final class ReportCommand extends VerbCommand {
       Journals.writeReport(
           log,
           report.get(),
-          run.connection,
+          clusterName,
           run.format == Output.Format.table ? output : Output.withoutResults(environment));
     }
     return ExitStatus.FINE;
   }
 
-  private int reportOn(String topic, IncidentReport whole) {
+  private int reportOn(String topic, IncidentReport whole, String clusterName) {
     IncidentReport report =
         whole
             .only(topic)
@@ -145,7 +148,7 @@ final class ReportCommand extends VerbCommand {
       output.rawDocument(report.json());
     } else {
       output.lines(
-          new ReportText(report, run.name()).forOwners(run.format == Output.Format.markdown));
+          new ReportText(report, clusterName).forOwners(run.format == Output.Format.markdown));
     }
     return ExitStatus.FINE;
   }

@@ -263,6 +263,21 @@ final class RecordTotalsTest {
   }
 
   @Test
+  void a_report_from_journals_does_not_take_the_name_of_a_cluster_that_was_not_asked()
+      throws IOException {
+    restoreSome();
+    rig.tools.file("config/kafka-recovery-console/config.properties", "cluster.staging.theme=dark");
+    assertThat(repair("report", "--cluster=staging", "--output=markdown").out())
+        .contains("staging");
+
+    for (String part : List.of("--output=markdown", "--topic=pay")) {
+      assertThat(repair("report", "--from-journals", "--cluster=staging", part).out())
+          .contains(FakeCluster.ID)
+          .doesNotContain("staging");
+    }
+  }
+
+  @Test
   void a_broker_that_was_declared_lost_is_not_to_be_started() {
     rig.cluster.put(pay().alive(1, "0:10").dead(3).dead(4).isr(3));
     rig.recover("--lost-brokers", "3");
