@@ -174,10 +174,12 @@ final class KubernetesIT {
           BROKEN, "jsonpath={.status.containerStatuses[0].lastState.terminated.exitCode}=1");
 
       String readers = PodOperator.verb(operator.await(Action.ADD_READER));
-      Tool.Run refused = operator.shell(readers + " --yes");
+      Tool.Run refused =
+          operator.repeatUntil(readers + " --yes", out -> out.contains("ephemeralcontainers"));
       assertThat(refused.status()).isEqualTo(1);
-      assertThat(refused.out()).contains("ephemeralcontainers");
-      Tool.Run printed = operator.shell(readers + " --read-only");
+      Tool.Run printed =
+          operator.repeatUntil(
+              readers + " --read-only", out -> !PodOperator.commands(out).isEmpty());
       assertThat(operator.helpers()).isEmpty();
 
       bind(pods, "kafka-recovery-change");

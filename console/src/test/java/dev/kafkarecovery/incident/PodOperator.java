@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -54,12 +55,19 @@ record PodOperator(KubernetesLab pods, Path folder) {
 
   /** Checks until it prints commands that contain this, and gives all that it printed. */
   String checkUntil(String command) throws Exception {
-    String printed = "";
-    for (int attempt = 0; attempt < CHECKS && !commands(printed).contains(command); attempt++) {
-      printed = shell("bin/kafka-recovery check" + options()).out();
+    return repeatUntil(
+            "bin/kafka-recovery check" + options(), printed -> commands(printed).contains(command))
+        .out();
+  }
+
+  /** Repeats a script until its output is the expected one. A crash-looping pod can look ready. */
+  Tool.Run repeatUntil(String script, Predicate<String> expected) throws Exception {
+    Tool.Run run = shell(script);
+    for (int attempt = 1; attempt < CHECKS && !expected.test(run.out()); attempt++) {
+      run = shell(script);
     }
-    assertThat(commands(printed)).as(printed).contains(command);
-    return printed;
+    assertThat(run.out()).as("%s%n%s", script, run.err()).matches(expected);
+    return run;
   }
 
   /** The steps of one check, in their order. Of those with the same action, the first. */
