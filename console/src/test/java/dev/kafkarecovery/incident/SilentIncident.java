@@ -379,8 +379,7 @@ final class SilentIncident {
         continue;
       }
       assertThat(answering).as("%s: %s", id, text).contains(leader);
-      assertThat(lab.replicaLog(leader, id.topic(), id.partition()))
-          .contains(files.get(id).get(leader).end());
+      assertLogKept(id, leader);
       if (earlier != null && !earlier.equals(leader)) {
         replaced++;
         assertThat(byPlan).as("%s left its plan: %s", id, text).isFalse();
@@ -393,6 +392,29 @@ final class SilentIncident {
       assertThat(elected).as(text).containsOnlyKeys(electable(byPlan));
     }
     steps.add(elected.size() + " of " + partitions.size() + " elected");
+  }
+
+  /**
+   * The leader has neither truncated its log nor fetched from another. It may have appended the
+   * abort marker of a transaction that timed out while the partition was offline.
+   */
+  private void assertLogKept(TopicPartition id, int leader) {
+    Stored before = files.get(id).get(leader);
+    int lastOldEpoch =
+        files.get(id).values().stream()
+            .mapToInt(stored -> stored.end().lastWrittenEpoch())
+            .max()
+            .orElseThrow();
+    ReplicaLog now = lab.replicaLog(leader, id.topic(), id.partition()).orElseThrow();
+    boolean appended = now.lastWrittenEpoch() > lastOldEpoch;
+    if (appended) {
+      assertThat(lab.replicaBatches(leader, id.topic(), id.partition()))
+          .as("%s on %d", id, leader)
+          .filteredOn(batch -> batch.leaderEpoch() <= lastOldEpoch)
+          .isEqualTo(before.batches());
+    } else {
+      assertThat(now).as("%s on %d", id, leader).isEqualTo(before.end());
+    }
   }
 
   /** Whether it has the new leader, the old one, and {@code topic-1} or {@code topic: 0, 1}. */
