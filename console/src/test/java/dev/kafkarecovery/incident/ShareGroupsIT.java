@@ -13,8 +13,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
@@ -43,18 +45,12 @@ final class ShareGroupsIT {
       Map<String, String> one = Map.of("min.insync.replicas", "1");
       topics.create("__consumer_offsets", List.of(List.of(3)), one);
       topics.create(STATE.topic(), List.of(List.of(3, 2), List.of(2, 1)), one);
-      topics.create(JOBS.topic(), List.of(List.of(3)), one);
+      // The ID comes from the controller, because a broker may not know the new topic yet.
+      NewTopic jobs = new NewTopic(JOBS.topic(), Map.of(0, List.of(3))).configs(one);
+      Uuid topicId = lab.admin().createTopics(List.of(jobs)).topicId(JOBS.topic()).get();
       var unused =
           new StockClients(lab, List.of(3), Duration.ofSeconds(60)).write(List.of(JOBS), 10);
       topics.awaitSettled(lab.brokerIds());
-      String topicId =
-          lab.admin()
-              .describeTopics(List.of(JOBS.topic()))
-              .allTopicNames()
-              .get()
-              .get(JOBS.topic())
-              .topicId()
-              .toString();
       String group =
           IntStream.iterate(0, n -> n + 1)
               .mapToObj(n -> "workers-" + n)
