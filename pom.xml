@@ -4,7 +4,7 @@
 
   <groupId>dev.kafkarecovery</groupId>
   <artifactId>kafka-recovery-console</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <name>Kafka Recovery Console</name>
 

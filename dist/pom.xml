@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.kafkarecovery</groupId>
     <artifactId>kafka-recovery-console</artifactId>
-    <version>0.6.0</version>
+    <version>0.7.0</version>
   </parent>
 
   <artifactId>dist</artifactId>

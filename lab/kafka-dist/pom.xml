@@ -5,7 +5,7 @@
 
   <groupId>dev.kafkarecovery</groupId>
   <artifactId>kafka-dist</artifactId>
-  <version>0.6.0</version>
+  <version>0.7.0</version>
   <packaging>pom</packaging>
   <name>A Kafka release, as jars</name>
 
