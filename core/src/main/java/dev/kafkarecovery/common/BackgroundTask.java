@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Work that another thread begins before its result is needed. */
@@ -15,10 +14,11 @@ public final class BackgroundTask<T> {
   }
 
   private final FutureTask<T> result;
+  private final Activity activity = new Activity();
 
   public BackgroundTask(String name, Task<T> task) {
     result = new FutureTask<>(task::run);
-    Thread thread = new Thread(result, name);
+    Thread thread = new Thread(() -> activity.run(result), name);
     thread.setDaemon(true);
     thread.start();
   }
@@ -28,10 +28,10 @@ public final class BackgroundTask<T> {
     return get(Duration.ofNanos(Long.MAX_VALUE)).orElseThrow();
   }
 
-  /** The same with a time limit, after which the work is interrupted. */
-  public Optional<T> get(Duration timeLimit) throws InterruptedException {
+  /** Waits for the result until the work has been silent for this long, and then interrupts it. */
+  public Optional<T> get(Duration silence) throws InterruptedException {
     try {
-      return Optional.of(result.get(timeLimit.toNanos(), TimeUnit.NANOSECONDS));
+      return Optional.of(activity.await(result, silence));
     } catch (TimeoutException e) {
       return Optional.empty();
     } catch (ExecutionException e) {

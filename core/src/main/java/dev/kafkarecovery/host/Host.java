@@ -1,5 +1,6 @@
 package dev.kafkarecovery.host;
 
+import dev.kafkarecovery.common.Activity;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -107,7 +108,8 @@ public interface Host {
    * repeated, so it must do no harm when it runs twice.
    */
   default <T> void batch(List<T> items, Consumer<T> work) {
-    items.parallelStream().forEach(work);
+    Activity activity = Activity.current();
+    items.parallelStream().forEach(item -> activity.run(() -> work.accept(item)));
   }
 
   /** Whether each read is a round trip. */

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.host;
 
+import dev.kafkarecovery.common.Activity;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.Reader;
@@ -30,6 +31,7 @@ final class LocalHost implements Host {
 
   @Override
   public Optional<Stat> stat(Path path) throws IOException {
+    Activity.current().alive();
     try {
       Map<String, Object> read =
           Files.readAttributes(path, "unix:mode,size,lastModifiedTime,uid,ino");
@@ -82,6 +84,7 @@ final class LocalHost implements Host {
       } catch (IOException e) {
         throw new IOException("%s: %s".formatted(file, e.getMessage()), e);
       }
+      Activity.current().received(bytes.position());
       return bytes.flip();
     }
 

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.host;
 
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
 import java.io.IOException;
@@ -185,6 +186,7 @@ final class Shell implements AutoCloseable {
           throw ended();
         }
         length += count;
+        Activity.current().received(count);
         patience = Deadline.after(SILENCE);
         if (!ready
             && new String(bytes, 0, length, StandardCharsets.ISO_8859_1).contains(mark + "\r")) {

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.host;
 
+import dev.kafkarecovery.common.Turns;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.ByteBuffer;
@@ -18,7 +19,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -47,7 +47,7 @@ public final class ShellHost implements Host, AutoCloseable {
   private final BooleanSupplier kafkaRuns;
   private final ShellPool shells;
   private final Tunnel tunnel;
-  private final Semaphore turns = new Semaphore(3, /* fair= */ true);
+  private final Turns turns = new Turns(3);
   private final AtomicLong roundTrips = new AtomicLong();
 
   /** Connects to nothing yet. */
@@ -88,7 +88,7 @@ public final class ShellHost implements Host, AutoCloseable {
   }
 
   Shell.Reply run(String script, int expected) {
-    turns.acquireUninterruptibly();
+    turns.take();
     try {
       Shell shell = shells.take();
       roundTrips.incrementAndGet();

@@ -6,6 +6,7 @@ import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.store.SnapshotFile;
+import dev.kafkarecovery.text.ActivityText;
 import dev.kafkarecovery.text.KafkaTools;
 import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.Sanitizer;
@@ -97,6 +98,7 @@ public final class ConsoleProgram {
               return thread;
             });
     app = new App(setup.clock(), setup.traits().ascii());
+    app.showProgress(ActivityText::lines);
     session =
         new Session(
             app,

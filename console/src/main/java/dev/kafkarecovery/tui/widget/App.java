@@ -52,6 +52,7 @@ public final class App {
   private boolean suspend;
   private volatile boolean continued;
   private String message = "";
+  private Supplier<List<String>> progress = List::of;
   private Optional<String> clipboard = Optional.empty();
 
   /**
@@ -70,6 +71,11 @@ public final class App {
 
   public void ownedBy(Owner program) {
     owner = program;
+  }
+
+  /** Shows these lines above the footer whenever there is no message. */
+  public void showProgress(Supplier<List<String>> lines) {
+    progress = lines;
   }
 
   public boolean readOnly() {
@@ -234,7 +240,10 @@ public final class App {
     Footer keys = new Footer(top().bindings(), canvas.width(), canvas.height());
     List<String> said =
         message.isEmpty()
-            ? List.of()
+            ? progress.get().stream()
+                .limit(MESSAGE_LINES)
+                .map(line -> Text.cut(line, canvas.width() - 2))
+                .toList()
             : Text.wrap(
                 Text.cutWords(message, (canvas.width() - 2) * MESSAGE_LINES * 4 / 5),
                 canvas.width() - 2);

@@ -4,7 +4,6 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.common.BackgroundTask;
-import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.Host;
 import dev.kafkarecovery.host.HostException;
@@ -34,7 +33,7 @@ import java.util.regex.Pattern;
 
 /** Finds and reads the configuration and the directories of every node that anything names. */
 final class NodeReader {
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Duration SILENCE = Duration.ofSeconds(60);
 
   private final BrokerDisks disks;
   private final PerBroker configs;
@@ -106,13 +105,13 @@ final class NodeReader {
           readings.put(node.id(), new BackgroundTask<>("read-node", () -> read(node, peers)));
         }
       }
-      Deadline end = Deadline.after(LIMIT);
+
       for (Map.Entry<Integer, BackgroundTask<Observed<NodeDisk>>> entry : readings.entrySet()) {
         Observed<NodeDisk> disk =
             entry
                 .getValue()
-                .get(end.remaining())
-                .orElse(Observed.unknown(Reason.NOT_RESPONDING, "it could not be read in time"));
+                .get(SILENCE)
+                .orElse(Observed.unknown(Reason.NOT_RESPONDING, "its disk is not responding"));
         read.put(entry.getKey(), disk);
         disk.asOptional().ifPresent(this::addNamedBy);
       }
