@@ -311,6 +311,9 @@ final class ConnectionOptions {
       if (namesCluster()) {
         disks.trustTopicIds(partitions -> topicIds(environment, partitions));
       }
+      disks.cacheIn(
+          Environment.folder(environment.variables(), "XDG_CACHE_HOME", ".cache")
+              .resolve("segments"));
       disks.knownPaths().expect(servers.ports());
       disks.knownPaths().resume(pathsFolder(environment).read());
       return disks;

@@ -114,6 +114,9 @@ final class RecoveryRun {
         mode.choosesLeaders()
             ? connection.disks(environment)
             : connection.disksIncludingRunning(environment);
+    if (config.typed("--recovery-duration-ms")) {
+      disks.limitWaits(timeLimit);
+    }
     CommandAdvice sources = sources(disks);
     if (connection.withoutCluster()) {
       withoutCluster(sources);

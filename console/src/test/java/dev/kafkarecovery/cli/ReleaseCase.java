@@ -20,6 +20,7 @@ import dev.kafkarecovery.host.Tunnel;
 import dev.kafkarecovery.journal.file.FileJournal;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.DiskWait;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.store.SnapshotFile;
@@ -179,7 +180,8 @@ record ReleaseCase(Path release, String line) {
   /** A real cluster does this when it is read. */
   private static void locate(BrokerDisks disks, FakeCluster fake) {
     List<Broker> brokers = fake.snapshot(Targets.ALL_OFFLINE, Duration.ZERO).brokers();
-    assertThatCode(() -> disks.locate(brokers, Duration.ofSeconds(30))).doesNotThrowAnyException();
+    assertThatCode(() -> disks.locate(brokers, DiskWait.of(Duration.ofSeconds(30))))
+        .doesNotThrowAnyException();
   }
 
   private Optional<String> variable(String name) {

@@ -47,7 +47,9 @@ import org.jspecify.annotations.Nullable;
  * slow source delays no other. The {@code read} methods and {@link #check} block.
  */
 public final class Collector {
-  /** For a snapshot, and for a node's first reading: a shell may take its time to fail. */
+  /**
+   * The silence that ends a snapshot or a node's first reading: a shell may take its time to fail.
+   */
   public static final Duration READ_LIMIT = Duration.ofSeconds(25);
 
   private static final Duration LOG_LIMIT = Duration.ofSeconds(10);

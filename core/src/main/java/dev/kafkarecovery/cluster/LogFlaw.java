@@ -16,12 +16,23 @@ public record LogFlaw(Kind kind, long from, long to, String description) {
     /** Kafka may truncate the log here. */
     DAMAGE,
     /** Kafka may load another folder in place of this one, or none. */
-    FOLDER
+    FOLDER,
+    /** Closed segments were not read, so a hole would not be seen. Nothing shows any damage. */
+    UNREAD
   }
 
   /** One after which no record is trusted. */
   public static LogFlaw onwards(long offset, Kind kind, String description) {
     return new LogFlaw(kind, offset, Long.MAX_VALUE, description);
+  }
+
+  public static LogFlaw unread(String description) {
+    return onwards(Long.MAX_VALUE, Kind.UNREAD, description);
+  }
+
+  /** Whether something was seen to be wrong with the log. */
+  public boolean seen() {
+    return kind != Kind.UNREAD;
   }
 
   /** Whether a start may remove records that can still be read from this log. */

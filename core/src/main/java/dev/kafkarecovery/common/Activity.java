@@ -139,8 +139,21 @@ public final class Activity implements AutoCloseable {
     alive();
   }
 
+  public Duration elapsed() {
+    return Ticker.SYSTEM.since(beganNanos);
+  }
+
   public boolean silentFor(Duration time) {
     return System.nanoTime() - heardNanos >= time.toNanos();
+  }
+
+  /** Waits for the result of this activity, also while it is silent. */
+  public <T> T await(Future<T> result) throws InterruptedException, ExecutionException {
+    try {
+      return await(result, Duration.ofNanos(Long.MAX_VALUE));
+    } catch (TimeoutException e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   /**
@@ -167,7 +180,7 @@ public final class Activity implements AutoCloseable {
   /** The work that has taken long so far. Of several with one title, the busiest stands for all. */
   public static List<Progress> shown() {
     Set<Activity> slow = new HashSet<>(SHOWN);
-    slow.removeIf(activity -> System.nanoTime() - activity.beganNanos < SHOWN_AFTER.toNanos());
+    slow.removeIf(activity -> activity.elapsed().compareTo(SHOWN_AFTER) < 0);
     for (Activity inner : List.copyOf(slow)) {
       slow.remove(inner.outer);
     }

@@ -79,6 +79,9 @@ public interface Host {
   /** The clock by which files are stamped. */
   Instant now() throws IOException;
 
+  /** Tells whether the host may have lost power since a file, which need not exist, was written. */
+  Boot boot(Path file);
+
   /** The start of a file. */
   default byte[] head(Path file, int most) throws IOException {
     try (Reader reader = open(file)) {

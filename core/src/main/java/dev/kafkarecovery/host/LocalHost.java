@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /** This machine. */
 final class LocalHost implements Host {
@@ -120,6 +121,32 @@ final class LocalHost implements Host {
   @Override
   public Instant now() {
     return Instant.now();
+  }
+
+  @Override
+  public Boot boot(Path file) {
+    String id = "";
+    try {
+      id = Files.readAllLines(Path.of(Boot.ID_FILE)).get(0);
+      String uptime = Files.readAllLines(Path.of(Boot.UPTIME_FILE)).get(0);
+      Path device = Path.of(Files.getFileStore(file).name());
+      if (device.startsWith("/dev")) {
+        return Boot.of(
+            id,
+            now().getEpochSecond(),
+            Long.parseLong(uptime.replaceFirst("\\D.*", "")),
+            seconds(device, "unix:ctime"),
+            seconds(file, "lastModifiedTime"),
+            seconds(file, "unix:ctime"));
+      }
+    } catch (IOException | NumberFormatException e) {
+      // Only Linux has these files, and a container has no device nodes.
+    }
+    return new Boot(id, /* wroteFile= */ false);
+  }
+
+  private static long seconds(Path file, String time) throws IOException {
+    return ((FileTime) Files.getAttribute(file, time)).to(TimeUnit.SECONDS);
   }
 
   @Override

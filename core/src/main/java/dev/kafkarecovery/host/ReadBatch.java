@@ -1,8 +1,10 @@
 package dev.kafkarecovery.host;
 
+import dev.kafkarecovery.common.Chunks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,33 +16,28 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Reads the starts and ends of many files in few round trips. Work that needs bytes which are not
- * here yet is abandoned; then all that was missed is fetched at once, and the work is repeated.
+ * Reads parts of many files in few round trips. Work that needs bytes which are not here yet is
+ * abandoned; then all that was missed is fetched at once, and the work is repeated.
  */
 final class ReadBatch {
-  /** Starts and ends are fetched in these sizes, so that one command serves many files. */
-  private static final int[] SIZES = {16 << 10, 128 << 10, 1 << 20, 4 << 20};
+  /** In bytes: what is held for unfinished work, and what one script prints. */
+  private static final int BUDGET = 16 << 20;
 
-  /** In bytes: what is held for unfinished work, and what one command prints. */
-  private static final int BUDGET = 32 << 20;
+  /** A shell is silent while it takes in a script, so a script has at most so many parts. */
+  private static final int JOBS_AT_ONCE = 1_000;
 
-  /** In characters. Linux allows 128 KiB of arguments at least. */
-  private static final int LONGEST_COMMAND = 100_000;
+  /** Work that reads more would be repeated too often, and runs by itself. */
+  private static final int MOST_BYTES_OF_JOB = 6 << 20;
 
-  /** The start or the end of a file. */
-  private record Part(Path file, long size, boolean tail, int most) {
-    int length() {
-      return (int) Math.min(size, most);
-    }
+  private static final int MOST_PARTS_OF_JOB = 64;
 
-    long start() {
-      return tail ? size - length() : 0;
-    }
-  }
+  /** One command's files. Their output is buffered, and a cold disk takes a seek for each. */
+  private static final int FILES_OF_COMMAND = 200;
 
   private static final class Missed extends RuntimeException {
     private static final long serialVersionUID = 1L;
@@ -53,15 +50,20 @@ final class ReadBatch {
   /** One item's work, with what was fetched for it. An empty value is a part that failed. */
   private static final class Job {
     private final Runnable work;
-    private final Map<Part, Optional<ByteBuffer>> parts = new HashMap<>();
-    private Optional<Part> missed = Optional.empty();
+    private final Map<FilePart, Optional<ByteBuffer>> parts = new HashMap<>();
+    private Optional<FilePart> missed = Optional.empty();
+    private long bytes;
 
     Job(Runnable work) {
       this.work = work;
     }
+
+    boolean large() {
+      return bytes > MOST_BYTES_OF_JOB || parts.size() > MOST_PARTS_OF_JOB;
+    }
   }
 
-  private record Wanted(Job job, Part part) {}
+  private record Wanted(Job job, FilePart part) {}
 
   private final ShellHost host;
   private final Path root;
@@ -74,27 +76,40 @@ final class ReadBatch {
   }
 
   <T> void run(List<T> items, Consumer<T> work) {
-    List<Job> jobs =
-        items.stream()
-            .map(item -> new Job(() -> work.accept(item)))
-            .filter(this::unfinished)
-            .collect(Collectors.toList());
+    for (List<T> some : Chunks.of(items, JOBS_AT_ONCE)) {
+      if (Thread.currentThread().isInterrupted()) {
+        throw new HostException("reading was interrupted");
+      }
+      host.batchTurns().take();
+      try {
+        run(
+            some.stream()
+                .map(item -> new Job(() -> work.accept(item)))
+                .filter(this::unfinished)
+                .toList());
+      } finally {
+        host.batchTurns().release();
+      }
+    }
+  }
+
+  private void run(List<Job> unfinished) {
+    List<Job> jobs = unfinished;
     while (!jobs.isEmpty()) {
       // The first jobs go on until they are done, so that what is held stays within the budget.
       List<Wanted> round = new ArrayList<>();
       long bytes = 0;
       for (int i = 0; i < jobs.size() && bytes < BUDGET; i++) {
         Job job = jobs.get(i);
-        Part part = job.missed.orElseThrow();
-        round.add(new Wanted(job, part));
-        bytes += part.length() + job.parts.keySet().stream().mapToLong(Part::length).sum();
+        round.add(new Wanted(job, job.missed.orElseThrow()));
+        bytes += job.bytes;
       }
       fetch(round);
       jobs =
           Stream.concat(
                   round.stream().map(Wanted::job).filter(this::unfinished),
                   jobs.stream().skip(round.size()))
-              .collect(Collectors.toList());
+              .toList();
     }
   }
 
@@ -112,39 +127,33 @@ final class ReadBatch {
   /** Empty if the bytes have to be read by themselves. Abandons the work if they can be batched. */
   Optional<ByteBuffer> read(Path file, long size, long position, int length) throws IOException {
     if (changed.contains(file)) {
-      throw new IOException(file + ": it changed while it was read");
+      throw new FileSystemException(file.toString(), null, "it changed while it was read");
     }
-    for (Map.Entry<Part, Optional<ByteBuffer>> held : running.parts.entrySet()) {
-      Part part = held.getKey();
-      if (part.file().equals(file)
-          && position >= part.start()
-          && position + length <= part.start() + part.length()) {
+    for (Map.Entry<FilePart, Optional<ByteBuffer>> held : running.parts.entrySet()) {
+      FilePart part = held.getKey();
+      if (part.contains(file, position, length)) {
         return held.getValue().map(bytes -> bytes.slice((int) (position - part.start()), length));
       }
     }
-    for (int most : SIZES) {
-      boolean head = position + length <= most;
-      if (head || size - position <= most) {
-        running.missed = Optional.of(new Part(file, size, !head, most));
-        throw new Missed();
-      }
+    running.bytes += length;
+    if (running.large()) {
+      return Optional.empty();
     }
-    return Optional.empty();
+    running.missed = Optional.of(FilePart.batched(file, size, position, length));
+    throw new Missed();
   }
 
   private void fetch(List<Wanted> round) {
-    round.sort(
-        Comparator.comparing((Wanted read) -> read.part().tail())
-            .thenComparing(read -> read.part().most()));
-    StringBuilder script = new StringBuilder("cd " + ShellHost.quote(root));
-    append(
-        script, round, part -> "%s -q -c %d".formatted(part.tail() ? "tail" : "head", part.most()));
+    round.sort(Comparator.comparing((Wanted read) -> read.part().utility()));
+    // A part that fails is read again by itself, for its error.
+    StringBuilder script = new StringBuilder("exec 2>/dev/null; cd " + ShellHost.quote(root));
+    append(script, round, FilePart::utility, FilePart::sharesCommand);
     // The end of a file that has grown has the expected length, and other bytes.
-    append(script, round, part -> "stat -L -c %s");
+    append(script, round, part -> "stat -L -c %s", part -> true);
     String sizes =
         round.stream().map(read -> read.part().size() + "\n").collect(Collectors.joining());
     int expected = round.stream().mapToInt(read -> read.part().length()).sum();
-    Shell.Reply reply = host.run(script.toString(), expected + sizes.length());
+    Shell.Reply reply = host.run(script.append(" || exit 1").toString(), expected + sizes.length());
     ByteBuffer output = reply.output();
     if (reply.status() == 0
         && output.remaining() == expected + sizes.length()
@@ -166,18 +175,26 @@ final class ReadBatch {
     }
   }
 
-  /** Runs a utility on all files, with as few commands as their length allows. */
-  private void append(StringBuilder script, List<Wanted> round, Function<Part, String> utility) {
+  /** Runs a utility on all files, with few commands where it takes several files. */
+  private void append(
+      StringBuilder script,
+      List<Wanted> round,
+      Function<FilePart, String> utility,
+      Predicate<FilePart> takesSeveral) {
     String current = "";
-    int begun = 0;
+    int files = 0;
     for (Wanted read : round) {
       String next = utility.apply(read.part());
-      if (!next.equals(current) || script.length() - begun > LONGEST_COMMAND) {
+      boolean several = takesSeveral.test(read.part());
+      if (!several || !next.equals(current) || files == FILES_OF_COMMAND) {
         current = next;
-        begun = script.length();
-        script.append(" && ").append(next);
+        files = 0;
+        script.append(" || exit 1\n").append(next);
       }
-      script.append(' ').append(ShellHost.quote(root.relativize(read.part().file())));
+      files++;
+      script
+          .append(several ? " " : " if=")
+          .append(ShellHost.quote(root.relativize(read.part().file())));
     }
   }
 }

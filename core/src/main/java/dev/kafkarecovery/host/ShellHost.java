@@ -8,37 +8,25 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.LocalDateTime;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A machine behind a shell with GNU or BusyBox utilities. Nothing is written there. */
 public final class ShellHost implements Host, AutoCloseable {
-  /** No path contains the two slashes that end a record. */
-  private static final String STAT = "stat -L -c '%f %s %u %i %y %n//'";
 
-  private static final Pattern RECORD =
-      Pattern.compile(
-          "(\\p{XDigit}+) (\\d+) (\\d+) (\\d+) (\\S+) (\\S+) (?:[+-]\\d{4} )?(.*)", Pattern.DOTALL);
   private static final Pattern LOCK = Pattern.compile(" (\\p{XDigit}+):(\\p{XDigit}+):(\\d+) ");
-
-  /** Reads begin at multiples of this. */
-  static final int BLOCK = 256 * 1024;
 
   /** One for all hosts, since a command does not show which bastion it passes. */
   private static final Logins LOGINS = new Logins();
@@ -49,6 +37,14 @@ public final class ShellHost implements Host, AutoCloseable {
   private final Tunnel tunnel;
   private final Turns turns = new Turns(3);
   private final AtomicLong roundTrips = new AtomicLong();
+
+  /**
+   * Two readers of a disk take turns, so that one finds in its cache what the other has fetched.
+   */
+  private final Turns batchTurns = new Turns(1);
+
+  /** The latest listing of each directory, with which the next shares its unchanged folders. */
+  private final Map<Path, Map<Path, Map<String, Stat>>> listings = new ConcurrentHashMap<>();
 
   /** Connects to nothing yet. */
   public ShellHost(ShellCommand command) {
@@ -129,7 +125,10 @@ public final class ShellHost implements Host, AutoCloseable {
   @Override
   public Optional<Stat> stat(Path path) throws IOException {
     try {
-      return records(succeed(path, STAT + " " + quote(path), 0)).values().stream().findFirst();
+      return FileListing.byName(succeed(path, FileListing.STAT + " " + quote(path), 0))
+          .values()
+          .stream()
+          .findFirst();
     } catch (NoSuchFileException e) {
       return Optional.empty();
     }
@@ -141,7 +140,7 @@ public final class ShellHost implements Host, AutoCloseable {
         patterns.stream()
             .map(pattern -> quote(Path.of(pattern)).replace("*", "'*'"))
             .collect(Collectors.joining(" "));
-    return records(run(STAT + " " + words, 0)).keySet().stream()
+    return FileListing.byName(run(FileListing.STAT + " " + words, 0)).keySet().stream()
         .map(name -> Path.of(name).normalize())
         .distinct()
         .toList();
@@ -182,36 +181,9 @@ public final class ShellHost implements Host, AutoCloseable {
   Shell.Reply find(Path directory, int depth) {
     // The error of cd names no cause in every shell.
     return run(
-        "ls -d %s/. >/dev/null && cd %s && find -L . -mindepth 1 -maxdepth %d -exec %s {} +"
-            .formatted(quote(directory), quote(directory), depth, STAT),
+        "ls -d %s/. >/dev/null && cd %s && %s"
+            .formatted(quote(directory), quote(directory), FileListing.find(depth)),
         0);
-  }
-
-  static Map<String, Stat> records(Shell.Reply reply) throws IOException {
-    Map<String, Stat> found = new LinkedHashMap<>();
-    String text = reply.text();
-    for (int at = 0, end = text.indexOf("//\n");
-        at < text.length();
-        at = end + 3, end = text.indexOf("//\n", at)) {
-      Matcher parts = RECORD.matcher(text).region(at, Math.max(at, end));
-      if (!parts.matches()) {
-        throw new IOException("the host's stat is not that of GNU or BusyBox");
-      }
-      try {
-        found.put(
-            parts.group(7),
-            new Stat(
-                Integer.parseInt(parts.group(1), 16),
-                Long.parseLong(parts.group(2)),
-                LocalDateTime.parse(parts.group(5) + "T" + parts.group(6))
-                    .toInstant(ZoneOffset.UTC),
-                Long.parseLong(parts.group(3)),
-                Long.parseUnsignedLong(parts.group(4))));
-      } catch (DateTimeParseException | NumberFormatException e) {
-        throw new IOException("the host's stat is not that of GNU or BusyBox", e);
-      }
-    }
-    return found;
   }
 
   @Override
@@ -221,7 +193,7 @@ public final class ShellHost implements Host, AutoCloseable {
       throw failure(directory, reply.errors());
     }
     Map<String, Stat> entries = new TreeMap<>();
-    records(reply).forEach((name, stat) -> entries.put(name.substring(2), stat));
+    FileListing.byName(reply).forEach((name, stat) -> entries.put(name.substring(2), stat));
     return entries;
   }
 
@@ -236,17 +208,19 @@ public final class ShellHost implements Host, AutoCloseable {
         file, stat(file), (size, position, length) -> read(file, size, position, length));
   }
 
+  @Override
+  public byte[] head(Path file, int most) throws IOException {
+    ByteBuffer output = succeed(file, "head -c %d %s".formatted(most, quote(file)), 0).output();
+    byte[] bytes = new byte[output.remaining()];
+    output.get(bytes);
+    return bytes;
+  }
+
   /** Exactly these bytes of a file that has at least this size. */
   ByteBuffer read(Path file, long size, long position, int length) throws IOException {
-    long first = position / BLOCK;
-    long blocks = (position + length + BLOCK - 1) / BLOCK - first;
-    ByteBuffer bytes =
-        succeed(
-                file,
-                "dd if=%s bs=%d skip=%d count=%d".formatted(quote(file), BLOCK, first, blocks),
-                (int) Math.min(blocks * BLOCK, size - first * BLOCK))
-            .output();
-    int from = (int) (position - first * BLOCK);
+    FilePart part = FilePart.within(file, size, position, length);
+    ByteBuffer bytes = succeed(file, part.utility() + " if=" + quote(file), part.length()).output();
+    int from = (int) (position - part.start());
     if (bytes.limit() < from + length) {
       throw new IOException(file + ": it became shorter while it was read");
     }
@@ -320,13 +294,37 @@ public final class ShellHost implements Host, AutoCloseable {
   }
 
   @Override
+  public Boot boot(Path file) {
+    String script =
+        """
+      f=%s; cat %s && date +%%s && read -r up rest <%s && echo "${up%%.*}" &&
+      set -- $(df -P "$f" | tail -n 1) && [ -b "$1" ] &&
+      stat -L -c %%Z "$1" && stat -L -c '%%Y %%Z' "$f" || :"""
+            .formatted(quote(file), Boot.ID_FILE, Boot.UPTIME_FILE);
+    String[] idAndTimes = run(script, 0).text().split("\n", 2);
+    try {
+      long[] times = numbers(idAndTimes[idAndTimes.length - 1].replace('\n', ' '), 5);
+      return Boot.of(idAndTimes[0], times[0], times[1], times[2], times[3], times[4]);
+    } catch (IOException e) {
+      // A container has no device nodes, and a network file system no device.
+      return new Boot(idAndTimes[0], /* wroteFile= */ false);
+    }
+  }
+
+  @Override
   public Instant now() throws IOException {
     return Instant.ofEpochSecond(numbers(run("date +%s", 0).text(), 1)[0]);
   }
 
   @Override
   public Host tree(Path directory) throws IOException {
-    return new ShellTree(this, directory);
+    ShellTree tree = new ShellTree(this, directory, listings.getOrDefault(directory, Map.of()));
+    listings.put(directory, tree.folders());
+    return tree;
+  }
+
+  Turns batchTurns() {
+    return batchTurns;
   }
 
   @Override

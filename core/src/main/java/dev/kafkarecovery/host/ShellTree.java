@@ -1,5 +1,6 @@
 package dev.kafkarecovery.host;
 
+import dev.kafkarecovery.common.Activity;
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.ByteBuffer;
@@ -8,7 +9,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,9 +24,6 @@ import org.jspecify.annotations.Nullable;
 /** A directory behind a shell, listed in one round trip with all its folders. */
 final class ShellTree implements Host {
   private static final Pattern NAME_IN_ERROR = Pattern.compile("\\./([^/':]+)");
-  private static final int BLOCKS_KEPT = 32;
-
-  private record Block(Path file, long number) {}
 
   private final ShellHost host;
   private final Path root;
@@ -37,31 +34,35 @@ final class ShellTree implements Host {
   /** Entries of the root that lead nowhere, or to a closed place. */
   private final Set<Path> brokenLinks = new TreeSet<>();
 
-  private final Map<Block, ByteBuffer> blocks =
-      new LinkedHashMap<>(BLOCKS_KEPT, 0.75f, /* accessOrder= */ true);
   private final Map<Thread, ReadBatch> batches = new ConcurrentHashMap<>();
 
-  ShellTree(ShellHost host, Path root) throws IOException {
+  /**
+   * @param earlier the {@link #folders} of an earlier listing, whose memory this one shares
+   */
+  ShellTree(ShellHost host, Path root, Map<Path, Map<String, Stat>> earlier) throws IOException {
     this.host = host;
     this.root = root;
     Shell.Reply reply = host.find(root, 2);
     Map<String, Map<String, Stat>> byName = new HashMap<>();
     Map<String, Stat> top = new TreeMap<>();
-    ShellHost.records(reply)
-        .forEach(
-            (name, stat) -> {
-              int slash = name.indexOf('/', 2);
-              if (slash >= 0) {
-                byName
-                    .computeIfAbsent(name.substring(2, slash), any -> new TreeMap<>())
-                    .put(name.substring(slash + 1), stat);
-              } else {
-                top.put(name.substring(2), stat);
-                if (stat.directory()) {
-                  byName.putIfAbsent(name.substring(2), new TreeMap<>());
-                }
-              }
-            });
+    Map<String, Map<String, Stat>> known = new HashMap<>();
+    earlier.forEach((folder, entries) -> known.put(String.valueOf(folder.getFileName()), entries));
+    FileListing.forEach(
+        reply,
+        (name, stat) -> {
+          int slash = name.indexOf('/', 2);
+          if (slash >= 0) {
+            String folder = name.substring(2, slash);
+            byName.put(
+                folder,
+                withEntry(byName.get(folder), name.substring(slash + 1), stat, known.get(folder)));
+          } else {
+            top.put(name.substring(2), stat);
+            if (stat.directory()) {
+              byName.putIfAbsent(name.substring(2), new TreeMap<>());
+            }
+          }
+        });
     for (String error : reply.failed() ? reply.errors().split("\n", -1) : new String[0]) {
       Matcher name = NAME_IN_ERROR.matcher(error);
       if (!name.find()) {
@@ -78,8 +79,30 @@ final class ShellTree implements Host {
     folders.put(root, top);
   }
 
+  /**
+   * Adds an entry to a folder's listing. The earlier listing takes its place once they are equal.
+   */
+  @SuppressWarnings("ReferenceEquality") // The earlier listing is shared, so it must not change.
+  private static Map<String, Stat> withEntry(
+      @Nullable Map<String, Stat> entries,
+      String name,
+      Stat stat,
+      @Nullable Map<String, Stat> earlier) {
+    Map<String, Stat> own = entries == null ? new TreeMap<>() : entries;
+    if (own == earlier) {
+      own = new TreeMap<>(own);
+    }
+    own.put(name, stat);
+    return earlier != null && own.equals(earlier) ? earlier : own;
+  }
+
+  Map<Path, Map<String, Stat>> folders() {
+    return folders;
+  }
+
   @Override
   public Optional<Stat> stat(Path path) throws IOException {
+    Activity.current().alive();
     Map<String, Stat> siblings = folders.get(path.getParent());
     return siblings == null || brokenLinks.contains(path)
         ? host.stat(path)
@@ -88,6 +111,7 @@ final class ShellTree implements Host {
 
   @Override
   public Map<String, Stat> list(Path directory) throws IOException {
+    Activity.current().alive();
     Map<String, Stat> entries = folders.get(directory);
     return entries == null ? host.list(directory) : Collections.unmodifiableMap(entries);
   }
@@ -112,41 +136,8 @@ final class ShellTree implements Host {
               current == null || !file.startsWith(root)
                   ? Optional.empty()
                   : current.read(file, size, position, length);
-          return fetched.isPresent() ? fetched.get() : read(file, size, position, length);
+          return fetched.isPresent() ? fetched.get() : host.read(file, size, position, length);
         });
-  }
-
-  /** Fetches whole blocks, and keeps the last: the next read tends to begin in it. */
-  private ByteBuffer read(Path file, long size, long position, int length) throws IOException {
-    long first = position / ShellHost.BLOCK;
-    long last = (position + length - 1) / ShellHost.BLOCK;
-    long start = first * ShellHost.BLOCK;
-    ByteBuffer bytes = first == last ? kept(new Block(file, first)) : null;
-    if (bytes == null) {
-      bytes =
-          host.read(
-              file, size, start, (int) (Math.min(size, (last + 1) * ShellHost.BLOCK) - start));
-      int from = (int) (last - first) * ShellHost.BLOCK;
-      keep(
-          new Block(file, last),
-          first == last
-              ? bytes
-              : ByteBuffer.allocate(bytes.limit() - from)
-                  .put(bytes.slice(from, bytes.limit() - from))
-                  .flip());
-    }
-    return bytes.slice((int) (position - start), length);
-  }
-
-  private synchronized @Nullable ByteBuffer kept(Block block) {
-    return blocks.get(block);
-  }
-
-  private synchronized void keep(Block block, ByteBuffer bytes) {
-    blocks.put(block, bytes);
-    if (blocks.size() > BLOCKS_KEPT) {
-      blocks.remove(blocks.keySet().iterator().next());
-    }
   }
 
   @Override
@@ -183,6 +174,11 @@ final class ShellTree implements Host {
   @Override
   public String owner(Path file) throws IOException {
     return host.owner(file);
+  }
+
+  @Override
+  public Boot boot(Path file) {
+    return host.boot(file);
   }
 
   @Override

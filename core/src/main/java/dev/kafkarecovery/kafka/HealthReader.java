@@ -38,7 +38,8 @@ record HealthReader(
   /** Empty for all topics. */
   ClusterHealth assignments(Optional<Set<String>> topics) throws InterruptedException {
     // Also finds a broker whose metadata is current.
-    ClusterSnapshot seen = cluster.snapshot(Targets.of(Set.of()), timeLimit);
+    ClusterSnapshot seen =
+        cluster.snapshot(Targets.of(Set.of()).with(Targets.Disks.IN_BACKGROUND), timeLimit);
     Deadline deadline = Deadline.after(timeLimit);
     MetadataResponseData metadata =
         brokers.askAny(

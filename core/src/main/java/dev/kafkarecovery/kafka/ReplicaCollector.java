@@ -13,6 +13,7 @@ import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.kafka.EpochSearch.Lookup;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.DiskHints;
+import dev.kafkarecovery.node.disk.DiskWait;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,7 +48,8 @@ final class ReplicaCollector {
   }
 
   /** The partitions with their logs. */
-  List<PartitionState> collect(List<PartitionState> partitions, Map<String, Boolean> tiered)
+  List<PartitionState> collect(
+      List<PartitionState> partitions, Map<String, Boolean> tiered, DiskWait diskWait)
       throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
     Map<Integer, List<PartitionState>> byBroker = new TreeMap<>();
@@ -96,7 +98,7 @@ final class ReplicaCollector {
             live.keySet(),
             new DiskHints(tiered, logDirs),
             gaps,
-            timeLimit));
+            diskWait));
   }
 
   /** A step of its own, so that a hung volume cannot hide the logs that were just read. */

@@ -16,6 +16,7 @@ import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.kafka.ControllerClient.Reassignments;
 import dev.kafkarecovery.kafka.MetadataReader.ClusterMetadata;
 import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.DiskWait;
 import dev.kafkarecovery.plan.AutomaticElections;
 import dev.kafkarecovery.plan.KeepDown;
 import java.time.Clock;
@@ -95,9 +96,12 @@ final class SnapshotReader implements AutoCloseable {
   }
 
   ClusterSnapshot read(Targets targets, Duration timeLimit) throws InterruptedException {
+    int longWaits = disks.longWaits();
     Attempt first = attempt(targets, timeLimit);
     // A broker that lost the controller goes on serving its last metadata.
     boolean current = first.way().map(brokers::prefer).orElse(true);
+    // The cluster may have changed while a large disk was read, which a second attempt need not do.
+    current &= targets.disks() == Targets.Disks.IN_BACKGROUND || disks.longWaits() == longWaits;
     return current ? first.seen() : attempt(targets, timeLimit).seen();
   }
 
@@ -269,7 +273,8 @@ final class SnapshotReader implements AutoCloseable {
   private Logs logs(
       Targets targets, ClusterMetadata metadata, List<MissingEvidence> gaps, Duration timeLimit)
       throws InterruptedException {
-    locateDisks(metadata, timeLimit);
+    DiskWait diskWait = DiskWait.of(timeLimit, targets.disks(), metadata.partitions());
+    locateDisks(metadata, diskWait);
     ReplicaCollector collector =
         new ReplicaCollector(brokers, metadata.liveNodes(), disks, timeLimit);
     UnlistedPartitions.Found others =
@@ -277,7 +282,7 @@ final class SnapshotReader implements AutoCloseable {
     List<PartitionState> wanted = new ArrayList<>(metadata.partitions());
     int listed = wanted.size();
     wanted.addAll(others.partitions());
-    List<PartitionState> collected = collector.collect(wanted, topics.tiered(wanted));
+    List<PartitionState> collected = collector.collect(wanted, topics.tiered(wanted), diskWait);
     if (collector.gaps().isEmpty()) {
       others.remember().accept(collected);
     }
@@ -335,10 +340,9 @@ final class SnapshotReader implements AutoCloseable {
   }
 
   /** Looks for the disks of stopped brokers where the live ones have theirs. */
-  private void locateDisks(ClusterMetadata metadata, Duration timeLimit)
-      throws InterruptedException {
+  private void locateDisks(ClusterMetadata metadata, DiskWait wait) throws InterruptedException {
     if (disks.wantsHint(metadata.brokers().values())) {
-      Deadline deadline = Deadline.after(timeLimit).atMost(RULES_LIMIT);
+      Deadline deadline = Deadline.after(wait.limit()).atMost(RULES_LIMIT);
       Map<Integer, List<String>> directories = new TreeMap<>();
       var answers =
           brokers.askAll(
@@ -355,6 +359,6 @@ final class SnapshotReader implements AutoCloseable {
     }
     Map<Integer, Broker> nodes = new TreeMap<>(metadata.brokers());
     disks.nodes().forEach(node -> nodes.putIfAbsent(node, Broker.unknown(node)));
-    disks.locate(nodes.values(), timeLimit);
+    disks.locate(nodes.values(), wait);
   }
 }

@@ -8,6 +8,8 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.common.Activity;
+import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.common.Ticker;
 import dev.kafkarecovery.host.HostException;
@@ -48,12 +50,19 @@ final class BrokerInspection implements AutoCloseable {
   /** How long the disk waits for the log, which may name its directories and its fault. */
   private static final Duration LOG_WAIT = Duration.ofSeconds(10);
 
+  /** A verdict may rest on a listing of this age. */
+  private static final Duration LISTING_HOLDS = Duration.ofSeconds(30);
+
   private final Broker broker;
   private final ServerLogSources logs;
   private final BrokerDisks disks;
   private final DiskInspection inspection;
+  private final Activity logWork = new Activity();
+  private final Activity diskWork = new Activity();
   private final List<Thread> threads =
-      List.of(new Thread(this::followLog, "broker-log"), new Thread(this::checkDisk, "disk-check"));
+      List.of(
+          new Thread(() -> logWork.run(this::followLog), "broker-log"),
+          new Thread(() -> diskWork.run(this::checkDisk), "disk-check"));
   private final CrashLoop crashLoop = new CrashLoop(System::nanoTime);
   private final CountDownLatch logRead = new CountDownLatch(1);
 
@@ -95,9 +104,19 @@ final class BrokerInspection implements AutoCloseable {
     return latest;
   }
 
+  /** Whether a verdict is yet to come from work that has not been silent for this long. */
+  boolean reading(Duration silence) {
+    return (latest.isEmpty() && !logWork.silentFor(silence))
+        || (!diagnosed() && !diskWork.silentFor(silence));
+  }
+
+  private boolean diagnosed() {
+    return diagnosis.filter(known -> known.logged().equals(fromLog.faults())).isPresent();
+  }
+
   private BrokerSite site() throws InterruptedException {
     try {
-      return disks.site(broker).get();
+      return disks.awaitSite(broker);
     } catch (ExecutionException e) {
       DebugLog.failure("finding a broker's files", e);
       throw new HostException(
@@ -111,7 +130,7 @@ final class BrokerInspection implements AutoCloseable {
       while (true) {
         long began = System.nanoTime();
         logChanged.drainPermits();
-        diagnosis = Optional.of(diagnose(fromLog));
+        diagnosis = Optional.of(diagnosed() ? diagnose(fromLog) : diagnoseWithProgress());
         diskChanged.release();
         long pause =
             Math.max(
@@ -124,19 +143,22 @@ final class BrokerInspection implements AutoCloseable {
     }
   }
 
+  @SuppressWarnings("try") // The activity shows the progress of what runs within it.
+  private Diagnosis diagnoseWithProgress() throws InterruptedException {
+    try (Activity shown = BrokerDisks.showReading(broker.id())) {
+      return diagnose(fromLog);
+    }
+  }
+
   private Diagnosis diagnose(FromLog log) throws InterruptedException {
     String problem;
     try {
       BrokerSite site = site();
       if (!site.directories().isEmpty()) {
-        NodeDisk read = inspection.read(site, log);
-        disk = Optional.of(read.check());
-        // Its lock may be invisible from here.
-        boolean runs = starting || read.running();
-
-        return runs
-            ? inspection.diagnoseRunning(read, log, beforeLoading)
-            : inspection.diagnose(read, log);
+        Deadline current = Deadline.after(LISTING_HOLDS);
+        Diagnosis found = diagnose(site, log);
+        // The broker may have started meanwhile. A second pass reads only what has changed.
+        return current.passed() ? diagnose(site, log) : found;
       }
       boolean searchedClaims =
           disks
@@ -156,6 +178,17 @@ final class BrokerInspection implements AutoCloseable {
     return inspection.diagnoseUnread(
         log,
         problem.isEmpty() ? List.of() : List.of("Its disk was not read: %s.".formatted(problem)));
+  }
+
+  private Diagnosis diagnose(BrokerSite site, FromLog log)
+      throws IOException, InterruptedException {
+    NodeDisk read = inspection.read(site, log);
+    disk = Optional.of(read.check());
+    // Its lock may be invisible from here.
+    boolean runs = starting || read.running();
+    return runs
+        ? inspection.diagnoseRunning(read, log, beforeLoading)
+        : inspection.diagnose(read, log);
   }
 
   private void followLog() {

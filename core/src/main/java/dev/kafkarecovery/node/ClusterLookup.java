@@ -14,6 +14,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.node.causes.ClusterView;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import dev.kafkarecovery.node.disk.StorageDirectory;
+import dev.kafkarecovery.plan.KeepDown;
 import dev.kafkarecovery.plan.Truncation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -58,7 +59,13 @@ public final class ClusterLookup {
       wanted.addAll(inUnexpectedFolders(disk));
       wanted.addAll(cluster.assignedTo(disk.node(), LIMIT));
     }
-    ClusterSnapshot snapshot = cluster.snapshot(Targets.of(wanted), LIMIT);
+    ClusterSnapshot snapshot =
+        cluster.snapshot(Targets.of(wanted).with(Targets.Disks.VERIFIED), LIMIT);
+    // A broker that is awaited may itself wait, because of partitions that these disks do not have.
+    if (KeepDown.anyAwaitsDisk(snapshot.partitions())
+        && wanted.addAll(cluster.offline(LIMIT).keySet())) {
+      snapshot = cluster.snapshot(Targets.of(wanted).with(Targets.Disks.VERIFIED), LIMIT);
+    }
     Map<Integer, ClusterView> views = new HashMap<>();
     for (NodeDisk disk : disks) {
       views.put(

@@ -158,7 +158,7 @@ final class DiskInspection {
 
   /** Compares the disk with the cluster, and rehearses the remedies. */
   Diagnosis diagnose(NodeDisk disk, FromLog log) throws IOException, InterruptedException {
-    Optional<Cluster> cluster = open(() -> disks.with(disk));
+    Optional<Cluster> cluster = open(() -> disks.with(List.of(disk)));
     try {
       Optional<ClusterView> view =
           cluster.isPresent() ? ClusterLookup.of(cluster.get(), disk) : Optional.empty();

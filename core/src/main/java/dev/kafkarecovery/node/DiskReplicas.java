@@ -5,9 +5,11 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.DiskHints;
+import dev.kafkarecovery.node.disk.DiskWait;
 import dev.kafkarecovery.node.disk.MetadataFolder;
 import dev.kafkarecovery.node.disk.MetadataRecords;
 import dev.kafkarecovery.node.disk.NodeDisk;
@@ -65,7 +67,12 @@ public final class DiskReplicas {
       held.forEach(partition -> tiered.put(partition.id().topic(), false));
     }
     for (PartitionState read :
-        disks.addLogs(held, Set.of(), new DiskHints(tiered, 0), new ArrayList<>(), timeLimit)) {
+        disks.addLogs(
+            held,
+            Set.of(),
+            new DiskHints(tiered, 0),
+            new ArrayList<>(),
+            DiskWait.of(timeLimit, Targets.Disks.VERIFIED, held))) {
       List<Replica> replicas = new ArrayList<>(read.replicas());
       replicas.addAll(
           withoutLogs(newcomers.getOrDefault(read.id(), List.of()), Observed.Reason.NO_REPLICA));
@@ -183,7 +190,8 @@ public final class DiskReplicas {
   }
 
   /**
-   * For each broker whose logs were all read, in how many partitions another disk has a newer log.
+   * For each broker whose logs were all read, in how many partitions another disk has a newer log,
+   * or its start would truncate its own.
    */
   Map<Integer, Integer> behind() {
     Map<Integer, Integer> behind = new TreeMap<>();
@@ -194,6 +202,8 @@ public final class DiskReplicas {
         if (own.isEmpty() && !replica.log().isUnknown(Observed.Reason.NO_REPLICA)) {
           behind.remove(replica.broker());
         } else if (own.isEmpty()
+            || replica.flaws().stream()
+                .anyMatch(flaw -> flaw.overlaps(own.get()) && flaw.endangersOwnRecords())
             || partition.replicas().stream()
                 .flatMap(other -> other.log().asOptional().stream())
                 .anyMatch(other -> own.get().endsBefore(other.lastEpoch(), other.endOffset()))) {

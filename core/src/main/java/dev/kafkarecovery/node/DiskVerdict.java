@@ -291,9 +291,9 @@ final class DiskVerdict {
   }
 
   private Map<TopicPartition, Long> damage(List<TopicPartition> partitions) {
-    RecoveryDamage damage = RecoveryDamage.of(disk, partitions);
+    RecoveryDamage damage = disk.recoveryDamage(partitions);
     add(Kind.NOT_COMPARED, damage.unreadable());
-    if (damage.skippedBytes() > 0) {
+    if (damage.unverifiedBytes() > 0) {
       add(Kind.SEGMENTS_NOT_VERIFIED, "");
     }
     return damage.offsets();

@@ -11,6 +11,7 @@ import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.log.ServerLogSources;
 import dev.kafkarecovery.node.progress.BrokerDetailsSource;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +94,12 @@ public final class StartInspector implements BrokerDetailsSource {
                     : Optional.of(StartVerdict.of(StartRisk.Kind.RUNNING, "")),
                 Optional.empty(),
                 Optional.empty()));
+  }
+
+  @Override
+  public synchronized boolean reading(int broker, Duration silence) {
+    BrokerInspection inspection = inspections.get(broker);
+    return inspection != null && disks.waitLimit().isEmpty() && inspection.reading(silence);
   }
 
   @Override

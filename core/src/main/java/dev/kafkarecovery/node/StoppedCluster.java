@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.DiskWait;
 import dev.kafkarecovery.node.log.ServerLogSources;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,7 +85,7 @@ public record StoppedCluster(
         hosts.entrySet().stream()
             .map(entry -> new Broker(entry.getKey(), entry.getValue(), 0, "", Broker.State.FENCED))
             .toList();
-    disks.locate(brokers, end.remaining());
+    disks.locate(brokers, DiskWait.of(timeLimit));
     DiskReplicas replicas = DiskReplicas.of(disks, timeLimit);
     return new StoppedCluster(
         brokers,

@@ -179,7 +179,11 @@ public record UnsavedCheck(
       if (led.isEmpty()) {
         return kept;
       }
-      for (PartitionState partition : cluster.get().snapshot(Targets.of(led), LIMIT).partitions()) {
+      for (PartitionState partition :
+          cluster
+              .get()
+              .snapshot(Targets.of(led).with(Targets.Disks.IN_BACKGROUND), LIMIT)
+              .partitions()) {
         undecided.getOrDefault(partition.id(), List.of()).stream()
             .filter(tail -> tail.keptByLeaderOf(partition))
             .forEach(kept::add);

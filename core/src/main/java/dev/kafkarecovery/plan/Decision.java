@@ -1,5 +1,6 @@
 package dev.kafkarecovery.plan;
 
+import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -140,7 +141,8 @@ public record Decision(
   public List<Integer> damaged() {
     return partition.brokers(
         replica ->
-            (replica.state() == Replica.State.ON_DISK_DAMAGED || !replica.flaws().isEmpty())
+            (replica.state() == Replica.State.ON_DISK_DAMAGED
+                    || replica.flaws().stream().anyMatch(LogFlaw::seen))
                 && brokers.contains(replica.broker()));
   }
 

@@ -68,6 +68,20 @@ public final class KeepDown {
     return better;
   }
 
+  /** Whether a stopped replica should wait for a better one on another stopped broker's disk. */
+  static boolean awaitsDisk(PartitionState partition, Replica replica) {
+    return partition.offline()
+        && !replica.online()
+        && betterReplicas(partition, replica).stream().anyMatch(Replica::onDisk);
+  }
+
+  public static boolean anyAwaitsDisk(Collection<PartitionState> partitions) {
+    return partitions.stream()
+        .anyMatch(
+            partition ->
+                partition.replicas().stream().anyMatch(replica -> awaitsDisk(partition, replica)));
+  }
+
   private static boolean isBetter(PartitionState partition, Replica other, Replica stopped) {
     Optional<ReplicaLog> theirs = other.latestLog().filter(log -> !log.empty());
     if (!partition.wasInSync(stopped.broker())) {

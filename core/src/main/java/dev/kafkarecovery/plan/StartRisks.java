@@ -253,10 +253,7 @@ public final class StartRisks {
         unused -> {
           for (PartitionState partition : snapshot.partitions()) {
             Optional<Replica> replica = partition.replica(broker);
-            if (partition.offline()
-                && replica.isPresent()
-                && KeepDown.betterReplicas(partition, replica.get()).stream()
-                    .anyMatch(Replica::onDisk)) {
+            if (replica.isPresent() && KeepDown.awaitsDisk(partition, replica.get())) {
               return true;
             }
           }

@@ -93,7 +93,10 @@ public final class ResumePresenter {
       Cluster cluster, Set<TopicPartition> ids, Duration timeLimit) throws InterruptedException {
     return ids.isEmpty()
         ? Map.of()
-        : cluster.snapshot(Targets.of(ids), timeLimit).partitions().stream()
+        : cluster
+            .snapshot(Targets.of(ids).with(Targets.Disks.IN_BACKGROUND), timeLimit)
+            .partitions()
+            .stream()
             .filter(partition -> !partition.offline())
             .collect(Collectors.toMap(PartitionState::id, partition -> partition));
   }

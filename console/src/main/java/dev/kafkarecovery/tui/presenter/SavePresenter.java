@@ -61,7 +61,7 @@ public final class SavePresenter {
   private final BrokerDisks disks;
   private final SegmentPresenter segments;
   private boolean comparing;
-  private Optional<DiskComparison> lastComparison = Optional.empty();
+
   private Optional<Basis> basis = Optional.empty();
   private Instant due = Instant.MIN;
   private Optional<Compared> compared = Optional.empty();
@@ -119,11 +119,7 @@ public final class SavePresenter {
     comparing = true;
     due = console.app().clock().instant().plus(REFRESH);
     Basis wanted = basis.get();
-    DiskComparison comparison =
-        lastComparison
-            .filter(last -> last.context().equals(console.context()))
-            .orElseGet(() -> new DiskComparison(console.context()));
-    lastComparison = Optional.of(comparison);
+    DiskComparison comparison = new DiskComparison(console.context());
     console
         .jobs()
         .start(

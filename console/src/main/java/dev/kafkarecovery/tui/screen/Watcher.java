@@ -75,7 +75,9 @@ final class Watcher implements Runnable {
   }
 
   private void readCluster() throws InterruptedException {
-    ClusterSnapshot read = cluster.snapshot(Targets.ALL_OFFLINE, settings.logTimeLimit());
+    ClusterSnapshot read =
+        cluster.snapshot(
+            Targets.ALL_OFFLINE.with(Targets.Disks.IN_BACKGROUND), settings.logTimeLimit());
     RecoveryContext context = contexts.apply(read.clusterId());
     if (!clusterId.equals(Optional.of(read.clusterId()))) {
       resumed = Optional.of(ResumePresenter.read(context, read, disks, settings.logTimeLimit()));

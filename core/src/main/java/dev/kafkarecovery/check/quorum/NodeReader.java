@@ -138,7 +138,7 @@ final class NodeReader {
 
   private Observed<NodeDisk> read(Broker node, List<NodeConfig> peers) throws InterruptedException {
     try {
-      BrokerSite site = disks.site(node).get();
+      BrokerSite site = disks.awaitSite(node);
       Optional<NodeLayout> layout = layout(node.id(), site, peers);
       if (layout.isEmpty()) {
         String named =
@@ -149,8 +149,7 @@ final class NodeReader {
             Reason.NOT_SUPPLIED,
             named + (site.host().remote() ? " on its host" : " on this machine"));
       }
-      NodeDisk disk =
-          NodeDisk.read(site.host(), node.id(), layout.get(), Optional.empty(), BrokerDisks.none());
+      NodeDisk disk = NodeDisk.read(site.host(), node.id(), layout.get(), Optional.empty(), disks);
       // A directory that cannot be read must not pass for an empty one.
       boolean hasWhatCounts = disk.unreadable().isEmpty() || disk.metadata().isPresent();
       boolean whole = disk.running() ? hasWhatCounts : disk.unread().isEmpty();

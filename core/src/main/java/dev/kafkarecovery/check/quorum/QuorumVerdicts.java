@@ -57,10 +57,8 @@ record QuorumVerdicts(StartInspector.Clusters clusters) {
       throws InterruptedException {
     BrokerDisks supplied = BrokerDisks.none();
     supplied.check(clusterId);
-    for (NodeDisk disk : stopped) {
-      supplied = supplied.with(disk);
-    }
-    try (Cluster cluster = clusters.open(supplied).orElseThrow()) {
+
+    try (Cluster cluster = clusters.open(supplied.with(stopped)).orElseThrow()) {
       return ClusterLookup.of(cluster, stopped);
     } catch (ClusterException e) {
       if (e.kind() != ClusterException.Kind.CONNECTION) {

@@ -11,6 +11,7 @@ import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.BrokerShells;
@@ -24,6 +25,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,9 +37,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -80,8 +83,16 @@ public final class BrokerDisks {
 
   private final GuessedDirectories guessed = new GuessedDirectories();
   private volatile String clusterId = "";
+  private final SegmentCaches caches = new SegmentCaches();
+  private final Set<Integer> verifiedInFull = ConcurrentHashMap.newKeySet();
+  private volatile Optional<Duration> operatorLimit = Optional.empty();
+
+  /** In a view for one node's verdict, the other brokers. They matter only where nobody leads. */
+  private final Set<Integer> peers = new HashSet<>();
+
   private final MetadataLogs metadataLogs = new MetadataLogs();
   private final AtomicInteger revision = new AtomicInteger();
+  private final AtomicInteger longWaits = new AtomicInteger();
   private volatile Predicate<DirectoryLogs> mislabelled = disk -> false;
 
   /**
@@ -113,7 +124,7 @@ public final class BrokerDisks {
         diagnose(named.broker().get(), path);
         continue;
       }
-      DirectoryLogs disk = DirectoryLogs.openLocal(path, named.broker());
+      DirectoryLogs disk = DirectoryLogs.openLocal(path, named.broker(), caches);
       put(running != Running.REFUSED ? disk : disk.requireStopped());
     }
   }
@@ -126,7 +137,7 @@ public final class BrokerDisks {
     diagnosed.add(directory);
     localSites.put(broker, localSites.getOrDefault(broker, BrokerSite.HERE).with(directory));
     try {
-      put(DirectoryLogs.openLocal(directory, Optional.of(broker)));
+      put(DirectoryLogs.openLocal(directory, Optional.of(broker), caches));
     } catch (ClusterException e) {
       // The broker's row tells of it.
     }
@@ -142,7 +153,7 @@ public final class BrokerDisks {
     }
     for (Path directory : site.directories()) {
       try {
-        put(DirectoryLogs.open(new DiskFile(Host.local(), directory), Optional.of(broker)));
+        put(DirectoryLogs.open(new DiskFile(Host.local(), directory), Optional.of(broker), caches));
       } catch (ClusterException e) {
         // What was read before stands, and the broker's row tells of the fault.
       }
@@ -163,8 +174,8 @@ public final class BrokerDisks {
     return logs;
   }
 
-  /** The other stopped brokers' disks together with this one, for a snapshot about its node. */
-  public BrokerDisks with(NodeDisk disk) {
+  /** The other stopped brokers' disks together with these, for a snapshot about their nodes. */
+  public BrokerDisks with(Collection<NodeDisk> nodes) {
     BrokerDisks view = none();
     view.clusterId = clusterId;
     view.mislabelled = mislabelled;
@@ -175,11 +186,20 @@ public final class BrokerDisks {
           if (!reader.outdated()
               && sameCluster
               && guessed.with(LastUse.OUTDATED, reader.stopped()).isEmpty()) {
-            view.byBroker.put(broker, new DiskReader(broker, reader.stopped()));
+            view.byBroker.put(broker, new DiskReader(broker, reader.stopped(), caches));
+            view.peers.add(broker);
           }
         });
-    view.byBroker.put(disk.node(), new DiskReader(disk.node(), disk.stopped()));
+    nodes.forEach(view::include);
     return view;
+  }
+
+  private void include(NodeDisk disk) {
+    byBroker.put(disk.node(), new DiskReader(disk.node(), disk.stopped(), caches));
+    peers.remove(disk.node());
+    if (disk.verifiedInFull()) {
+      verifiedInFull.add(disk.node());
+    }
   }
 
   /** No directories and no shells. Directories of this machine can be added. */
@@ -192,13 +212,73 @@ public final class BrokerDisks {
     if (DirectoryLogs.locked(directory)) {
       return false;
     }
-    DirectoryLogs disk = DirectoryLogs.open(directory, Optional.of(broker));
+    DirectoryLogs disk = DirectoryLogs.open(directory, Optional.of(broker), caches);
     if (!clusterId.isEmpty()) {
       check(disk, clusterId);
     }
     guessed.found(disk, named);
     put(disk);
     return true;
+  }
+
+  /** Keeps what is read of segments in this folder, for later runs. */
+  public void cacheIn(Path folder) {
+    caches.storeIn(folder);
+  }
+
+  SegmentCaches caches() {
+    return caches;
+  }
+
+  /** From now on, a verdict on one of these brokers verifies all that its start would recover. */
+  public void verifyInFull(Collection<Integer> brokers) {
+    verifiedInFull.addAll(brokers);
+  }
+
+  boolean verifiesInFull(int broker) {
+    return verifiedInFull.contains(broker);
+  }
+
+  /**
+   * Verifies what a broker's start would recover of these partitions, for its next verdict. Blocks.
+   *
+   * @return empty if its disk is not open
+   * @throws java.util.concurrent.CancellationException once it is told to stop
+   */
+  public Optional<RecoveryDamage> verify(
+      int broker, Collection<TopicPartition> partitions, BooleanSupplier stop) {
+    return Optional.ofNullable(byBroker.get(broker))
+        .map(reader -> RecoveryDamage.inFull(broker, reader.stopped().current(partitions), stop));
+  }
+
+  /** From now on, no reading waits longer than this for a disk, also while its bytes arrive. */
+  public void limitWaits(Duration limit) {
+    operatorLimit = Optional.of(limit);
+  }
+
+  /** The limit that {@link #limitWaits} has set. */
+  public Optional<Duration> waitLimit() {
+    return operatorLimit;
+  }
+
+  /** How often a reading has waited for the disks beyond its limit, because bytes kept arriving. */
+  public int longWaits() {
+    return longWaits.get();
+  }
+
+  private void countIfLong(Deadline usual, Activity work, DiskWait wait) {
+    if (usual.passed() && operatorLimit.isEmpty() && !work.silentFor(wait.limit())) {
+      longWaits.incrementAndGet();
+    }
+  }
+
+  private DiskWait limited(DiskWait wait) {
+    return operatorLimit.map(wait::endingAfter).orElse(wait);
+  }
+
+  /** Shows the progress of the calling thread's work on a broker's disk, until it is closed. */
+  public static Activity showReading(int broker) {
+    return Activity.begin("Reading the disk of broker " + broker);
   }
 
   /** Whether {@link #locate} could use the log directories of the live brokers. */
@@ -226,22 +306,25 @@ public final class BrokerDisks {
    * Opens the directories of those brokers that are down and have a shell. Waits only for a first
    * search.
    */
-  public void locate(Collection<Broker> brokers, Duration timeLimit) throws InterruptedException {
-    Deadline end = Deadline.after(timeLimit);
+  public void locate(Collection<Broker> brokers, DiskWait wait) throws InterruptedException {
+    Deadline usual = Deadline.after(wait.limit());
     finder.known().expect(brokers.stream().map(Broker::port).toList());
-    List<CompletableFuture<BrokerSite>> searches = new ArrayList<>();
+    Map<Integer, CompletableFuture<BrokerSite>> searches = new TreeMap<>();
     for (Broker broker : brokers) {
       if (broker.live()) {
         guessed.forget(broker.id());
         finder.forget(broker.id());
         drop(disk -> disk.broker() == broker.id());
       } else if (finder.hasShell(broker.id())) {
-        searches.add(finder.find(broker));
+        searches.put(broker.id(), finder.find(broker));
       }
     }
-    for (CompletableFuture<BrokerSite> search : searches) {
+    for (Map.Entry<Integer, CompletableFuture<BrokerSite>> search : searches.entrySet()) {
       try {
-        var unused = search.get(end.remainingMs(), TimeUnit.MILLISECONDS);
+        var unused =
+            limited(wait)
+                .await(search.getKey(), finder.activity(search.getKey()), search.getValue());
+        countIfLong(usual, finder.activity(search.getKey()), wait);
       } catch (ExecutionException e) {
         DebugLog.failure("locating a broker's disks", e);
       } catch (TimeoutException e) {
@@ -264,6 +347,12 @@ public final class BrokerDisks {
     return finder.hasShell(broker.id())
         ? finder.find(broker)
         : CompletableFuture.completedFuture(localSites.getOrDefault(broker.id(), BrokerSite.HERE));
+  }
+
+  /** Waits for {@link #site}. A shell that falls silent ends by itself. */
+  public BrokerSite awaitSite(Broker broker) throws InterruptedException, ExecutionException {
+    CompletableFuture<BrokerSite> site = site(broker);
+    return finder.activity(broker.id()).await(site);
   }
 
   /** The commands that open the brokers' shells. */
@@ -334,7 +423,8 @@ public final class BrokerDisks {
     }
     if (disk.contents() != DirectoryLogs.Contents.METADATA) {
       byBroker
-          .computeIfAbsent(disk.broker(), id -> new DiskReader(id, new StoppedBroker(List.of())))
+          .computeIfAbsent(
+              disk.broker(), id -> new DiskReader(id, new StoppedBroker(List.of()), caches))
           .add(disk);
     }
     revision.incrementAndGet();
@@ -356,7 +446,7 @@ public final class BrokerDisks {
         .filter(id -> !id.isEmpty())
         .findFirst()
         .ifPresent(id -> all().forEach(disk -> check(disk, id)));
-    return metadataLogs.rank(List.copyOf(withMetadata.values()), timeLimit);
+    return metadataLogs.rank(List.copyOf(withMetadata.values()), limited(DiskWait.of(timeLimit)));
   }
 
   /**
@@ -371,7 +461,8 @@ public final class BrokerDisks {
       return named.broker().get();
     }
     DirectoryLogs disk =
-        DirectoryLogs.openLocal(Path.of(named.directory()), named.broker()).requireStopped();
+        DirectoryLogs.openLocal(Path.of(named.directory()), named.broker(), caches)
+            .requireStopped();
     if (disk.contents() == DirectoryLogs.Contents.METADATA) {
       throw DirectoryLogs.refused(
           disk.directory(), "it holds only the metadata log; specify one of the broker's log.dirs");
@@ -413,8 +504,7 @@ public final class BrokerDisks {
   /** Only these disks, whatever cluster they say they belong to. */
   public static BrokerDisks of(Collection<NodeDisk> nodes) {
     BrokerDisks view = none();
-    nodes.forEach(
-        disk -> view.byBroker.put(disk.node(), new DiskReader(disk.node(), disk.stopped())));
+    nodes.forEach(view::include);
     return view;
   }
 
@@ -477,17 +567,18 @@ public final class BrokerDisks {
    * The partitions with the logs that the disks hold. A partition with a leader gets a replica for
    * each disk that has a log of it, also where it was moved away from that broker: what is there
    * may have been lost.
-   *
-   * @param timeLimit after which a disk that hangs is not waited for
    */
-  public synchronized List<PartitionState> addLogs(
+  public List<PartitionState> addLogs(
       List<PartitionState> partitions,
       Set<Integer> live,
       DiskHints hints,
       List<MissingEvidence> gaps,
-      Duration timeLimit)
+      DiskWait wait)
       throws InterruptedException {
-    Deadline end = Deadline.after(timeLimit);
+    Deadline usual = Deadline.after(wait.limit());
+    List<PartitionState> offline = partitions.stream().filter(PartitionState::offline).toList();
+    Map<DiskReader, DiskReader.Scan> scans = new LinkedHashMap<>();
+    Map<Integer, RecoveryDamage> damage = new TreeMap<>();
     Map<Integer, DiskReader> stopped = new TreeMap<>();
     for (DiskReader reader : byBroker.values()) {
       if (live.contains(reader.broker())) {
@@ -495,20 +586,40 @@ public final class BrokerDisks {
         gaps.add(reader.missing("it is live and is queried directly"));
       } else {
         stopped.put(reader.broker(), reader);
-        reader.startScan(partitions, hints);
+        scans.put(
+            reader,
+            reader.startScan(
+                peers.contains(reader.broker()) ? offline : partitions,
+                hints,
+                wait,
+                verifiesInFull(reader.broker())));
       }
     }
-    for (DiskReader reader : List.copyOf(stopped.values())) {
-      boolean scanned = reader.awaitScan(end, gaps);
+    for (Map.Entry<DiskReader, DiskReader.Scan> scan : scans.entrySet()) {
+      DiskReader reader = scan.getKey();
+      Optional<RecoveryDamage> scanned = reader.awaitScan(scan.getValue(), limited(wait), gaps);
+      countIfLong(usual, scan.getValue().activity(), wait);
+      scanned.ifPresent(found -> damage.put(reader.broker(), found));
       boolean current = reader.acceptGuessed(guessed, partitions, gaps);
-      if (!scanned || !current) {
+      if (scanned.isEmpty() || !current) {
         stopped.remove(reader.broker());
       }
     }
     stopped.values().removeIf(DiskReader::outdated);
     return stopped.isEmpty()
         ? partitions
-        : partitions.stream().map(partition -> withLogs(partition, stopped, hints)).toList();
+        : partitions.stream()
+            .map(partition -> withDamage(withLogs(partition, stopped, hints), damage))
+            .toList();
+  }
+
+  private static PartitionState withDamage(
+      PartitionState partition, Map<Integer, RecoveryDamage> damage) {
+    PartitionState marked = partition;
+    for (Map.Entry<Integer, RecoveryDamage> disk : damage.entrySet()) {
+      marked = disk.getValue().mark(disk.getKey(), marked);
+    }
+    return marked;
   }
 
   private static PartitionState withLogs(

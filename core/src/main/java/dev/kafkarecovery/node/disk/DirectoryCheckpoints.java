@@ -1,6 +1,8 @@
 package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -18,6 +20,12 @@ record DirectoryCheckpoints(
         byFileName.apply(KafkaFiles.HIGH_WATERMARKS),
         byFileName.apply(KafkaFiles.RECOVERY_POINTS),
         byFileName.apply(KafkaFiles.CLEANER_OFFSETS));
+  }
+
+  /** A log's segments from its recovery point on, by base offset. */
+  <T> NavigableMap<Long, T> unflushed(TopicPartition id, NavigableMap<Long, T> segments) {
+    Long first = segments.floorKey(recoveryPoints.offset(id).orElse(0L));
+    return new TreeMap<>(segments.tailMap(first == null ? 0 : first));
   }
 
   /** Whether the directory held this partition when a checkpoint was last written. */

@@ -2,6 +2,7 @@ package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.host.Host;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -15,9 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * The logs in a log directory of a stopped broker. Opening it reads no partition's folder, so that
@@ -48,7 +47,7 @@ record DirectoryLogs(
     BOTH
   }
 
-  private static final Duration OPENING = Duration.ofSeconds(30);
+  private static final Duration SILENCE = Duration.ofSeconds(30);
 
   DirectoryLogs {
     logs = Map.copyOf(logs);
@@ -60,15 +59,22 @@ record DirectoryLogs(
    * @param named the broker that the user says it belongs to
    * @throws ClusterException if it is none or cannot be read
    */
-  static DirectoryLogs open(DiskFile directory, Optional<Integer> named) {
+  static DirectoryLogs open(DiskFile directory, Optional<Integer> named, SegmentCaches caches) {
     try {
       boolean running = directory.locked();
       DiskFile listed = directory.tree();
       Properties meta = MetaProperties.load(listed);
       Optional<Integer> written = MetaProperties.nodeIdIn(meta);
+      Map<String, Checkpoint> files = new ConcurrentHashMap<>();
+      listed
+          .host()
+          .batch(
+              KafkaFiles.CHECKPOINTS,
+              name -> files.put(name, Checkpoint.ofPartitions(listed.resolve(name))));
       DirectoryCheckpoints checkpoints =
-          DirectoryCheckpoints.of(name -> Checkpoint.ofPartitions(listed.resolve(name)));
-      Map<TopicPartition, List<DiskLog>> logs = logs(listed, checkpoints);
+          DirectoryCheckpoints.of(name -> files.getOrDefault(name, Checkpoint.ABSENT));
+      Map<TopicPartition, List<DiskLog>> logs =
+          logs(listed, checkpoints, caches.of(listed, written.or(() -> named).orElse(-1)));
       Contents contents = contents(listed, !logs.isEmpty());
       if (written.isEmpty() && logs.isEmpty() && contents == Contents.PARTITIONS) {
         throw new NoSuchFileException(MetaProperties.FILE);
@@ -116,18 +122,16 @@ record DirectoryLogs(
   }
 
   /** Opens a directory of this machine, and refuses one that hangs. */
-  static DirectoryLogs openLocal(Path path, Optional<Integer> broker) {
+  static DirectoryLogs openLocal(Path path, Optional<Integer> broker, SegmentCaches caches) {
     DiskFile directory = new DiskFile(Host.local(), path);
     try {
-      return CompletableFuture.supplyAsync(
-              () -> open(directory, broker), BrokerDisks::startInBackground)
-          .orTimeout(OPENING.toMillis(), TimeUnit.MILLISECONDS)
-          .join();
-    } catch (CompletionException e) {
-      if (e.getCause() instanceof RuntimeException failure) {
-        throw failure;
-      }
-      throw refused(directory, "it did not respond within " + OPENING.toSeconds() + " s");
+      return new BackgroundTask<>("disk", () -> open(directory, broker, caches))
+          .get(SILENCE)
+          .orElseThrow(
+              () -> refused(directory, "it did not respond within " + SILENCE.toSeconds() + " s"));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw refused(directory, "reading it was interrupted");
     }
   }
 
@@ -152,12 +156,12 @@ record DirectoryLogs(
   }
 
   private static Map<TopicPartition, List<DiskLog>> logs(
-      DiskFile directory, DirectoryCheckpoints checkpoints) throws IOException {
+      DiskFile directory, DirectoryCheckpoints checkpoints, SegmentCache cache) throws IOException {
     Map<TopicPartition, List<DiskLog>> logs = new HashMap<>();
     for (String entry : directory.names()) {
       Optional<DiskLog> log =
           KafkaFiles.PARTITION_FOLDER.matcher(entry).matches()
-              ? DiskLog.in(directory.resolve(entry), checkpoints)
+              ? DiskLog.in(directory.resolve(entry), checkpoints, cache)
               : Optional.empty();
       // The parent of log directories can hold names such as logs-1 too.
       if (log.isPresent() && !directory.resolve(entry).resolve(MetaProperties.FILE).exists()) {
@@ -189,11 +193,11 @@ record DirectoryLogs(
   }
 
   /** Opens it again, unless its broker runs. */
-  DirectoryLogs reopened() {
+  DirectoryLogs reopened(SegmentCaches caches) {
     if (locked(directory)) {
       throw refused(directory, "broker %d is starting on it".formatted(broker));
     }
-    return open(directory, Optional.of(broker)).requireStopped();
+    return open(directory, Optional.of(broker), caches).requireStopped();
   }
 
   private static boolean exists(DiskFile directory) {

@@ -9,6 +9,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /** A file or directory on a broker's host. It prints as its path there. */
 record DiskFile(Host host, Path path) {
@@ -18,6 +19,10 @@ record DiskFile(Host host, Path path) {
 
   DiskFile sibling(String name) {
     return new DiskFile(host, path.resolveSibling(name));
+  }
+
+  DiskFile parent() {
+    return new DiskFile(host, Objects.requireNonNull(path.getParent()));
   }
 
   String name() {
@@ -62,6 +67,12 @@ record DiskFile(Host host, Path path) {
   /** The same directory, read through {@link Host#tree}. */
   DiskFile tree() throws IOException {
     return new DiskFile(host.tree(path), path);
+  }
+
+  /** Whether a read failed with EIO or a file system's report of corruption. */
+  static boolean deviceFailed(Exception failure) {
+    return String.valueOf(failure.getMessage())
+        .matches("(?s).*(Input/output error|I/O error|Structure needs cleaning).*");
   }
 
   /** Why a file could not be read. */

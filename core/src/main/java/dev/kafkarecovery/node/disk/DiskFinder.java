@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterPaths;
 import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.host.HostException;
@@ -47,7 +48,10 @@ final class DiskFinder {
    * @param before the result of the previous search
    */
   private record Search(
-      CompletableFuture<Found> result, Deadline retry, Optional<CompletableFuture<Found>> before) {}
+      CompletableFuture<Found> result,
+      Deadline retry,
+      Optional<CompletableFuture<Found>> before,
+      Activity activity) {}
 
   /** How long a host without directories waits for what the processes on the others show. */
   private static final Duration OTHER_HOSTS = Duration.ofSeconds(5);
@@ -112,7 +116,8 @@ final class DiskFinder {
             new Search(
                 last.result().thenApply(found -> new Found(found.site(), /* complete= */ false)),
                 last.retry(),
-                last.before()));
+                last.before(),
+                last.activity()));
   }
 
   /** The first process that is seen shows where the other nodes' files may be. */
@@ -147,16 +152,33 @@ final class DiskFinder {
             && (search.result().isCompletedExceptionally()
                 || !search.result().join().complete()))) {
       List<String> typed = List.copyOf(named.getOrDefault(broker.id(), unnamed));
+      Activity activity = new Activity();
+      boolean first = search == null;
       search =
           new Search(
-              CompletableFuture.supplyAsync(
-                  () -> search(broker, typed), BrokerDisks::startInBackground),
+              activity.start(
+                  () -> first ? firstSearch(broker, typed) : search(broker, typed),
+                  BrokerDisks::startInBackground),
               Deadline.after(RETRY),
-              Optional.ofNullable(search).map(Search::result));
+              Optional.ofNullable(search).map(Search::result),
+              activity);
       searches.put(broker.id(), search);
     }
     return (search.result().isDone() ? search.result() : search.before().orElse(search.result()))
         .thenApply(Found::site);
+  }
+
+  /** The work of the latest search for this broker's directories. */
+  Activity activity(int broker) {
+    Search search = searches.get(broker);
+    return search == null ? new Activity() : search.activity();
+  }
+
+  @SuppressWarnings("try") // The activity shows the progress of what runs within it.
+  private Found firstSearch(Broker broker, List<String> typed) {
+    try (Activity shown = BrokerDisks.showReading(broker.id())) {
+      return search(broker, typed);
+    }
   }
 
   private Found search(Broker broker, List<String> typed) {

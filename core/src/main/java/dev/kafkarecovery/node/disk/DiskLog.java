@@ -6,18 +6,21 @@ import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Turns;
 import dev.kafkarecovery.host.Host;
 import dev.kafkarecovery.node.disk.Segment.ValidBatch;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -47,23 +50,40 @@ final class DiskLog {
   private final LogFlawCollector plain;
   private final Set<String> damage = new ConcurrentSkipListSet<>();
   private final Set<String> ignored = new ConcurrentSkipListSet<>();
-  private final Map<Long, OptionalLong> verified = new ConcurrentHashMap<>();
+  private final SegmentCache cache;
+  private final Turns scanning = new Turns(1);
+
+  /** Kept only while a scan is abandoned and repeated, since a large disk has many. */
+  private @Nullable SegmentFiles listed;
+
+  private volatile @Nullable RecoveredSegments recovered;
+
+  /** Behind the last chunk. It is soft, since a reader that stops early leaves its buffer here. */
+  private volatile SoftReference<Segment.Bookmark> bookmark = new SoftReference<>(null);
+
   private volatile @Nullable Observed<ReplicaLog> log;
   private volatile String topicId = NO_TOPIC_ID;
   private volatile long sizeBytes;
   private volatile Optional<Integer> recordedEpoch = Optional.empty();
   private volatile Optional<String> notLoadable = Optional.empty();
 
-  DiskLog(TopicPartition id, DiskFile folder, Role role, DirectoryCheckpoints checkpoints) {
+  DiskLog(
+      TopicPartition id,
+      DiskFile folder,
+      Role role,
+      DirectoryCheckpoints checkpoints,
+      SegmentCache cache) {
     this.id = id;
     this.folder = folder;
     this.role = role;
     this.checkpoints = role == Role.CURRENT ? checkpoints : DirectoryCheckpoints.NONE;
-    plain = new LogFlawCollector(id, folder, this.checkpoints);
+    this.cache = cache;
+    plain = new LogFlawCollector(id, folder, this.checkpoints, cache);
   }
 
   /** The log in this folder, by its name; empty if Kafka does not take it for a partition's. */
-  static Optional<DiskLog> in(DiskFile folder, DirectoryCheckpoints checkpoints) {
+  static Optional<DiskLog> in(
+      DiskFile folder, DirectoryCheckpoints checkpoints, SegmentCache cache) {
     Matcher name = KafkaFiles.PARTITION_FOLDER.matcher(folder.name());
     if (!name.matches() || name.group(1).equals("__cluster_metadata")) {
       return Optional.empty();
@@ -71,48 +91,38 @@ final class DiskLog {
     TopicPartition id = new TopicPartition(name.group(1), Integer.parseInt(name.group(2)));
     Role role =
         name.group(3) == null ? Role.CURRENT : Role.valueOf(name.group(3).toUpperCase(Locale.ROOT));
-    return Optional.of(new DiskLog(id, folder, role, checkpoints));
+    return Optional.of(new DiskLog(id, folder, role, checkpoints, cache));
   }
 
   TopicPartition id() {
     return id;
   }
 
-  /**
-   * Reads the segments from this base offset on in full, unless that was done.
-   *
-   * @return the offset at which a recovery would truncate the log, if intact records follow it
-   */
-  OptionalLong firstDamage(long baseOffset) throws IOException {
-    OptionalLong known = verified.get(baseOffset);
+  /** The segments that a start would scan. Of a small log that is damaged, all are worth a look. */
+  RecoveredSegments recovered() throws IOException {
+    if (!damage.isEmpty() && sizeBytes <= RecoveryDamage.REMOTE_BUDGET) {
+      return RecoveredSegments.of(SegmentFiles.list(folder).present(), cache);
+    }
+    RecoveredSegments known = recovered;
     if (known == null) {
-      known = search(baseOffset);
-      verified.put(baseOffset, known);
+      NavigableMap<Long, DiskFile> all = SegmentFiles.list(folder).present();
+      NavigableMap<Long, DiskFile> files =
+          plain.closedCleanly() ? new TreeMap<>() : checkpoints.unflushed(id, all);
+      for (long base : all.keySet()) {
+        // Kafka also recovers a segment that has no offset index.
+        if (!SegmentFiles.file(folder, base, "index").exists()) {
+          files.putAll(all.tailMap(base));
+          break;
+        }
+      }
+      known = RecoveredSegments.of(files, cache);
+      recovered = known;
     }
     return known;
   }
 
-  private OptionalLong search(long baseOffset) throws IOException {
-    OptionalLong cut = OptionalLong.empty();
-    for (Map.Entry<Long, DiskFile> file :
-        SegmentFiles.list(folder).present().tailMap(baseOffset).entrySet()) {
-      long expected = file.getKey();
-      int position = 0;
-      try (Segment segment = new Segment(file.getKey(), file.getValue())) {
-        for (ValidBatch next = segment.first(); next != null; next = segment.after(next)) {
-          if (cut.isPresent() || next.position() != position) {
-            return OptionalLong.of(cut.orElse(expected));
-          }
-          expected = next.batch().nextOffset();
-          position = next.end();
-        }
-      }
-      // Kafka deletes all later segments, whatever the bytes behind the last batch are.
-      if (cut.isEmpty() && position < file.getValue().stat().size()) {
-        cut = OptionalLong.of(expected);
-      }
-    }
-    return OptionalLong.empty();
+  SegmentCache cache() {
+    return cache;
   }
 
   LogFlawCollector plain() {
@@ -128,12 +138,22 @@ final class DiskLog {
    *
    * @param tiered the topic's {@code remote.storage.enable}, if known
    */
-  synchronized void scan(String wantedTopicId, Optional<Boolean> tiered) {
-    if (log != null) {
-      return;
-    }
+  void scan(String wantedTopicId, Optional<Boolean> tiered) {
+    scanning.take();
     try {
-      SegmentFiles segments = SegmentFiles.list(folder);
+      if (log == null) {
+        read(wantedTopicId, tiered);
+        listed = null;
+      }
+    } finally {
+      scanning.release();
+    }
+  }
+
+  private void read(String wantedTopicId, Optional<Boolean> tiered) {
+    try {
+      SegmentFiles segments = listed == null ? SegmentFiles.list(folder) : listed;
+      listed = segments;
       if (segments.present().isEmpty()) {
         log = Observed.unknown(Reason.NO_REPLICA, folder + " has no segment files");
         return;
@@ -148,13 +168,14 @@ final class DiskLog {
       epochs.fault().ifPresent(ignored::add);
       recordedEpoch = epochs.epochStarts().keySet().stream().max(Integer::compare);
       Observed<ReplicaLog> found =
-          new LogScan(id, folder, segments, checkpoints, epochs, damage, plain).read(tiered);
+          new LogScan(id, folder, segments, checkpoints, epochs, damage, plain, cache).read(tiered);
       if (found instanceof Observed.Known<ReplicaLog> known) {
         plain.check(known.value(), segments, epochs);
       }
       found.why().ifPresent(why -> damage.add(why.detail()));
       log = found;
     } catch (IOException | UncheckedIOException | KafkaException e) {
+      cache.failed(e);
       damage.add(DiskFile.reason(e));
       log = Observed.unknown(Reason.FAILED, DiskFile.reason(e));
     }
@@ -236,14 +257,16 @@ final class DiskLog {
     for (Map.Entry<Long, DiskFile> file : segments.present().tailMap(from).entrySet()) {
       skipped |= !segments.missing().subMap(from, file.getKey()).isEmpty();
       try (Segment segment = new Segment(file.getKey(), file.getValue())) {
-        ValidBatch first = segment.find(offset);
+        ValidBatch first = find(segment, offset, maxBytes);
         if (segment.damaged()) {
           skipped = true;
           damage.add("damaged: " + file.getValue());
         }
         if (first != null) {
+          ByteBuffer batches = segment.read(first, maxBytes);
+          bookmark = new SoftReference<>(segment.bookmark(first, batches));
           return new LogChunk(
-              segment.read(first, maxBytes),
+              batches,
               skipped ? Math.max(start, first.batch().baseOffset()) : start,
               known.endOffset());
         }
@@ -251,6 +274,17 @@ final class DiskLog {
     }
     return new LogChunk(
         ByteBuffer.allocate(0), skipped ? known.endOffset() : start, known.endOffset());
+  }
+
+  private @Nullable ValidBatch find(Segment segment, long offset, int maxBytes) throws IOException {
+    Segment.Bookmark mark = bookmark.get();
+    if (mark != null && mark.offset() == offset && mark.file().equals(segment.file())) {
+      return segment.resume(mark, maxBytes);
+    }
+    cache
+        .get(SegmentCache.Fact.INDEX_ENTRIES, segment.file())
+        .ifPresent(count -> segment.indexEndsAt(count[0]));
+    return segment.find(offset);
   }
 
   DiskFile folder() {

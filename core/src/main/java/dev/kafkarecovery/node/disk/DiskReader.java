@@ -1,5 +1,6 @@
 package dev.kafkarecovery.node.disk;
 
+import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
@@ -7,7 +8,9 @@ import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.HostException;
@@ -16,18 +19,21 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Reads one stopped broker's logs within time limits. A disk that hangs keeps the threads of its
+ * Reads one stopped broker's logs on threads of its own. A disk that hangs keeps the threads of its
  * broker, and no others.
  */
 final class DiskReader {
@@ -36,19 +42,37 @@ final class DiskReader {
 
   private static final int FAULTS_SHOWN = 5;
 
+  private static final Duration FRESH = Duration.ofSeconds(10);
+
+  /** The reading of some partitions' logs. */
+  record Scan(
+      Set<TopicPartition> partitions,
+      Targets.Disks reading,
+      Activity activity,
+      CompletableFuture<RecoveryDamage> result) {}
+
+  private record Read(Activity activity, Future<Observed<LogChunk>> result) {}
+
   private final int broker;
   private final ForkJoinPool threads = new ForkJoinPool(THREADS);
   private volatile StoppedBroker stopped;
   private volatile boolean outdated;
-  private Future<?> scan = CompletableFuture.completedFuture(null);
+  private final SegmentCaches caches;
 
-  /** The last scan did not end in its time, and is not waited for again. */
-  private boolean hangs;
+  /** The scans under way. A later reading joins one, so that a hung disk takes few threads. */
+  private final List<Scan> scans = new ArrayList<>();
+
+  /** The reads that a caller has given up on. Its retry joins the read, and does not compete. */
+  private final Map<List<Object>, Read> lateReads = new ConcurrentHashMap<>();
+
+  /** Until then the ends of the logs count as just read. */
+  private volatile Optional<Deadline> fresh = Optional.empty();
 
   /** Nobody named the directories, and nothing shows that the broker last ran on them. */
-  private boolean unconfirmed;
+  private volatile boolean unconfirmed;
 
-  DiskReader(int broker, StoppedBroker stopped) {
+  DiskReader(int broker, StoppedBroker stopped, SegmentCaches caches) {
+    this.caches = caches;
     this.broker = broker;
     this.stopped = stopped;
   }
@@ -70,45 +94,101 @@ final class DiskReader {
     outdated = true;
   }
 
-  void add(DirectoryLogs disk) {
+  synchronized void add(DirectoryLogs disk) {
     stopped = stopped.with(disk);
     if (disk.running()) {
       outdated = true;
     }
   }
 
-  /** Begins to read logs that were not read before. */
-  void startScan(List<PartitionState> partitions, DiskHints hints) {
-    hangs = !scan.isDone();
-    if (!hangs) {
-      scan = threads.submit(() -> scan(partitions, hints));
+  /**
+   * Begins to read logs that were not read before.
+   *
+   * @param inFull whether a verification has no budget
+   */
+  synchronized Scan startScan(
+      List<PartitionState> partitions, DiskHints hints, DiskWait wait, boolean inFull) {
+    Set<TopicPartition> ids =
+        partitions.stream().map(PartitionState::id).collect(Collectors.toSet());
+    scans.removeIf(scan -> scan.result().isDone());
+    for (Scan scan : scans) {
+      boolean same = scan.reading() == wait.reading() && scan.partitions().equals(ids);
+      if (same || scan.activity().silentFor(wait.limit())) {
+        return scan;
+      }
+    }
+    Activity activity = new Activity();
+    Scan scan =
+        new Scan(
+            ids,
+            wait.reading(),
+            activity,
+            activity.start(() -> scan(partitions, hints, wait.reading(), inFull), threads));
+    scans.add(scan);
+    return scan;
+  }
+
+  @SuppressWarnings("try") // The activity shows the progress of what runs within it.
+  private RecoveryDamage scan(
+      List<PartitionState> partitions, DiskHints hints, Targets.Disks reading, boolean inFull) {
+    try (Activity shown = BrokerDisks.showReading(broker)) {
+      if (outdated) {
+        stopped = stopped.reopened(caches);
+        outdated = false;
+      } else if (reading == Targets.Disks.READ_AGAIN
+          && fresh.filter(Deadline::passed).isPresent()) {
+        readAgain(partitions, hints);
+      }
+      stopped.scan(partitions, hints);
+      fresh = fresh.or(() -> Optional.of(Deadline.after(FRESH)));
+      if (reading != Targets.Disks.VERIFIED) {
+        return RecoveryDamage.NONE;
+      }
+      List<DiskLog> logs =
+          stopped.current(
+              partitions.stream().filter(PartitionState::offline).map(PartitionState::id).toList());
+      return inFull ? RecoveryDamage.inFull(broker, logs, () -> false) : RecoveryDamage.of(logs);
     }
   }
 
-  private void scan(List<PartitionState> partitions, DiskHints hints) {
-    if (outdated) {
-      stopped = stopped.reopened();
-      outdated = false;
-    }
-    stopped.scan(partitions, hints);
-  }
-
-  /** Adds what could not be read to the missing evidence. False if the scan failed. */
-  boolean awaitScan(Deadline end, List<MissingEvidence> missing) throws InterruptedException {
-    boolean usable = true;
+  /**
+   * If this fails the earlier reading stands, so that an election still has to save its records.
+   */
+  private void readAgain(List<PartitionState> partitions, DiskHints hints) {
     try {
-      scan.get(hangs ? 0 : end.remainingMs(), TimeUnit.MILLISECONDS);
+      StoppedBroker before = stopped;
+      StoppedBroker again = before.reopened(caches);
+      again.scan(partitions, hints);
+      synchronized (this) {
+        stopped = stopped.equals(before) ? again : stopped;
+      }
+    } catch (ClusterException | HostException e) {
+      DebugLog.failure("reading the ends of a broker's logs again", e);
+    }
+    fresh = Optional.empty();
+  }
+
+  /** Adds what could not be read to the missing evidence. Empty if the scan failed. */
+  Optional<RecoveryDamage> awaitScan(Scan scan, DiskWait wait, List<MissingEvidence> missing)
+      throws InterruptedException {
+    Optional<RecoveryDamage> result = Optional.of(RecoveryDamage.NONE);
+    try {
+      result = Optional.of(wait.await(broker, scan.activity(), scan.result()));
     } catch (TimeoutException e) {
       // What was read of it counts.
-      missing.add(missing("it is not responding"));
+      missing.add(
+          missing(
+              scan.activity().silentFor(wait.limit())
+                  ? "it is not responding"
+                  : "it is still being read"));
     } catch (ExecutionException e) {
       DebugLog.failure("reading a broker's disks", e);
       missing.add(missing(Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse("")));
-      usable = false;
+      result = Optional.empty();
     }
     missing.addAll(summarize(MissingEvidence.Kind.LOG_DIRS, stopped.damage()));
     missing.addAll(summarize(MissingEvidence.Kind.LOG_FILE, stopped.ignored()));
-    return usable;
+    return result;
   }
 
   /** False if a directory that nobody named is an old copy. */
@@ -157,13 +237,20 @@ final class DiskReader {
   }
 
   Observed<LogChunk> readLog(
-      TopicPartition id, String topicId, long offset, int maxBytes, Duration timeLimit)
+      TopicPartition id, String topicId, long offset, int maxBytes, Duration silence)
       throws InterruptedException {
+    List<Object> request = List.of(id, topicId, offset, maxBytes);
+    Read read = lateReads.remove(request);
+    if (read == null || read.result().isDone()) {
+      Activity activity = new Activity();
+      read =
+          new Read(activity, activity.start(() -> chunk(id, topicId, offset, maxBytes), threads));
+    }
     try {
-      return threads
-          .submit(() -> chunk(id, topicId, offset, maxBytes))
-          .get(timeLimit.toMillis(), TimeUnit.MILLISECONDS);
+      read.activity().alive();
+      return read.activity().await(read.result(), silence);
     } catch (TimeoutException e) {
+      lateReads.put(request, read);
       return Observed.unknown(Reason.NOT_RESPONDING, "its disk is not responding");
     } catch (ExecutionException e) {
       DebugLog.failure("reading a log on disk", e);
@@ -188,6 +275,7 @@ final class DiskReader {
     try {
       return Observed.known(folder.chunk(log, offset, maxBytes));
     } catch (IOException | UncheckedIOException | KafkaException e) {
+      folder.cache().failed(e);
       return Observed.unknown(Reason.FAILED, DiskFile.reason(e));
     }
   }

@@ -7,6 +7,8 @@ import dev.kafkarecovery.host.Host;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.FileSystemException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -22,7 +24,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Collects what keeps one folder from being a plain log
@@ -38,16 +39,22 @@ final class LogFlawCollector {
   private static final Comparator<LogFlaw> ORDER =
       Comparator.comparingLong(LogFlaw::from).thenComparing(LogFlaw::description);
 
+  /** A broker with a sound disk writes its high watermarks every 5 s by default. */
+  private static final Duration CHECKPOINT_LAG = Duration.ofSeconds(30);
+
   private final TopicPartition id;
   private final DiskFile folder;
   private final DirectoryCheckpoints checkpoints;
+  private final SegmentCache cache;
   private final Set<LogFlaw> flaws = new ConcurrentSkipListSet<>(ORDER);
   private final Map<Long, Runnable> unchecked = new ConcurrentHashMap<>();
   private final NavigableMap<Long, Long> timestamps = new ConcurrentSkipListMap<>();
   private volatile Optional<LogFlaw> missingStart = Optional.empty();
   private volatile boolean shutDown;
 
-  LogFlawCollector(TopicPartition id, DiskFile folder, DirectoryCheckpoints checkpoints) {
+  LogFlawCollector(
+      TopicPartition id, DiskFile folder, DirectoryCheckpoints checkpoints, SegmentCache cache) {
+    this.cache = cache;
     this.id = id;
     this.folder = folder;
     this.checkpoints = checkpoints;
@@ -57,8 +64,7 @@ final class LogFlawCollector {
   List<LogFlaw> flaws(boolean mayBeTiered) {
     List<LogFlaw> all = new ArrayList<>(flaws);
     if (!unchecked.isEmpty()) {
-      all.add(
-          LogFlaw.onwards(Long.MAX_VALUE, LogFlaw.Kind.DAMAGE, folder + " was not read in time"));
+      all.add(LogFlaw.unread("the closed segments of " + folder + " are not read yet"));
     }
     if (!mayBeTiered) {
       missingStart.ifPresent(flaw -> all.add(0, flaw));
@@ -72,7 +78,7 @@ final class LogFlawCollector {
   }
 
   /** Keeps the time of a batch that was read. */
-  void sample(RecordBatch batch) {
+  void sample(BatchHeader batch) {
     timestamps.put(batch.baseOffset(), batch.maxTimestamp());
   }
 
@@ -98,6 +104,30 @@ final class LogFlawCollector {
 
   void damage(long from, String description) {
     flaws.add(LogFlaw.onwards(from, LogFlaw.Kind.DAMAGE, description));
+  }
+
+  /**
+   * Takes a segment that could not be read. A file that is forbidden or has changed is not damaged.
+   */
+  void failed(long baseOffset, Exception failure) {
+    cache.failed(failure);
+    if (failure instanceof FileSystemException && !DiskFile.deviceFailed(failure)) {
+      flaws.add(LogFlaw.unread(DiskFile.reason(failure)));
+    } else {
+      damage(baseOffset, DiskFile.reason(failure));
+    }
+  }
+
+  /** Whether it has damage that no kill leaves behind. */
+  boolean anyDamage() {
+    return flaws.stream().anyMatch(flaw -> flaw.kind() == LogFlaw.Kind.DAMAGE);
+  }
+
+  /** Whether a power cut or a disk error may have taken pages from within this segment. */
+  boolean mayLackWrites(DiskFile segment) throws IOException {
+    boolean servedUntilLastWrite =
+        checkpoints.highWatermarks().writtenAfter(segment.stat().modified().minus(CHECKPOINT_LAG));
+    return cache.diskFailed() || !servedUntilLastWrite || !(cache.sameBoot() || closedCleanly());
   }
 
   /** Checks what the listing and the checkpoints show. */
@@ -191,10 +221,12 @@ final class LogFlawCollector {
 
   /** A closed segment ends where the next begins, unless the cleaner has been there. */
   private void checkEnd(long base, DiskFile file, long next) {
-    try (Segment segment = new Segment(base, file)) {
-      Segment.ValidBatch last = segment.atEnd();
-      last = last == null ? segment.last() : last;
-      long end = last == null ? base : last.batch().nextOffset();
+    if (!unchecked.containsKey(base)) {
+      return;
+    }
+    try (Segment segment = Segment.forEnds(base, file)) {
+      BatchHeader last = new SegmentEnds(segment, cache).lastOfClosed(flushed(next));
+      long end = last == null ? base : last.nextOffset();
       Optional<Long> cleaned = checkpoints.cleaned().offset(id);
       boolean compacted =
           cleaned.isPresent() && (cleaned.get() >= next || file.name().endsWith(".swap"));
@@ -207,11 +239,11 @@ final class LogFlawCollector {
         flaws.add(new LogFlaw(LogFlaw.Kind.GAP, end, next, lacks(end, next)));
       }
       if (last != null) {
-        sample(last.batch());
-        checkTimeIndex(base, next, last.batch().maxTimestamp());
+        sample(last);
+        checkTimeIndex(base, next, last.maxTimestamp());
       }
     } catch (IOException | UncheckedIOException | KafkaException e) {
-      damage(base, DiskFile.reason(e));
+      failed(base, e);
     }
     unchecked.remove(base);
   }
@@ -228,7 +260,8 @@ final class LogFlawCollector {
   /** Without a recovery, Kafka looks for the log end from the last entry of this index on. */
   private void checkActiveIndex(long base, DiskFile segment) throws IOException {
     DiskFile index = SegmentFiles.file(folder, base, "index");
-    int position = lastEntry(index, 8).map(entry -> entry.getInt(4)).orElse(0);
+    int position =
+        lastEntry(index, OffsetIndex.ENTRY_BYTES).map(entry -> entry.getInt(4)).orElse(0);
     if (position < 0 || position >= Math.max(1, segment.stat().size())) {
       damage(base, index + " points beyond its segment");
     }
@@ -239,12 +272,21 @@ final class LogFlawCollector {
    */
   private void checkTimeIndex(long base, long next, long lastTimestampMs) throws IOException {
     DiskFile index = SegmentFiles.file(folder, base, "timeindex");
-    boolean flushed = closedCleanly() || checkpoints.recoveryPoints().offset(id).orElse(0L) >= next;
-    if (flushed
-        && lastTimestampMs > 0
-        && lastEntry(index, 12).filter(entry -> entry.getLong(0) == 0).isPresent()) {
-      damage(base, index + " ends in zeros");
+    if (!flushed(next)
+        || lastTimestampMs <= 0
+        || !index.exists()
+        || cache.get(SegmentCache.Fact.SOUND_TIME_INDEX, index).isPresent()) {
+      return;
     }
+    if (lastEntry(index, 12).filter(entry -> entry.getLong(0) == 0).isPresent()) {
+      damage(base, index + " ends in zeros");
+    } else {
+      cache.put(SegmentCache.Fact.SOUND_TIME_INDEX, index);
+    }
+  }
+
+  private boolean flushed(long endOffset) {
+    return checkpoints.recoveryPoints().offset(id).orElse(0L) >= endOffset || closedCleanly();
   }
 
   private static Optional<ByteBuffer> lastEntry(DiskFile index, int bytes) throws IOException {
@@ -257,7 +299,7 @@ final class LogFlawCollector {
     }
   }
 
-  private boolean closedCleanly() {
+  boolean closedCleanly() {
     return folder.sibling(KafkaFiles.CLEAN_SHUTDOWN).exists();
   }
 

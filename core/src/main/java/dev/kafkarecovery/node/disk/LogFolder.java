@@ -33,7 +33,7 @@ public record LogFolder(Path path, Host.Stat stat, Map<String, Host.Stat> files,
     private final List<String> misnamed = new ArrayList<>();
     private final List<String> unexpected = new ArrayList<>();
     private final NavigableMap<Long, Long> segments = new TreeMap<>();
-    private boolean indexed = true;
+
     private volatile Optional<String> topicId = Optional.empty();
     private volatile boolean corruptEpochs;
     private volatile OptionalLong firstEpochStart = OptionalLong.empty();
@@ -47,7 +47,7 @@ public record LogFolder(Path path, Host.Stat stat, Map<String, Host.Stat> files,
           (name, stat) -> {
             if (KafkaFiles.segment(name)) {
               segments.merge(KafkaFiles.offset(name), stat.size(), Math::max);
-              indexed &= files.containsKey(name.substring(0, 20) + ".index");
+
             } else if (!stat.directory() && !KafkaFiles.ofLog(name)) {
               (KafkaFiles.misnamed(name) ? misnamed : unexpected).add(name);
             }
@@ -145,11 +145,6 @@ public record LogFolder(Path path, Host.Stat stat, Map<String, Host.Stat> files,
   /** The size of each segment, by base offset. */
   public NavigableMap<Long, Long> segments() {
     return Collections.unmodifiableNavigableMap(content.segments);
-  }
-
-  /** Whether each segment has its offset index. Kafka recovers one that does not. */
-  boolean indexed() {
-    return content.indexed;
   }
 
   /**

@@ -5,7 +5,6 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.node.disk.Segment.ValidBatch;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,7 +15,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +33,7 @@ final class LogScan {
   private final Checkpoint epochFile;
   private final Set<String> damage;
   private final LogFlawCollector plain;
+  private final SegmentCache cache;
 
   /**
    * @param damage takes each sign that the log held more than can be read
@@ -46,7 +45,9 @@ final class LogScan {
       DirectoryCheckpoints directory,
       Checkpoint epochFile,
       Set<String> damage,
-      LogFlawCollector plain) {
+      LogFlawCollector plain,
+      SegmentCache cache) {
+    this.cache = cache;
     this.plain = plain;
     this.id = id;
     this.folder = folder;
@@ -57,16 +58,16 @@ final class LogScan {
   }
 
   /**
-   * Reads the first batch and the last ones; all of them only if the epoch checkpoint is unusable.
+   * Reads the first batch and the last; others only if the epoch checkpoint is unusable.
    *
    * @param tiered the topic's {@code remote.storage.enable}, if known
    */
   Observed<ReplicaLog> read(Optional<Boolean> tiered) throws IOException {
     segments.missing().values().forEach(file -> damage.add("missing: " + file));
-    RecordBatch last = lastBatch();
+    BatchHeader last = lastBatch();
     long end = Math.max(segments.present().lastKey(), last == null ? 0 : last.nextOffset());
     checkEnd(end);
-    RecordBatch first = last == null ? null : firstBatch();
+    BatchHeader first = last == null ? null : firstBatch();
     long localStart = segments.present().firstKey();
     long start = start(first, end, tiered.orElse(true));
     boolean noEpochs = epochFile.offsets().isEmpty();
@@ -96,45 +97,49 @@ final class LogScan {
                     : OptionalLong.of(last.maxTimestamp()))
             .offloadedBefore(localStart)
             .sparseIf(
-                (last != null && last.isTransactional())
-                    || (first != null && first.isTransactional())));
+                (last != null && last.transactional())
+                    || (first != null && first.transactional())));
   }
 
   private interface SegmentRead {
-    @Nullable ValidBatch from(Segment segment) throws IOException;
+    @Nullable BatchHeader from(Segment segment) throws IOException;
   }
 
   /** Visits segments until one gives a batch. */
-  private @Nullable RecordBatch search(Map<Long, DiskFile> files, SegmentRead read)
+  private @Nullable BatchHeader search(Map<Long, DiskFile> files, SegmentRead read)
       throws IOException {
     for (Map.Entry<Long, DiskFile> file : files.entrySet()) {
-      try (Segment segment = new Segment(file.getKey(), file.getValue())) {
-        ValidBatch found = read.from(segment);
+      try (Segment segment = Segment.forEnds(file.getKey(), file.getValue())) {
+        BatchHeader found = read.from(segment);
         if (segment.damaged()) {
           damage.add("damaged: " + file.getValue());
           plain.damaged(
               segment, file.getValue(), file.getKey().equals(segments.present().lastKey()));
         }
         if (found != null) {
-          plain.sample(found.batch());
-          return found.batch();
+          plain.sample(found);
+          return found;
         }
       }
     }
     return null;
   }
 
-  private @Nullable RecordBatch lastBatch() throws IOException {
-    return search(segments.present().descendingMap(), Segment::last);
+  private @Nullable BatchHeader lastBatch() throws IOException {
+    return search(
+        segments.present().descendingMap(),
+        segment -> new SegmentEnds(segment, cache).lastOfLog(plain.mayLackWrites(segment.file())));
   }
 
-  private @Nullable RecordBatch firstBatch() {
+  private @Nullable BatchHeader firstBatch() {
     try {
-      return search(segments.present(), Segment::first);
+      return search(segments.present(), segment -> new SegmentEnds(segment, cache).first());
     } catch (IOException e) {
       // An unreadable old segment must not hide the newer ones.
-      damage.add(DiskFile.reason(e));
-      plain.damage(segments.present().firstKey(), DiskFile.reason(e));
+      plain.failed(segments.present().firstKey(), e);
+      if (plain.anyDamage()) {
+        damage.add(DiskFile.reason(e));
+      }
       return null;
     }
   }
@@ -158,7 +163,7 @@ final class LogScan {
    * Kafka moves the first entry of the epoch checkpoint with the log start at once, and writes the
    * log start checkpoint up to a minute later.
    */
-  private long start(@Nullable RecordBatch first, long end, boolean mayBeTiered) {
+  private long start(@Nullable BatchHeader first, long end, boolean mayBeTiered) {
     long localStart = segments.present().firstKey();
     long start = directory.logStarts().offset(id).filter(offset -> offset <= end).orElse(0L);
     if (epochFile.offsets().isEmpty()) {
@@ -183,18 +188,18 @@ final class LogScan {
    * Whether batches before the first epoch entry were deleted. They were not if they predate leader
    * epochs, or if a later log start checkpoint keeps them, as after the epoch file was rebuilt.
    */
-  private boolean deletedBefore(long offset, @Nullable RecordBatch first, Instant epochsWritten) {
+  private boolean deletedBefore(long offset, @Nullable BatchHeader first, Instant epochsWritten) {
     return first != null
         && first.baseOffset() < offset
-        && first.partitionLeaderEpoch() >= 0
+        && first.epoch() >= 0
         && !directory.logStarts().writtenAfter(epochsWritten.plus(LOG_START_INTERVAL));
   }
 
   /** All leader epochs with their ends, newest first; none for message format v0 or v1. */
   private List<EpochEnd> epochs(
-      @Nullable RecordBatch first, @Nullable RecordBatch last, long start, long end)
+      @Nullable BatchHeader first, @Nullable BatchHeader last, long start, long end)
       throws IOException {
-    if (last != null && last.partitionLeaderEpoch() < 0) {
+    if (last != null && last.epoch() < 0) {
       return List.of();
     }
     NavigableMap<Integer, Long> starts = epochFile.epochStarts();
@@ -202,10 +207,10 @@ final class LogScan {
     starts.values().removeIf(offset -> offset >= end);
     if (last != null
         && (starts.isEmpty()
-            || starts.lastKey() != last.partitionLeaderEpoch()
-            || starts.lastEntry().getValue() > last.lastOffset()
+            || starts.lastKey() != last.epoch()
+            || starts.lastEntry().getValue() >= last.nextOffset()
             || (first != null
-                && first.partitionLeaderEpoch() >= 0
+                && first.epoch() >= 0
                 && starts.firstEntry().getValue() > Math.max(start, first.baseOffset())))) {
       scanEpochs(starts);
     }
@@ -225,14 +230,7 @@ final class LogScan {
         search(
             segments.present(),
             segment -> {
-              for (ValidBatch next = segment.first(); next != null; next = segment.after(next)) {
-                int epoch = next.batch().partitionLeaderEpoch();
-                if (epoch >= 0) {
-                  // Epochs never fall, and the checksum does not cover them.
-                  starts.tailMap(epoch, /* inclusive= */ false).clear();
-                  starts.putIfAbsent(epoch, next.batch().baseOffset());
-                }
-              }
+              new EpochScan(segment, starts).run(new SegmentEnds(segment, cache));
               return null;
             });
   }

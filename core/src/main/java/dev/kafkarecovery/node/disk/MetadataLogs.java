@@ -3,11 +3,10 @@ package dev.kafkarecovery.node.disk;
 import dev.kafkarecovery.cluster.MetadataLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
-import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.HostException;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +14,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Ranks the metadata logs of the supplied directories. A log is scanned again when it changes. */
@@ -23,13 +21,14 @@ final class MetadataLogs {
   /** The content of a log while its files had these names, sizes and times. */
   private record Scan(List<String> files, Observed<MetadataLog.Content> content) {}
 
-  private final Map<DiskFile, CompletableFuture<Scan>> scans = new HashMap<>();
+  private record Reading(Activity activity, CompletableFuture<Scan> result) {}
+
+  private final Map<DiskFile, Reading> scans = new HashMap<>();
 
   /** Newest first. A disk that hangs delays no other. */
-  synchronized List<MetadataLog> rank(List<DirectoryLogs> disks, Duration timeLimit)
+  synchronized List<MetadataLog> rank(List<DirectoryLogs> disks, DiskWait wait)
       throws InterruptedException {
-    Deadline end = Deadline.after(timeLimit);
-    List<CompletableFuture<Scan>> started =
+    List<Reading> started =
         disks.stream().map(disk -> start(disk.directory().resolve(MetadataFolder.NAME))).toList();
     List<MetadataLog> logs = new ArrayList<>();
     for (int i = 0; i < disks.size(); i++) {
@@ -37,23 +36,26 @@ final class MetadataLogs {
           new MetadataLog(
               disks.get(i).broker(),
               disks.get(i).directory().toString(),
-              await(started.get(i), end)));
+              await(disks.get(i).broker(), started.get(i), wait)));
     }
     logs.sort(MetadataLog.NEWEST_FIRST);
     return logs;
   }
 
-  private CompletableFuture<Scan> start(DiskFile folder) {
-    Optional<CompletableFuture<Scan>> last = Optional.ofNullable(scans.get(folder));
-    if (last.isPresent() && !last.get().isDone()) {
+  private Reading start(DiskFile folder) {
+    Optional<Reading> last = Optional.ofNullable(scans.get(folder));
+    if (last.isPresent() && !last.get().result().isDone()) {
       return last.get();
     }
     Optional<Scan> before =
-        last.filter(scan -> !scan.isCompletedExceptionally())
+        last.map(Reading::result)
+            .filter(scan -> !scan.isCompletedExceptionally())
             .map(CompletableFuture::join)
             .filter(scan -> scan.content().isKnown());
-    CompletableFuture<Scan> next =
-        CompletableFuture.supplyAsync(() -> scan(folder, before), BrokerDisks::startInBackground);
+    Activity activity = new Activity();
+    Reading next =
+        new Reading(
+            activity, activity.start(() -> scan(folder, before), BrokerDisks::startInBackground));
     scans.put(folder, next);
     return next;
   }
@@ -73,10 +75,10 @@ final class MetadataLogs {
     }
   }
 
-  private static Observed<MetadataLog.Content> await(CompletableFuture<Scan> scan, Deadline end)
+  private static Observed<MetadataLog.Content> await(int node, Reading reading, DiskWait wait)
       throws InterruptedException {
     try {
-      return scan.get(end.remainingMs(), TimeUnit.MILLISECONDS).content();
+      return wait.await(node, reading.activity(), reading.result()).content();
     } catch (TimeoutException e) {
       return Observed.unknown(
           Reason.NOT_RESPONDING, "the scan did not finish within --recovery-duration-ms");

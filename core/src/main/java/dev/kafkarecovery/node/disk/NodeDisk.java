@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -33,6 +34,7 @@ import java.util.regex.Pattern;
  *
  * @param running a process holds the lock of one, so their files may change
  * @param unreadable why whole directories could not be read
+ * @param verifiedInFull the operator has asked to verify all that a start would recover
  */
 public record NodeDisk(
     int node,
@@ -40,7 +42,8 @@ public record NodeDisk(
     NodeLayout layout,
     List<StorageDirectory> directories,
     boolean running,
-    List<String> unreadable) {
+    List<String> unreadable,
+    boolean verifiedInFull) {
   /** Only root can list it, and a file system check gives no file there the name of a segment. */
   public static final String LOST_AND_FOUND = "lost+found";
 
@@ -60,17 +63,20 @@ public record NodeDisk(
     List<String> unreadable = new ArrayList<>();
     for (Path path : layout.directories()) {
       try {
+        DiskFile listed = new DiskFile(host, path).tree();
         directories.add(
             new StorageDirectory(
-                new DiskFile(host, path).tree(),
+                listed,
                 node,
                 previous.flatMap(before -> before.directoryOf(path)),
-                scanned));
+                scanned,
+                known.caches().of(listed, node)));
       } catch (IOException | UncheckedIOException e) {
         unreadable.add(DiskFile.reason(e));
       }
     }
-    return new NodeDisk(node, host, layout, directories, running, unreadable);
+    return new NodeDisk(
+        node, host, layout, directories, running, unreadable, known.verifiesInFull(node));
   }
 
   /**
@@ -87,7 +93,7 @@ public record NodeDisk(
     } catch (UncheckedIOException e) {
       throw new IOException(e.getMessage(), e);
     }
-    return new NodeDisk(node, host, layout, changed, running, unreadable);
+    return new NodeDisk(node, host, layout, changed, running, unreadable, verifiedInFull);
   }
 
   /** The directory that is or contains this path. */
@@ -183,6 +189,14 @@ public record NodeDisk(
       unflushed.add(sizes);
     }
     return new DiskCheck(running, unflushed);
+  }
+
+  /** Verifies the segments of these partitions that a start would recover. Blocks. */
+  public RecoveryDamage recoveryDamage(Collection<TopicPartition> partitions) {
+    List<DiskLog> logs = stopped().current(partitions);
+    return verifiedInFull
+        ? RecoveryDamage.inFull(node, logs, () -> false)
+        : RecoveryDamage.of(logs);
   }
 
   StoppedBroker stopped() {
@@ -293,7 +307,11 @@ public record NodeDisk(
               id.map(
                   partition ->
                       new DiskLog(
-                          partition, folder, DiskLog.Role.CURRENT, DirectoryCheckpoints.NONE)),
+                          partition,
+                          folder,
+                          DiskLog.Role.CURRENT,
+                          DirectoryCheckpoints.NONE,
+                          SegmentCache.unshared())),
               files);
       content.read(folder, files);
       found.add(new LogFolder(folder.path(), folder.stat(), files, content));

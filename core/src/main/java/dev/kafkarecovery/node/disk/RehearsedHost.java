@@ -1,6 +1,7 @@
 package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.FileOperation;
+import dev.kafkarecovery.host.Boot;
 import dev.kafkarecovery.host.Host;
 import java.io.IOException;
 import java.io.Reader;
@@ -254,6 +255,11 @@ final class RehearsedHost implements Host, FileOperation.Visitor<Boolean> {
   @Override
   public String owner(Path file) throws IOException {
     return real.owner(origin(file));
+  }
+
+  @Override
+  public Boot boot(Path file) {
+    return real.boot(file);
   }
 
   @Override

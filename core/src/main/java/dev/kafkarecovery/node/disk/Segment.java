@@ -16,20 +16,25 @@ import org.jspecify.annotations.Nullable;
  * The offset index is only a hint: a crash can leave anything in it.
  */
 final class Segment implements AutoCloseable {
-  private static final int INDEX_ENTRY_BYTES = 8;
 
   // Positions in a batch header. The first three are the same in all message formats.
-  private static final int LENGTH = 8;
-  private static final int BODY = 12;
-  private static final int MAGIC = 16;
-  private static final int V2_ATTRIBUTES = 21;
+  static final int LENGTH = 8;
+  static final int BODY = 12;
+  static final int MAGIC = 16;
+  static final int V2_ATTRIBUTES = 21;
   private static final int SMALLEST_BATCH = 26;
 
   private static final int WINDOW = 64 * 1024;
-  private static final int[] TAILS = {16 << 10, 128 << 10, 1 << 20, 4 << 20};
+  private static final int[] TAILS = {4 << 10, 32 << 10, 256 << 10, 1 << 20, 4 << 20};
+
+  /** Enough for a header, or for a batch with one short record. */
+  private static final int LEAST_AHEAD = 256;
 
   /** A longer batch is checked before it is loaded, in case its length is corrupt. */
   private static final int LARGE_BATCH = 2 * 1024 * 1024;
+
+  /** A batch up to this size is loaded at once behind a shell, so that it crosses the line once. */
+  private static final int LARGE_REMOTE_BATCH = 16 * 1024 * 1024;
 
   /** So many zeros behind the last indexed batch are the unused part of a preallocated file. */
   private static final int PREALLOCATED = 4 * 1024 * 1024;
@@ -41,19 +46,58 @@ final class Segment implements AutoCloseable {
     }
   }
 
+  /**
+   * The position of an offset, which saves the search for it.
+   *
+   * @param ahead the bytes from there on that were fetched already
+   */
+  record Bookmark(DiskFile file, long offset, int position, ByteBuffer ahead) {}
+
   private final long baseOffset;
   private final DiskFile file;
   private final Host.Reader channel;
   private final int size;
+  private final FileWindow buffer;
+  private final OffsetIndex index;
+  private long indexEntries = Long.MAX_VALUE;
   private boolean damaged;
   private long firstDamage = Long.MAX_VALUE;
   private boolean onlyTorn = true;
 
+  /** Opens a segment to read its batches one after the other. */
   Segment(long baseOffset, DiskFile file) throws IOException {
+    this(baseOffset, file, WINDOW);
+  }
+
+  private Segment(long baseOffset, DiskFile file, int leastAhead) throws IOException {
     this.baseOffset = baseOffset;
     this.file = file;
     channel = file.open();
     size = (int) Math.min(Integer.MAX_VALUE, channel.size());
+    buffer = new FileWindow(channel, leastAhead);
+    index = new OffsetIndex(file, baseOffset, size);
+  }
+
+  /** Opens a segment of which only a few batches are wanted. */
+  static Segment forEnds(long baseOffset, DiskFile file) throws IOException {
+    return new Segment(baseOffset, file, LEAST_AHEAD);
+  }
+
+  DiskFile file() {
+    return file;
+  }
+
+  int size() {
+    return size;
+  }
+
+  OffsetIndex index() {
+    return index;
+  }
+
+  /** Shortens the searches in the index, by an earlier count of its entries. */
+  void indexEndsAt(long entries) {
+    indexEntries = entries;
   }
 
   /** Whether damaged bytes were skipped so far. */
@@ -74,13 +118,18 @@ final class Segment implements AutoCloseable {
   /** The batch with which the file ends. Reads less than {@link #last} where there is one. */
   @Nullable ValidBatch atEnd() throws IOException {
     for (int length : TAILS) {
-      int start = Math.max(0, size - length);
-      ValidBatch last = endingAt(bytes(start, length), start, size);
-      if (last != null || start == 0) {
+      ValidBatch last = atEnd(length);
+      if (last != null || length >= size) {
         return last;
       }
     }
     return null;
+  }
+
+  /** The batch with which the file ends, if it is no longer than this. */
+  @Nullable ValidBatch atEnd(int length) throws IOException {
+    int start = Math.max(0, size - length);
+    return endingAt(exactly(start, length), start, size);
   }
 
   @Nullable ValidBatch first() throws IOException {
@@ -103,7 +152,8 @@ final class Segment implements AutoCloseable {
   }
 
   @Nullable ValidBatch last() throws IOException {
-    ValidBatch last = file.host().remote() ? lastByTail() : null;
+    boolean unindexed = size > LARGE_BATCH && size - index.last().position() > LARGE_BATCH;
+    ValidBatch last = unindexed && file.host().remote() ? lastByTail() : null;
     if (last != null) {
       return last;
     }
@@ -114,13 +164,13 @@ final class Segment implements AutoCloseable {
   }
 
   /**
-   * The last batch of a file that ends in two intact, consecutive batches. It saves the search in
-   * the index, of which each step is a round trip.
+   * The last batch of a file that ends in two intact, consecutive batches. It saves reading all
+   * that a missing or stale index leaves out.
    */
   private @Nullable ValidBatch lastByTail() throws IOException {
     for (int length : TAILS) {
       int start = Math.max(0, size - length);
-      ByteBuffer tail = bytes(start, length);
+      ByteBuffer tail = exactly(start, length);
       ValidBatch last = endingAt(tail, start, size);
       ValidBatch before = last == null ? null : endingAt(tail, start, last.position());
       if (last != null && (before != null || last.position() == 0)) {
@@ -172,13 +222,14 @@ final class Segment implements AutoCloseable {
     if (found != null && inOrder(found, expected)) {
       return found;
     }
-    int indexed = indexed(Long.MAX_VALUE).position();
+    int indexed = index.last().position();
+    boolean torn = endsWithinBatch(position, expected);
     long zeros = 0;
     for (long start = position; start < size; start += WINDOW) {
       ByteBuffer window = bytes((int) start, WINDOW + SMALLEST_BATCH);
       if (zero(window)) {
         zeros += WINDOW;
-        if (zeros >= PREALLOCATED && start > indexed && zero(bytes(size - WINDOW, WINDOW))) {
+        if (zeros >= PREALLOCATED && start > indexed && zero(exactly(size - WINDOW, WINDOW))) {
           break;
         }
         continue;
@@ -186,7 +237,7 @@ final class Segment implements AutoCloseable {
       zeros = 0;
       damaged = true;
       firstDamage = Math.min(firstDamage, expected);
-      onlyTorn &= endsWithinBatch(position, expected);
+      onlyTorn &= torn;
       for (int i = 0; i < WINDOW && i + SMALLEST_BATCH <= window.limit(); i++) {
         found = plausible(window, i, (int) start + i) ? at((int) start + i) : null;
         if (found != null && inOrder(found, expected)) {
@@ -224,7 +275,7 @@ final class Segment implements AutoCloseable {
     return offset >= baseOffset && offset - baseOffset <= Integer.MAX_VALUE;
   }
 
-  private boolean plausible(ByteBuffer bytes, int index, int position) {
+  boolean plausible(ByteBuffer bytes, int index, int position) {
     int length = bytes.getInt(index + LENGTH);
     return inRange(bytes.getLong(index))
         && length >= SMALLEST_BATCH - BODY
@@ -239,8 +290,9 @@ final class Segment implements AutoCloseable {
     }
     ByteBuffer header = bytes(position, SMALLEST_BATCH);
     int length = BODY + header.getInt(LENGTH);
+    int large = file.host().remote() ? LARGE_REMOTE_BATCH : LARGE_BATCH;
     if (!plausible(header, 0, position)
-        || (length > LARGE_BATCH && !intactLargeBatch(header, position, length))) {
+        || (length > large && !intactLargeBatch(header, position, length))) {
       return null;
     }
     RecordBatch batch = parse(bytes(position, length));
@@ -266,48 +318,52 @@ final class Segment implements AutoCloseable {
     }
   }
 
-  private static boolean zero(ByteBuffer bytes) {
+  static boolean zero(ByteBuffer bytes) {
     return bytes.equals(ByteBuffer.allocate(bytes.remaining()));
   }
 
-  private ByteBuffer bytes(int position, int most) throws IOException {
+  ByteBuffer bytes(int position, int most) throws IOException {
+    return buffer.read(position, Math.min(most, size - position));
+  }
+
+  /** Reads these bytes, and none ahead of them. */
+  ByteBuffer exactly(int position, int most) throws IOException {
     return channel.read(position, Math.min(most, size - position));
   }
 
   /** A batch from which reading on reaches this offset. */
-  private @Nullable ValidBatch near(long offset) throws IOException {
-    if (offset <= baseOffset || (file.host().remote() && size <= WINDOW)) {
+  @Nullable ValidBatch near(long offset) throws IOException {
+    int small = offset == Long.MAX_VALUE ? FileWindow.NEAR_END : WINDOW;
+    if (offset <= baseOffset || (file.host().remote() && size <= small)) {
       return first();
     }
-    IndexEntry entry = indexed(offset);
-    ValidBatch batch = at(entry.position());
-    return batch != null && batch.batch().lastOffset() <= entry.offset() ? batch : first();
+    OffsetIndex.Entry entry =
+        offset == Long.MAX_VALUE ? index.last() : index.search(offset, size, indexEntries);
+    // After a power cut the last entries can point to pages that were never written.
+    for (long back = WINDOW; entry.position() > 0; back *= 4) {
+      ValidBatch batch = at(entry.position());
+      if (batch != null && batch.batch().lastOffset() <= entry.offset()) {
+        return batch;
+      }
+      entry = index.search(offset, (int) Math.max(0, entry.position() - back), entry.count());
+    }
+    return first();
   }
 
-  private record IndexEntry(long offset, int position) {}
+  /** Where reading can go on behind these batches, which {@link #read} has given. */
+  Bookmark bookmark(ValidBatch first, ByteBuffer batches) {
+    int position = first.position() + batches.limit();
+    ByteBuffer ahead = buffer.heldFrom(position);
+    long offset = MemoryRecords.readableRecords(batches).lastBatch().orElseThrow().nextOffset();
+    return new Bookmark(
+        file, offset, position, ByteBuffer.allocate(ahead.limit()).put(ahead).flip());
+  }
 
-  /** The last index entry up to an offset. */
-  private IndexEntry indexed(long offset) {
-    DiskFile index = file.sibling(file.name().replace(".log", ".index"));
-    IndexEntry found = new IndexEntry(baseOffset, 0);
-    try (Host.Reader entries = index.open()) {
-      long low = 0;
-      long high = entries.size() / INDEX_ENTRY_BYTES;
-      while (low < high) {
-        long middle = (low + high) / 2;
-        ByteBuffer entry = entries.read(middle * INDEX_ENTRY_BYTES, INDEX_ENTRY_BYTES);
-        // Unused entries are all zero.
-        if (entry.getInt(0) > 0 && baseOffset + entry.getInt(0) <= offset) {
-          found = new IndexEntry(baseOffset + entry.getInt(0), entry.getInt(Integer.BYTES));
-          low = middle + 1;
-        } else {
-          high = middle;
-        }
-      }
-    } catch (IOException e) {
-      // Without an index the segment is read from its start.
-    }
-    return found;
+  /** The first intact batch from a bookmark on. It fetches the bytes to be read in one go. */
+  @Nullable ValidBatch resume(Bookmark mark, int maxBytes) throws IOException {
+    buffer.hold(mark.position(), mark.ahead());
+    var unused = bytes(mark.position(), maxBytes);
+    return from(mark.position(), mark.offset());
   }
 
   @Override

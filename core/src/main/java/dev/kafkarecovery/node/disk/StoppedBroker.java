@@ -7,8 +7,10 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.host.Host;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -31,8 +33,8 @@ record StoppedBroker(List<DirectoryLogs> disks) {
     return new StoppedBroker(all);
   }
 
-  StoppedBroker reopened() {
-    return new StoppedBroker(disks.stream().map(DirectoryLogs::reopened).toList());
+  StoppedBroker reopened(SegmentCaches caches) {
+    return new StoppedBroker(disks.stream().map(disk -> disk.reopened(caches)).toList());
   }
 
   /** Scans a partition's folders. Blocks while a disk hangs. */
@@ -92,7 +94,9 @@ record StoppedBroker(List<DirectoryLogs> disks) {
     List<LogFlaw> flaws = folderFlaws(folder, known.value(), partition);
     flaws.addAll(folder.plain().flaws(hints.tiered().getOrDefault(partition.id().topic(), true)));
     // A log that Kafka would not load says so in its storage, and lacks no record for that.
-    boolean mayLackRecords = flaws.size() > (folder.storage().notLoadable().isPresent() ? 1 : 0);
+    boolean mayLackRecords =
+        flaws.stream().filter(LogFlaw::seen).count()
+            > (folder.storage().notLoadable().isPresent() ? 1 : 0);
     boolean intact = folder.damage().isEmpty() && !(mayLackRecords && partition.offline());
     long liveStart = 0;
     for (int broker : partition.brokers(Replica::online)) {
@@ -184,13 +188,36 @@ record StoppedBroker(List<DirectoryLogs> disks) {
         }
       }
     }
-    scans.forEach((host, work) -> host.batch(work, Runnable::run));
+    run(scans, "logs");
     Map<Host, List<Runnable>> segments = new HashMap<>();
     for (DiskLog log : logs) {
       segments
           .computeIfAbsent(log.folder().host(), host -> new ArrayList<>())
           .addAll(log.plain().uncheckedSegments());
     }
-    segments.forEach((host, work) -> host.batch(work, Runnable::run));
+    run(segments, "segments");
+    logs.stream().map(DiskLog::cache).distinct().forEach(SegmentCache::write);
+  }
+
+  private static void run(Map<Host, List<Runnable>> byHost, String unit) {
+    Activity activity = Activity.current();
+    activity.expect(byHost.values().stream().mapToInt(List::size).sum(), unit);
+    byHost.forEach(
+        (host, all) ->
+            host.batch(
+                all,
+                work -> {
+                  work.run();
+                  activity.advance(1);
+                }));
+  }
+
+  /** The logs that Kafka loads for these partitions, in the order of their names. */
+  List<DiskLog> current(Collection<TopicPartition> partitions) {
+    return partitions.stream()
+        .sorted()
+        .flatMap(id -> folders(id).stream())
+        .filter(log -> log.role() == DiskLog.Role.CURRENT)
+        .toList();
   }
 }

@@ -38,6 +38,7 @@ public final class StorageDirectory {
   private final MetaProperties meta;
   private final Map<String, CheckpointFile> checkpointFiles = new TreeMap<>();
   private final DirectoryCheckpoints checkpoints;
+  private final SegmentCache cache;
   private final Map<String, LogFolder> folders = new TreeMap<>();
   private final Map<TopicPartition, LogFolder> logs = new HashMap<>();
   private final List<String> unexpectedFolders = new ArrayList<>();
@@ -50,8 +51,13 @@ public final class StorageDirectory {
    * @param scanned logs that were read elsewhere, by folder
    */
   StorageDirectory(
-      DiskFile directory, int node, Optional<StorageDirectory> previous, Map<Path, DiskLog> scanned)
+      DiskFile directory,
+      int node,
+      Optional<StorageDirectory> previous,
+      Map<Path, DiskLog> scanned,
+      SegmentCache cache)
       throws IOException {
+    this.cache = cache;
     this.directory = directory;
     this.node = node;
     stat = directory.stat();
@@ -100,7 +106,7 @@ public final class StorageDirectory {
   private void readFolders(Optional<StorageDirectory> previous, Map<Path, DiskLog> scanned) {
     Map<String, LogFolder> known =
         previous
-            .filter(before -> before.checkpoints.equals(checkpoints))
+            .filter(before -> before.checkpoints.equals(checkpoints) && before.cache.equals(cache))
             .map(before -> before.folders)
             .orElse(Map.of());
     List<LogFolder> fresh = new ArrayList<>();
@@ -117,6 +123,10 @@ public final class StorageDirectory {
       try {
         DiskFile folder = directory.resolve(name);
         Map<String, Host.Stat> files = folder.list();
+        if (before != null && before.files().equals(files)) {
+          // A large disk's listing takes much memory, so readings share it.
+          files = before.files();
+        }
         boolean same =
             before != null
                 && before.unread().isEmpty()
@@ -151,9 +161,11 @@ public final class StorageDirectory {
       throws IOException {
     DiskLog shared = scanned.get(folder.path());
     Optional<DiskLog> log =
-        shared != null && LogFolder.sameFiles(shared.folder().list(), files)
+        shared != null
+                && shared.cache().equals(cache)
+                && LogFolder.sameFiles(shared.folder().list(), files)
             ? Optional.of(shared)
-            : DiskLog.in(folder, checkpoints);
+            : DiskLog.in(folder, checkpoints, cache);
     return new LogFolder.Content(
         log.filter(diskLog -> diskLog.role() == DiskLog.Role.CURRENT).map(DiskLog::id), log, files);
   }
@@ -192,7 +204,7 @@ public final class StorageDirectory {
       }
     }
     return touched
-        ? new StorageDirectory(new DiskFile(view, path()), node, Optional.of(this), Map.of())
+        ? new StorageDirectory(new DiskFile(view, path()), node, Optional.of(this), Map.of(), cache)
         : this;
   }
 
@@ -327,16 +339,7 @@ public final class StorageDirectory {
 
   /** The sizes of a log's segments from its recovery point on, by base offset. */
   NavigableMap<Long, Long> unflushed(TopicPartition id, LogFolder folder) {
-    Long first = folder.segments().floorKey(checkpoints.recoveryPoints().offset(id).orElse(0L));
-    return new TreeMap<>(folder.segments().tailMap(first == null ? 0 : first));
-  }
-
-  /** The same for the segments that a start would scan, and truncate at any damage. */
-  NavigableMap<Long, Long> recovered(TopicPartition id, LogFolder folder) {
-    if (!folder.indexed() || folder.damaged()) {
-      return folder.segments();
-    }
-    return entries.containsKey(KafkaFiles.CLEAN_SHUTDOWN) ? new TreeMap<>() : unflushed(id, folder);
+    return checkpoints.unflushed(id, folder.segments());
   }
 
   DiskFile file() {

@@ -34,6 +34,9 @@ public final class RecoveryWatch implements AutoCloseable {
   /** Beyond the deadline, so that a source can give its own, better reason. */
   private static final Duration GRACE = Duration.ofMillis(500);
 
+  /** The time that a finished reading may need to reach {@link #latest}. */
+  private static final Duration PUBLISHING = Duration.ofSeconds(2);
+
   private final List<RecoverySource> sources;
   private final BrokerDetailsSource inspector;
   private final Duration interval;
@@ -105,7 +108,8 @@ public final class RecoveryWatch implements AutoCloseable {
   }
 
   /**
-   * Waits until enough is known of each broker, or until the time is up.
+   * Waits until enough is known of each broker, or until the time is up. A broker whose files are
+   * still arriving is waited for beyond it.
    *
    * @return the latest, enough or not
    */
@@ -114,13 +118,20 @@ public final class RecoveryWatch implements AutoCloseable {
     Deadline end = Deadline.after(timeLimit);
     while (!latest.keySet().equals(brokers.keySet())
         || !latest.values().stream().allMatch(enough)) {
-      long leftMs = end.remainingMs();
-      if (leftMs <= 0) {
+      if (end.remaining().compareTo(PUBLISHING) < 0 && anyBeingRead(enough, timeLimit)) {
+        end = Deadline.after(PUBLISHING);
+      }
+      if (end.passed()) {
         break;
       }
-      wait(leftMs);
+      wait(Math.max(1, Math.min(end.remainingMs(), TICK.toMillis())));
     }
     return latest;
+  }
+
+  private boolean anyBeingRead(Predicate<BrokerRecovery> enough, Duration silence) {
+    return latest.values().stream()
+        .anyMatch(node -> !enough.test(node) && inspector.reading(node.broker(), silence));
   }
 
   /** Like {@link #await}, but a broker without a reading by then counts as not responding. */

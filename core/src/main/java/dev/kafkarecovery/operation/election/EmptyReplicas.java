@@ -126,7 +126,9 @@ public final class EmptyReplicas {
     Map<TopicPartition, PlannedElection> elect = new HashMap<>();
     Map<TopicPartition, Integer> led = new HashMap<>();
     for (PartitionState now :
-        cluster.snapshot(Targets.of(open), settings.readTimeout()).partitions()) {
+        cluster
+            .snapshot(Targets.of(open).with(Targets.Disks.READ_AGAIN), settings.readTimeout())
+            .partitions()) {
       TopicPartition id = now.id();
       Optional<ResultCode> changed = changed(now);
       if (changed.isPresent()) {

@@ -72,7 +72,9 @@ final class FreshSnapshot {
       return;
     }
     Set<TopicPartition> next = Set.copyOf(coming.subList(0, Math.min(AHEAD, coming.size())));
-    take(recall.apply(cluster.snapshot(Targets.of(next), readTimeout)));
+    take(
+        recall.apply(
+            cluster.snapshot(Targets.of(next).with(Targets.Disks.READ_AGAIN), readTimeout)));
     covered = next;
     // A broker that is not responding takes all the time: that must not make it too old at once.
     freshUntil = cluster.ticker().after(MAX_AGE);

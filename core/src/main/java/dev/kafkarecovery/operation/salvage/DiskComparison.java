@@ -5,7 +5,6 @@ import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.LogTail;
-import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -16,6 +15,7 @@ import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.SavedRanges;
 import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.DiskWait;
 import dev.kafkarecovery.node.disk.NodeLayout;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.UnsavedCheck;
@@ -26,7 +26,6 @@ import dev.kafkarecovery.plan.RecordSaver.Removal;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.plan.Truncation;
-import dev.kafkarecovery.salvage.DamageSearch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -50,15 +49,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Proposes what to collect from the disks of stopped brokers, for the tool and the console. */
 public final class DiskComparison {
-  /** How long brokers and disks may take to describe their logs. */
+  /** How long brokers and disks may be silent when asked for their logs. */
   public static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
-  private record Reading(TopicPartition id, int leaderEpoch, Replica replica) {}
-
   private final RecoveryContext context;
-
-  /** The console proposes every minute, and must not read an unchanged log in full each time. */
-  private final Map<Reading, Observed<OptionalLong>> searched = new HashMap<>();
 
   public DiskComparison(RecoveryContext context) {
     this.context = context;
@@ -72,8 +66,7 @@ public final class DiskComparison {
    * What the leaders lack of these brokers' logs, and all that their start verdicts ask to save.
    * Adds their other configured directories to the disks.
    */
-  public synchronized SaveProposal propose(BrokerDisks disks, Set<Integer> brokers)
-      throws InterruptedException {
+  public SaveProposal propose(BrokerDisks disks, Set<Integer> brokers) throws InterruptedException {
     Map<Integer, String> unlisted = addConfiguredDirectories(disks, brokers);
     Map<Integer, Set<TopicPartition>> expected =
         new UnsavedCheck(context).electedUnread(context.log().history());
@@ -92,8 +85,11 @@ public final class DiskComparison {
         }
       }
     }
-    ClusterSnapshot snapshot = context.cluster().snapshot(Targets.of(partitions), READ_TIMEOUT);
-    return withDifferences(compare(verify(snapshot), brokers, unlisted));
+    ClusterSnapshot snapshot =
+        context
+            .cluster()
+            .snapshot(Targets.of(partitions).with(Targets.Disks.VERIFIED), READ_TIMEOUT);
+    return withDifferences(compare(snapshot, brokers, unlisted));
   }
 
   /**
@@ -110,14 +106,14 @@ public final class DiskComparison {
         continue;
       }
       try {
-        for (Path directory : NodeLayout.unnamedLogDirs(disks.site(broker).get(), broker.id())) {
+        for (Path directory : NodeLayout.unnamedLogDirs(disks.awaitSite(broker), broker.id())) {
           disks.add(broker.id() + "=" + directory, snapshot.clusterId());
         }
       } catch (IOException | ExecutionException | HostException | ClusterException e) {
         failures.put(broker.id(), String.valueOf(e.getMessage()));
       }
     }
-    disks.locate(snapshot.brokers(), READ_TIMEOUT);
+    disks.locate(snapshot.brokers(), DiskWait.of(READ_TIMEOUT));
     return failures;
   }
 
@@ -269,43 +265,5 @@ public final class DiskComparison {
     replicas.add(partition.replica(tail.broker()).orElseThrow());
     differences.put(tail.broker(), tail.from());
     return new Removal(partition.withReplicas(List.copyOf(replicas)), election, differences);
-  }
-
-  /**
-   * The snapshot with the damage in the logs that have no live replica: their brokers may truncate
-   * them there. Reads those logs in full.
-   */
-  private ClusterSnapshot verify(ClusterSnapshot snapshot) throws InterruptedException {
-    List<PartitionState> verified = new ArrayList<>();
-    for (PartitionState partition : snapshot.partitions()) {
-      if (partition.offline() && partition.brokers(Replica::online).isEmpty()) {
-        for (int broker : partition.brokers(Replica::onDisk)) {
-          partition = verify(partition, broker);
-        }
-      }
-      verified.add(partition);
-    }
-    return snapshot.with(verified);
-  }
-
-  private PartitionState verify(PartitionState partition, int broker) throws InterruptedException {
-    Reading reading =
-        new Reading(
-            partition.id(), partition.leaderEpoch(), partition.replica(broker).orElseThrow());
-    Observed<OptionalLong> damage = searched.get(reading);
-    if (damage == null || !damage.isKnown()) {
-      damage = DamageSearch.first(context.cluster()::readLog, partition, broker);
-      searched.put(reading, damage);
-    }
-    if (damage instanceof Observed.Unknown<OptionalLong> why) {
-      return partition.mapReplicas(
-          replica ->
-              replica.broker() == broker
-                  ? replica.withLog(
-                      Replica.State.NOT_LIVE, Observed.unknown(why.reason(), why.detail()))
-                  : replica);
-    }
-    OptionalLong offset = damage.asOptional().orElseThrow();
-    return offset.isPresent() ? partition.damagedAt(broker, offset.getAsLong()) : partition;
   }
 }

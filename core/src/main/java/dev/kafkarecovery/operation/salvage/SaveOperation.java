@@ -254,7 +254,10 @@ public final class SaveOperation
       BooleanSupplier stop)
       throws InterruptedException {
     ClusterSnapshot snapshot =
-        context.cluster().snapshot(Targets.of(partitions), DiskComparison.READ_TIMEOUT);
+        context
+            .cluster()
+            .snapshot(
+                Targets.of(partitions).with(Targets.Disks.READ_AGAIN), DiskComparison.READ_TIMEOUT);
     SaveProposal proposal =
         new DiskComparison(context)
             .compare(

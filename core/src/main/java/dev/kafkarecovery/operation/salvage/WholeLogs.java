@@ -125,7 +125,7 @@ public final class WholeLogs {
 
   public static NodeDisk read(BrokerDisks disks, Broker node) throws InterruptedException {
     try {
-      BrokerSite site = disks.site(node).get();
+      BrokerSite site = disks.awaitSite(node);
       NodeDisk disk =
           NodeDisk.read(
               site.host(),

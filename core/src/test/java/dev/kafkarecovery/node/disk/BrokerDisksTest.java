@@ -82,7 +82,7 @@ final class BrokerDisksTest {
   private Replica replica(BrokerDisks disks, Set<Integer> live, String topicId) {
     try {
       return disks
-          .addLogs(List.of(partition(topicId, 3)), live, DiskHints.NONE, gaps, LIMIT)
+          .addLogs(List.of(partition(topicId, 3)), live, DiskHints.NONE, gaps, DiskWait.of(LIMIT))
           .get(0)
           .replicas()
           .get(0);
@@ -329,7 +329,9 @@ final class BrokerDisksTest {
     List<PartitionState> wanted =
         List.of(partition(DiskFolder.TOPIC_ID, 3, 4), partition(other, DiskFolder.TOPIC_ID, 3, 4));
     for (int look = 1; look <= 2; look++) {
-      assertThat(disks.addLogs(wanted, Set.of(), DiskHints.NONE, gaps, Duration.ofMillis(500)))
+      assertThat(
+              disks.addLogs(
+                  wanted, Set.of(), DiskHints.NONE, gaps, DiskWait.of(Duration.ofMillis(500))))
           .extracting(one -> one.log(3).isPresent() + " " + one.log(4).isPresent())
           .containsExactly("true false", "false true");
       assertThat(gaps).extracting(MissingEvidence::subject).hasSize(look).containsOnly("4");

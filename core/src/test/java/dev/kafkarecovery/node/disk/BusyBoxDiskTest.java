@@ -34,7 +34,8 @@ final class BusyBoxDiskTest extends CrashedDiskTest {
         new BrokerDisks(
             List.of(directory), BrokerDisks.Running.REFUSED, shells, List.of(), Optional.empty());
     disks.locate(
-        List.of(new Broker(3, "b3", 9092, "", Broker.State.FENCED)), Duration.ofSeconds(30));
+        List.of(new Broker(3, "b3", 9092, "", Broker.State.FENCED)),
+        DiskWait.of(Duration.ofSeconds(30)));
     return disks;
   }
 

@@ -86,7 +86,7 @@ class CrashedDiskTest {
             List.of(),
             Observed.known(Reassignment.NONE));
     return open()
-        .addLogs(List.of(partition), Set.of(), hints, gaps, LIMIT)
+        .addLogs(List.of(partition), Set.of(), hints, gaps, DiskWait.of(LIMIT))
         .get(0)
         .replicas()
         .get(0);

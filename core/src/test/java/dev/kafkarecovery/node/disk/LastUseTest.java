@@ -58,14 +58,14 @@ final class LastUseTest {
         new BrokerDisks(
             List.of(named), BrokerDisks.Running.ACCEPTED, shells, List.of(), Optional.empty());
     disks.hint(Map.of(902, List.of(folder.resolve("d902").toString())));
-    disks.locate(List.of(DOWN), LIMIT);
+    disks.locate(List.of(DOWN), DiskWait.of(LIMIT));
     return disks;
   }
 
   private boolean counts(BrokerDisks disks, PartitionState partition) throws InterruptedException {
     gaps.clear();
     return disks
-        .addLogs(List.of(partition), Set.of(902), DiskHints.NONE, gaps, LIMIT)
+        .addLogs(List.of(partition), Set.of(902), DiskHints.NONE, gaps, DiskWait.of(LIMIT))
         .get(0)
         .log(903)
         .isPresent();
@@ -107,7 +107,7 @@ final class LastUseTest {
     assertThat(counts(disks, PAY.ledBy(902))).isFalse();
 
     disks.add("903=" + folder.resolve("d903"), "cluster");
-    disks.locate(List.of(DOWN), LIMIT);
+    disks.locate(List.of(DOWN), DiskWait.of(LIMIT));
     assertThat(counts(disks, PAY)).isTrue();
   }
 
@@ -126,7 +126,7 @@ final class LastUseTest {
       throws Exception {
     List<PartitionState> read =
         disks(epoch, /* clean= */ false)
-            .addLogs(List.of(PAY), Set.of(902), DiskHints.NONE, gaps, LIMIT);
+            .addLogs(List.of(PAY), Set.of(902), DiskHints.NONE, gaps, DiskWait.of(LIMIT));
 
     assertThat(read.get(0).replica(903).orElseThrow().guessed()).isEqualTo(guessed);
   }

@@ -115,7 +115,7 @@ final class ShellSpeed {
             shells,
             List.of(),
             Optional.empty());
-    disks.locate(List.of(BROKER), LIMIT);
+    disks.locate(List.of(BROKER), DiskWait.of(LIMIT));
     return disks;
   }
 
@@ -123,7 +123,7 @@ final class ShellSpeed {
       throws InterruptedException {
     require(
         open(disk, shells)
-            .addLogs(partitions, Set.of(), DiskHints.NONE, new ArrayList<>(), LIMIT)
+            .addLogs(partitions, Set.of(), DiskHints.NONE, new ArrayList<>(), DiskWait.of(LIMIT))
             .stream()
             .allMatch(one -> one.log(3).orElseThrow().endOffset() == 500));
   }
@@ -139,7 +139,8 @@ final class ShellSpeed {
       long began = System.nanoTime();
       BrokerDisks disks = open(disk, shells);
       List<PartitionState> read =
-          disks.addLogs(partitions, Set.of(), DiskHints.NONE, new ArrayList<>(), LIMIT);
+          disks.addLogs(
+              partitions, Set.of(), DiskHints.NONE, new ArrayList<>(), DiskWait.of(LIMIT));
       BrokerSite site = disks.site(BROKER).join();
       NodeDisk node =
           NodeDisk.read(site.host(), 3, NodeLayout.of(site, 3, List.of()), Optional.empty(), disks);
@@ -196,7 +197,11 @@ final class ShellSpeed {
           PartitionState read =
               disks
                   .addLogs(
-                      List.of(partition(0)), Set.of(), DiskHints.NONE, new ArrayList<>(), LIMIT)
+                      List.of(partition(0)),
+                      Set.of(),
+                      DiskHints.NONE,
+                      new ArrayList<>(),
+                      DiskWait.of(LIMIT))
                   .get(0);
           PartitionState both =
               read.withReplicas(
