@@ -139,7 +139,8 @@ final class CommandAdvice {
   /** Takes the sources that were saved for this cluster ID; true if there are any. */
   boolean selectSavedSources(ConfigFile config, String clusterId) {
     try {
-      return new ConfiguredSources(connection, config, environment, disks, journal)
+      return new ConfiguredSources(
+              connection, config, environment, disks, journal, id -> Optional.empty())
           .select(clusterId);
     } catch (InvalidOptionException e) {
       output.error(
@@ -187,6 +188,9 @@ final class CommandAdvice {
                         .filter(Broker::serving)
                         .isEmpty());
     connection.leaveOut(inUse.keySet());
+    if (last.cluster().isPresent()) {
+      connection.stillStopped(last.nodes().keySet());
+    }
     environment.envelope().ifPresent(json -> json.advised(last, this::options));
     return last;
   }

@@ -1,15 +1,20 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.check.quorum.DifferencesOperation;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.journal.IncidentLog;
+import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.progress.InvalidOptionException;
 import dev.kafkarecovery.node.progress.RecoverySource;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
 import dev.kafkarecovery.node.progress.SourceAddresses;
 import dev.kafkarecovery.node.progress.SourceTrial;
+import dev.kafkarecovery.operation.UnsavedCheck;
 import dev.kafkarecovery.tui.screen.ProgressSources;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -17,15 +22,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The console's sources of log recovery, backed by its options and the configuration file. */
+/**
+ * The console's sources of log recovery, backed by its options and the configuration file.
+ *
+ * @param salvage gives the salvage directory for a cluster ID; empty if nothing may be saved
+ */
 record ConfiguredSources(
     ConnectionOptions connection,
     ConfigFile config,
     Environment environment,
     BrokerDisks disks,
-    @Nullable Path journal)
+    @Nullable Path journal,
+    Function<String, Optional<Path>> salvage)
     implements ProgressSources, ProgressSources.Editor {
   @Override
   public Optional<RecoveryWatch> apply(Consumer<Map<Integer, BrokerRecovery>> listener) {
@@ -34,7 +45,21 @@ record ConfiguredSources(
 
   @Override
   public void readStopped(Collector collector) throws InterruptedException {
-    collector.readJournals(connection.stopped(disks), Journals.store(journal, environment));
+    collector.readJournals(
+        connection.stopped(disks, Targets.Disks.IN_BACKGROUND),
+        Journals.store(journal, environment));
+  }
+
+  @Override
+  public Optional<DifferencesOperation> saveDifferences(StoppedCluster stopped) {
+    IncidentLog log =
+        new IncidentLog(Journals.store(journal, environment), stopped.differences().clusterId());
+    return salvage
+        .apply(log.clusterId())
+        .map(
+            root ->
+                new DifferencesOperation(
+                    log.journals(), disks, stopped, UnsavedCheck.runFolder(root, log)));
   }
 
   @Override

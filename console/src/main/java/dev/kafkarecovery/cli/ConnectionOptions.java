@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
@@ -16,6 +17,7 @@ import dev.kafkarecovery.kafka.AddOns;
 import dev.kafkarecovery.node.StartInspector;
 import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.DiskWait;
 import dev.kafkarecovery.node.log.ElectionTraceReader;
 import dev.kafkarecovery.node.log.LiveBrokerLogs;
 import dev.kafkarecovery.node.progress.BrokerAddresses;
@@ -80,6 +82,16 @@ final class ConnectionOptions {
       description =
           "Log directories of stopped brokers, here or behind --broker-shell, or metadata log directories. Read-only.")
   private List<String> logDirs = List.of();
+
+  @Option(
+      names = "--verify",
+      paramLabel = "<id,...>",
+      split = ",",
+      converter = LostBrokers.BrokerId.class,
+      hideParamSyntax = true,
+      description =
+          "Verify all that these stopped brokers will recover of offline partitions. It can take long.")
+  private Set<Integer> verified = Set.of();
 
   @Option(
       names = "--addon",
@@ -208,13 +220,25 @@ final class ConnectionOptions {
     List<String> stopped =
         logDirs.stream().filter(directory -> !inUse.contains(absolute(directory))).toList();
     String disks = stopped.isEmpty() ? "" : " --log-dirs " + Words.shell(String.join(",", stopped));
+    // The next command must know of the damage, also where the cache cannot be written.
+    String verification =
+        verified.isEmpty()
+            ? ""
+            : verified.stream()
+                .map(String::valueOf)
+                .collect(Collectors.joining(",", " --verify ", ""));
     List<String> place = new ArrayList<>(kubernetes.asTyped());
     if (bootstrapServer != null || place.isEmpty()) {
       place.add(
           "--bootstrap-server "
               + (bootstrapServer == null ? "HOST:PORT" : Words.shell(bootstrapServer)));
     }
-    return named + String.join(" ", place) + config + hosts.asTyped(withLogs) + disks;
+    return named
+        + String.join(" ", place)
+        + config
+        + hosts.asTyped(withLogs)
+        + disks
+        + verification;
   }
 
   /**
@@ -311,6 +335,8 @@ final class ConnectionOptions {
       if (namesCluster()) {
         disks.trustTopicIds(partitions -> topicIds(environment, partitions));
       }
+
+      disks.verifyInFull(verified);
       disks.cacheIn(
           Environment.folder(environment.variables(), "XDG_CACHE_HOME", ".cache")
               .resolve("segments"));
@@ -363,7 +389,8 @@ final class ConnectionOptions {
               ? new BrokerDisks(
                   List.of(), BrokerDisks.Running.ACCEPTED, shells, List.of(), Optional.empty())
               : disks(environment, BrokerDisks.Running.ACCEPTED, trial);
-      StoppedCluster found = discover ? stopped(disks) : StoppedCluster.NONE;
+      StoppedCluster found =
+          discover ? stopped(disks, Targets.Disks.IN_BACKGROUND) : StoppedCluster.NONE;
       SourceTrial read =
           SourceTrial.inspect(
               source,
@@ -375,10 +402,14 @@ final class ConnectionOptions {
 
   /** The brokers that the options tell of. Blocks while it asks the bootstrap hosts. */
   StoppedCluster stopped(BrokerDisks disks) throws InterruptedException {
+    return stopped(disks, Targets.Disks.AWAITED);
+  }
+
+  StoppedCluster stopped(BrokerDisks disks, Targets.Disks reading) throws InterruptedException {
     Set<Integer> named = new TreeSet<>(hosts.logs().named());
     progress.configured().forEach(source -> named.addAll(source.named()));
     addOns().ifPresent(known -> named.addAll(known.addresses().named()));
-    return StoppedCluster.find(named, disks, Duration.ofSeconds(22));
+    return StoppedCluster.find(named, disks, DiskWait.of(Collector.READ_LIMIT, reading, List.of()));
   }
 
   RecoverySource source(SourceAddresses addresses, Map<String, String> variables) {
@@ -499,6 +530,12 @@ final class ConnectionOptions {
   /** Printed commands leave out these local directories, since a change refuses those in use. */
   void leaveOut(Set<String> directories) {
     inUse = directories;
+  }
+
+  /** Printed commands ask to verify only those brokers that are among these. */
+  void stillStopped(Set<Integer> brokers) {
+    verified =
+        verified.stream().filter(brokers::contains).collect(Collectors.toCollection(TreeSet::new));
   }
 
   private static String absolute(String named) {

@@ -151,7 +151,16 @@ public final class ConsoleCommand extends VerbCommand {
                           .searching(connection.electionSources(disks, /* throughShells= */ true)),
                   saved.isPresent()
                       ? listener -> Optional.empty()
-                      : new ConfiguredSources(connection, config(), environment, disks, journal),
+                      : new ConfiguredSources(
+                          connection,
+                          config(),
+                          environment,
+                          disks,
+                          journal,
+                          id ->
+                              contexts.readOnly().apply(id).isPresent()
+                                  ? Optional.empty()
+                                  : salvage(id)),
                   saved.isPresent()
                       ? Optional.empty()
                       : Optional.of(

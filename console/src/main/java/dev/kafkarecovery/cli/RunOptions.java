@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.SalvageTarget;
+import dev.kafkarecovery.salvage.UnfinishedSave;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -84,7 +85,11 @@ final class RunOptions extends ChangeOptions {
     }
     Optional<Path> directory = Optional.ofNullable(salvageDir);
     if (directory.isEmpty()) {
-      directory = log.history().salvage().sharedDirectory();
+      directory =
+          log.history()
+              .salvage()
+              .sharedDirectory()
+              .or(() -> UnfinishedSave.in(Journals.salvageFolder(environment, log.clusterId())));
     }
     return Optional.of(
         new SalvageTarget(

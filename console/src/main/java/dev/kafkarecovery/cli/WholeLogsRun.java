@@ -1,12 +1,11 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.check.quorum.DifferingLogs;
+import dev.kafkarecovery.check.quorum.DifferencesOperation;
 import dev.kafkarecovery.cluster.Broker;
-import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.file.JournalStore;
-import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.salvage.WholeLogs;
+import dev.kafkarecovery.text.DifferencesText;
 import dev.kafkarecovery.text.RestoreText;
 import dev.kafkarecovery.text.SaveText;
 import dev.kafkarecovery.text.Verb;
@@ -65,22 +64,14 @@ record WholeLogsRun(Environment environment, ConnectionOptions connection, Outpu
   int saveDifferences(JournalStore journals, Path directory, boolean dryRun)
       throws InterruptedException {
     BrokerDisks disks = connection.disksOfAnyNode(environment);
-    StoppedCluster stopped = connection.stopped(disks).named();
-    List<String> problems = new ArrayList<>(stopped.problems());
-    WholeLogs.Result result;
-    try {
-      result =
-          new DifferingLogs(id -> new IncidentLog(journals, id))
-              .save(
-                  disks,
-                  stopped.brokers(),
-                  directory,
-                  /* write= */ !dryRun,
-                  environment.stop()::requested,
-                  why -> problems.add("Not compared: %s.".formatted(why)));
-    } finally {
-      problems.forEach(output::error);
-    }
+    DifferencesOperation operation =
+        new DifferencesOperation(journals, disks, connection.stopped(disks), directory);
+    DifferencesOperation.Saved saved =
+        dryRun
+            ? operation.dryRun()
+            : operation.applyAndLog(any -> {}, environment.stop()::requested);
+    saved.problems().forEach(output::error);
+    WholeLogs.Result result = saved.result();
     if (result.logs().isEmpty()) {
       output.line("No unsaved record differs between the logs that were read.");
     } else if (report(result, "differing range", directory, dryRun) > 0 && !dryRun) {
@@ -88,17 +79,12 @@ record WholeLogsRun(Environment environment, ConnectionOptions connection, Outpu
           "Once the cluster serves, %s leads to restoring what the leaders lack."
               .formatted(Verb.CHECK.command()));
     }
-    return result.failed().isEmpty() && problems.isEmpty() ? ExitStatus.FINE : ExitStatus.FAILED;
+    return saved.complete() ? ExitStatus.FINE : ExitStatus.FAILED;
   }
 
   /** Gives how many are saved. */
   private int report(WholeLogs.Result result, String noun, Path directory, boolean dryRun) {
-    result
-        .failed()
-        .forEach(
-            (log, why) ->
-                output.error(
-                    "Not saved: %s on broker %d: %s.".formatted(log.id(), log.broker(), why)));
+    DifferencesText.failures(result).forEach(output::error);
     result.gaps().forEach(output::error);
     int saved = result.logs().size() - result.failed().size();
     output.line(

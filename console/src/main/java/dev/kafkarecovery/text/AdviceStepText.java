@@ -13,11 +13,13 @@ import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.OfflineCase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -159,6 +161,16 @@ public record AdviceStepText(Advice advice, Step step) {
     if (!unread.isEmpty() && (step.action().starts() || step.action() == Action.FIX)) {
       sentences.add("If you can, first add the disk of %s.".formatted(Words.brokers(unread)));
     }
+    verification()
+        .ifPresent(
+            cost ->
+                sentences.add(
+                    "After a power cut or a disk error, verify first (%s).".formatted(cost)));
+    for (StartRisk risk :
+        advice.risksOfStart(step, StartRisk.Kind.UNVERIFIED_BESIDE_COPIES).values()) {
+      sentences.add(
+          "Keep %s down until you have checked again.".formatted(Words.brokers(risk.brokers())));
+    }
     if (step.action() == Action.SAVE && step.returnWhole() > 0 && !advice.onlyJournalled(step)) {
       sentences.add("Afterwards a start may make elections needless.");
     }
@@ -171,6 +183,16 @@ public record AdviceStepText(Advice advice, Step step) {
     }
     sentences.removeIf(String::isEmpty);
     return String.join(" ", sentences);
+  }
+
+  /** The cost of the verification that is offered beside a start; empty if none is. */
+  public Optional<String> verification() {
+    long bytes = 0;
+    for (StartRisk risk :
+        advice.risksOfStart(step, StartRisk.Kind.SEGMENTS_NOT_VERIFIED).values()) {
+      bytes += risk.bytes().orElse(0);
+    }
+    return bytes == 0 ? Optional.empty() : Optional.of(StartRiskText.costOfVerifying(bytes));
   }
 
   public String what() {
@@ -196,7 +218,7 @@ public record AdviceStepText(Advice advice, Step step) {
       case KEEP_ALL_DOWN -> "keep all brokers down";
       case RESTORE_CONTROLLER -> "bring back a controller";
       case START_CONTROLLERS -> "bring back " + CONTROLLERS;
-      case SAVE_DIFFERENCES -> "save the records that differ between the disks";
+      case SAVE_DIFFERENCES -> DifferencesText.STEP;
       case START -> "start " + brokers;
       case START_AT_RISK, START_UNCOMPARED ->
           "start %s, at the risk that %s verdict names".formatted(brokers, its());

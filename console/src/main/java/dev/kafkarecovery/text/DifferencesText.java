@@ -1,12 +1,17 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.quorum.DifferencesOperation;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.node.DiskDifferences;
+import dev.kafkarecovery.operation.salvage.WholeLogs;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
 /** The words for {@link DiskDifferences}, for a lost quorum and for a total outage. */
-final class DifferencesText {
+public final class DifferencesText {
+  public static final String STEP = "save the records that differ between the disks";
+
   private DifferencesText() {}
 
   /**
@@ -14,8 +19,18 @@ final class DifferencesText {
    * @param start the step that would follow, as a clause
    */
   static List<AdviceLine> saveFirst(DiskDifferences unsaved, String disks, String start) {
-    List<LogTail> tails = unsaved.tails();
-    long offsets = LogTail.offsets(tails);
+    return List.of(
+        AdviceLine.warning("Save first: " + risk(unsaved.tails())),
+        AdviceLine.command(
+            Verb.SAVE.command(
+                "%s --differences %s"
+                    .formatted(unsaved.directory().map(Words::path).orElse("DIR"), disks))),
+        AdviceLine.detail(
+            "Any directory with room will do. If you cannot save them or cannot wait, %s, at the risk of losing them."
+                .formatted(start)));
+  }
+
+  private static String risk(List<LogTail> tails) {
     String size =
         tails.stream().allMatch(tail -> tail.bytes().isPresent())
             ? " (about %s)"
@@ -24,17 +39,34 @@ final class DifferencesText {
             : "";
     List<String> logs =
         ComputedList.of(tails, tail -> "%s on broker %d".formatted(tail.id(), tail.broker()));
-    return List.of(
-        AdviceLine.warning(
-            "Save first: other replicas lack up to %s%s of %s. If Kafka elects one of those, the records are truncated."
-                .formatted(Words.count(offsets, "record"), size, Words.few(logs))),
-        AdviceLine.command(
-            Verb.SAVE.command(
-                "%s --differences %s"
-                    .formatted(unsaved.directory().map(Words::path).orElse("DIR"), disks))),
-        AdviceLine.detail(
-            "Any directory with room will do. If you cannot save them or cannot wait, %s, at the risk of losing them."
-                .formatted(start)));
+    return "other replicas lack up to %s%s of %s. If Kafka elects one of those, the records are truncated."
+        .formatted(Words.count(LogTail.offsets(tails), "record"), size, Words.few(logs));
+  }
+
+  public static Review review(DifferencesOperation operation) {
+    List<LogTail> tails = operation.stopped().differences().tails();
+    return new Review(
+        Words.capital(STEP),
+        List.of(),
+        List.of(
+            Words.capital(risk(tails)),
+            "They are copied to %s. No broker or disk is changed."
+                .formatted(Words.place(operation.directory()))),
+        operation.stopped().problems(),
+        Review.Layout.SENTENCES,
+        ComputedList.of(tails, LogTail::subject));
+  }
+
+  /** A sentence for each log that was not saved. */
+  public static List<String> failures(WholeLogs.Result result) {
+    List<String> sentences = new ArrayList<>();
+    result
+        .failed()
+        .forEach(
+            (log, why) ->
+                sentences.add(
+                    "Not saved: %s on broker %d: %s.".formatted(log.id(), log.broker(), why)));
+    return sentences;
   }
 
   static String uncompared(Collection<Integer> brokers) {

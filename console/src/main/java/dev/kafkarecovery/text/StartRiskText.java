@@ -2,9 +2,10 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.TopicPartition;
+import java.time.Duration;
 
 /** A sentence for each risk of starting a broker. {@link VerdictText} puts them together. */
-final class StartRiskText {
+public final class StartRiskText {
   private static final String COST =
       "A start truncates records that an unclean election left only there, and with an empty disk it can make other replicas truncate.";
   static final String WITHOUT_DISKS =
@@ -14,6 +15,18 @@ final class StartRiskText {
       "--broker-shell or --log-dirs does that. " + COST + " " + WITHOUT_DISKS;
 
   private StartRiskText() {}
+
+  /**
+   * The speed of the line is not known beforehand, so the time is given for a slow one and for a
+   * disk.
+   */
+  public static String costOfVerifying(long bytes) {
+    return "%s of reading: %s at 10 MB/s, %s at 200 MB/s"
+        .formatted(
+            Words.size(bytes),
+            Words.duration(Duration.ofSeconds(bytes / 10_000_000)),
+            Words.duration(Duration.ofSeconds(bytes / 200_000_000)));
+  }
 
   /**
    * @param noBlindStart whether a start without reading the disk must not be offered
@@ -95,7 +108,7 @@ final class StartRiskText {
       case NOT_COMPARED ->
           risk.partitions().isEmpty()
               ? risk.detail() + ", so a start could truncate records unseen."
-              : "its logs of %s are damaged or could not be compared%s, so a start could truncate records. Run this again. If it stays so, copy those folders on each of the brokers, and then start it."
+              : "its logs of %s could not be read or compared%s, so a start could truncate records. Run this again. If it stays so, copy those folders on each of the brokers, and then start it."
                   .formatted(
                       partitions, risk.brokers().isEmpty() ? "" : " with those on " + brokers);
       case REPAIR_NOT_VISIBLE ->
@@ -124,7 +137,16 @@ final class StartRiskText {
           "it truncates records of %s that were dismissed and never saved. Until it starts, kafka-recovery save can still save them."
               .formatted(partitions);
       case SEGMENTS_NOT_VERIFIED ->
-          "the segments that it will recover are too large to be verified here. That matters only after a power failure or disk errors. Then copy its disk first: Kafka truncates a log at the first damage.";
+          "a power cut or a disk error cannot be ruled out, and its logs of %s were not verified. Kafka deletes all records after a damaged batch. A process that was only killed leaves no such damage.%s"
+              .formatted(
+                  risk.partitions().isEmpty() ? "some partitions" : partitions,
+                  risk.bytes().isPresent()
+                      ? " To verify them takes %s."
+                          .formatted(costOfVerifying(risk.bytes().getAsLong()))
+                      : "");
+      case UNVERIFIED_BESIDE_COPIES ->
+          "its logs of %s were not verified, and a power cut may have damaged them. Keep %s down until a new verdict: those disks have the same records."
+              .formatted(partitions, brokers);
     };
   }
 }

@@ -7,11 +7,13 @@ import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,6 +27,11 @@ import java.util.function.Function;
 public record StepCommands(Advice advice, Step step, String connection) {
   private static final String ALL = "--all-offline-partitions";
   private static final int ELECTIONS_NAMED = 5;
+  private static final Set<StartRisk.Kind> SETTLED_BY_DIRECTORIES =
+      Set.of(
+          StartRisk.Kind.DIRECTORIES_UNCONFIRMED,
+          StartRisk.Kind.LOGS_NOT_FOUND,
+          StartRisk.Kind.HOLE_BESIDE_UNREAD);
 
   /**
    * A command, a remark, or both.
@@ -56,6 +63,15 @@ public record StepCommands(Advice advice, Step step, String connection) {
   }
 
   public List<Instruction> instructions() {
+    List<Instruction> all = new ArrayList<>();
+    for (int node : advice.risksOfStart(step, StartRisk.Kind.SEGMENTS_NOT_VERIFIED).keySet()) {
+      all.add(line("To verify first", checkAgain() + " --verify " + node));
+    }
+    all.addAll(ofAction());
+    return all;
+  }
+
+  private List<Instruction> ofAction() {
     return switch (step.action()) {
       case HOLD_POD -> forPods(PodText::hold);
       case RESTORE_HOLD -> forPods(pod -> PodText.restoreHolds(List.of(pod)));
@@ -94,7 +110,8 @@ public record StepCommands(Advice advice, Step step, String connection) {
           hasDisks()
               ? run("A check begins with the fault and its fix. Repeat it afterwards", checkAgain())
               : List.of(withDisks(checkAgain()));
-      case START_AT_RISK, START_UNCOMPARED, SETTLE_VERDICT, CHECK_PROCESS, KEEP_DOWN ->
+      case SETTLE_VERDICT -> settle();
+      case START_AT_RISK, START_UNCOMPARED, CHECK_PROCESS, KEEP_DOWN ->
           run("A check shows the verdict on its start. Repeat it afterwards", checkAgain());
       case INSPECT, FIX_LOG, REPAIR_DIRS ->
           run("For the reasons", partitions(List.of()) + " --details");
@@ -135,6 +152,26 @@ public record StepCommands(Advice advice, Step step, String connection) {
     return run(
         "For its cost and the steps after it, with LOST set to the lost IDs",
         partitions(List.of()) + separator + "\"${LOST:?}\"");
+  }
+
+  /** The same check would give the same verdict, so the step says what has to change first. */
+  private List<Instruction> settle() {
+    List<Instruction> lines = new ArrayList<>();
+    boolean needsDirectories = false;
+    for (int node : step.nodes()) {
+      for (StartRisk risk :
+          Objects.requireNonNull(advice.nodes().get(node)).outcome().obstacles()) {
+        if (risk.kind() != StartRisk.Kind.NO_CLUSTER) {
+          lines.add(
+              Instruction.remark(
+                  "Broker %d: %s"
+                      .formatted(node, StartRiskText.reason(risk, /* noBlindStart= */ true))));
+        }
+        needsDirectories |= SETTLED_BY_DIRECTORIES.contains(risk.kind());
+      }
+    }
+    lines.add(needsDirectories ? withDisks(checkAgain()) : line("Afterwards", checkAgain()));
+    return lines;
   }
 
   private List<Instruction> readDisks() {

@@ -62,7 +62,9 @@ public final class VerdictText {
       case SAVE_FIRST -> "SAVE FIRST";
       case KEEP_DOWN -> "KEEP IT DOWN";
       case UNKNOWN ->
-          advice.onlyUncompared() ? "unknown if safe to start" : "unknown if safe: read f";
+          advice.onlyUncompared() && verdict.risks().size() == 1
+              ? "unknown if safe to start"
+              : "unknown if safe: read f";
     };
   }
 

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** What the {@link Advisor} has concluded, with the facts that its wording needs. */
@@ -274,6 +275,18 @@ public final class Advice {
       }
     }
     return peers;
+  }
+
+  /** The risks of this kind in the verdicts on the nodes that a step starts or repairs, by node. */
+  public Map<Integer, StartRisk> risksOfStart(Step step, StartRisk.Kind kind) {
+    Map<Integer, StartRisk> risks = new TreeMap<>();
+    for (StartAdvice node : nodes.values()) {
+      if (step.nodes().contains(node.node())
+          && (step.action().starts() || step.action() == Action.FIX)) {
+        node.outcome().risk(kind).ifPresent(risk -> risks.put(node.node(), risk));
+      }
+    }
+    return risks;
   }
 
   /**

@@ -107,7 +107,9 @@ record OutageSteps(Evidence evidence, Map<Integer, StartAdvice> nodes, Set<Integ
 
   private Action action(int id) {
     StartAdvice node = nodes.get(id);
-    if (node == null) {
+    boolean beingRead =
+        evidence.stopped().asOptional().filter(disks -> disks.beingRead().contains(id)).isPresent();
+    if (node == null || (beingRead && !node.warns())) {
       return Action.AWAIT_VERDICT;
     }
     if (node.step() == StartAdvice.Need.SAVE) {

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.cluster;
 
 import java.util.List;
+import java.util.OptionalLong;
 
 /**
  * One reason for a {@link StartVerdict}.
@@ -8,9 +9,14 @@ import java.util.List;
  * @param partitions those that it concerns; may be empty
  * @param brokers the other brokers that it concerns; may be empty
  * @param detail a clause; may be empty
+ * @param bytes how much has to be read to rule it out, if reading does that
  */
 public record StartRisk(
-    Kind kind, List<TopicPartition> partitions, List<Integer> brokers, String detail) {
+    Kind kind,
+    List<TopicPartition> partitions,
+    List<Integer> brokers,
+    String detail,
+    OptionalLong bytes) {
   /** The worst first. */
   public enum Kind {
     /** Kafka would elect it, and replicas with newer records would truncate to its log. */
@@ -75,8 +81,10 @@ public record StartRisk(
     JOURNAL_UNREAD(StartVerdict.Kind.UNKNOWN),
     /** Logs of it are not plain. */
     UNUSUAL_LOG(StartVerdict.Kind.UNKNOWN),
-    /** Segments that Kafka will recover were too large to be read in full. */
+    /** Segments that Kafka will recover may be damaged, which would cost records. */
     SEGMENTS_NOT_VERIFIED(StartVerdict.Kind.UNKNOWN),
+    /** Segments may be damaged, which costs no record while the named brokers stay down. */
+    UNVERIFIED_BESIDE_COPIES(StartVerdict.Kind.SAFE),
     /** The last leader is stopped and has all records, so it had better be started first. */
     OTHERS_ARE_NEWER(StartVerdict.Kind.SAFE),
 
@@ -102,6 +110,11 @@ public record StartRisk(
   public StartRisk {
     partitions = List.copyOf(partitions);
     brokers = List.copyOf(brokers);
+  }
+
+  public StartRisk(
+      Kind kind, List<TopicPartition> partitions, List<Integer> brokers, String detail) {
+    this(kind, partitions, brokers, detail, OptionalLong.empty());
   }
 
   public static StartRisk of(Kind kind, String detail) {

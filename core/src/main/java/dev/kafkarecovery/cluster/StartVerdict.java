@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -18,6 +19,14 @@ import java.util.Set;
  */
 public record StartVerdict(
     List<StartRisk> risks, List<LogTail> unsaved, Set<TopicPartition> offline, Set<Integer> live) {
+  /** A start is advised despite these risks, and names them. */
+  private static final Set<StartRisk.Kind> BEARABLE =
+      Set.of(
+          StartRisk.Kind.REPLICAS_UNREAD,
+          StartRisk.Kind.JOURNAL_UNREAD,
+          StartRisk.Kind.UNUSUAL_LOG,
+          StartRisk.Kind.SEGMENTS_NOT_VERIFIED);
+
   /** The best first. */
   public enum Kind {
     /** The disk was read, and a start removes no record and harms no other node. */
@@ -66,12 +75,14 @@ public record StartVerdict(
    * risk is left that waiting does not remove.
    */
   public boolean startable() {
-    return without(StartRisk.Kind.REPLICAS_UNREAD)
-            .without(StartRisk.Kind.JOURNAL_UNREAD)
-            .without(StartRisk.Kind.UNUSUAL_LOG)
-            .without(StartRisk.Kind.SEGMENTS_NOT_VERIFIED)
-            .kind()
-        == Kind.SAFE;
+    return unsaved.isEmpty() && obstacles().isEmpty();
+  }
+
+  /** The risks that keep a start from being the next step. */
+  public List<StartRisk> obstacles() {
+    return risks.stream()
+        .filter(risk -> risk.kind().verdict() != Kind.SAFE && !BEARABLE.contains(risk.kind()))
+        .toList();
   }
 
   /** The replicas of brokers that were declared lost need not be read. */
@@ -85,6 +96,10 @@ public record StartVerdict(
 
   public boolean has(StartRisk.Kind kind) {
     return risks.stream().anyMatch(risk -> risk.kind() == kind);
+  }
+
+  public Optional<StartRisk> risk(StartRisk.Kind kind) {
+    return risks.stream().filter(risk -> risk.kind() == kind).findFirst();
   }
 
   public StartVerdict with(List<StartRisk> more) {
@@ -139,10 +154,8 @@ public record StartVerdict(
     return without(StartRisk.Kind.NOT_REPAIRED).kind().compareTo(Kind.SAVE_FIRST) >= 0;
   }
 
-  /** Whether the disk shows no risk, and only a cluster to compare it with is missing. */
+  /** Whether it would be {@link #startable}, and only a cluster to compare it with is missing. */
   public boolean onlyUncompared() {
-    return has(StartRisk.Kind.NO_CLUSTER)
-        && unsaved.isEmpty()
-        && without(StartRisk.Kind.NO_CLUSTER).risks.isEmpty();
+    return has(StartRisk.Kind.NO_CLUSTER) && without(StartRisk.Kind.NO_CLUSTER).startable();
   }
 }

@@ -1,11 +1,11 @@
 package dev.kafkarecovery.node;
 
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
-import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.DiskHints;
@@ -33,10 +33,11 @@ import java.util.function.Predicate;
 /** Compares brokers' disks with each other, without a cluster. */
 public final class DiskReplicas {
   private static final String ANY_TOPIC_ID = "AAAAAAAAAAAAAAAAAAAAAA";
-  private static final Duration LIMIT = Duration.ofMinutes(2);
+  private static final Duration SILENCE = Duration.ofMinutes(2);
 
   private final BrokerDisks disks;
   private final List<String> clusterIds;
+  private final List<MissingEvidence> missing = new ArrayList<>();
   private final List<PartitionState> partitions = new ArrayList<>();
 
   /**
@@ -47,7 +48,7 @@ public final class DiskReplicas {
       List<String> clusterIds,
       Predicate<TopicPartition> wanted,
       Map<TopicPartition, List<Integer>> newcomers,
-      Duration timeLimit)
+      DiskWait wait)
       throws InterruptedException {
     this.disks = disks;
     this.clusterIds = clusterIds;
@@ -67,12 +68,7 @@ public final class DiskReplicas {
       held.forEach(partition -> tiered.put(partition.id().topic(), false));
     }
     for (PartitionState read :
-        disks.addLogs(
-            held,
-            Set.of(),
-            new DiskHints(tiered, 0),
-            new ArrayList<>(),
-            DiskWait.of(timeLimit, Targets.Disks.VERIFIED, held))) {
+        disks.addLogs(held, Set.of(), new DiskHints(tiered, 0), missing, wait.verifying())) {
       List<Replica> replicas = new ArrayList<>(read.replicas());
       replicas.addAll(
           withoutLogs(newcomers.getOrDefault(read.id(), List.of()), Observed.Reason.NO_REPLICA));
@@ -81,9 +77,9 @@ public final class DiskReplicas {
   }
 
   /** Of the stopped brokers that the options lead to. Blocks. */
-  static DiskReplicas of(BrokerDisks disks, Duration timeLimit) throws InterruptedException {
+  static DiskReplicas of(BrokerDisks disks, DiskWait wait) throws InterruptedException {
     return new DiskReplicas(
-        disks, disks.listing().writtenClusterIds(), any -> true, Map.of(), timeLimit);
+        disks, disks.listing().writtenClusterIds(), any -> true, Map.of(), wait);
   }
 
   /** Of whole nodes, which may run. Blocks. */
@@ -95,7 +91,8 @@ public final class DiskReplicas {
             .filter(directory -> !directory.logs().isEmpty())
             .map(directory -> directory.meta().clusterId())
             .toList();
-    return new DiskReplicas(BrokerDisks.of(nodes), clusterIds, wanted, newcomers(nodes), LIMIT);
+    return new DiskReplicas(
+        BrokerDisks.of(nodes), clusterIds, wanted, newcomers(nodes), DiskWait.of(SILENCE));
   }
 
   /**
@@ -170,6 +167,14 @@ public final class DiskReplicas {
         Observed.known(List.of()),
         List.of(),
         Observed.unknown(Observed.Reason.NOT_REQUESTED, ""));
+  }
+
+  /** The brokers whose logs were not waited for. */
+  List<Integer> beingRead() {
+    return missing.stream()
+        .filter(gap -> gap.detail().equals(DiskWait.STILL_READING))
+        .map(gap -> Integer.valueOf(gap.subject()))
+        .toList();
   }
 
   public DiskDifferences differences() {

@@ -10,6 +10,7 @@ import dev.kafkarecovery.cluster.StartRisk.Kind;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.host.Host;
+import dev.kafkarecovery.node.causes.Causes;
 import dev.kafkarecovery.node.causes.ClusterView;
 import dev.kafkarecovery.node.causes.ProbeInput;
 import dev.kafkarecovery.node.disk.LogFolder;
@@ -19,6 +20,7 @@ import dev.kafkarecovery.node.disk.NodeDisk;
 import dev.kafkarecovery.node.disk.RecoveryDamage;
 import dev.kafkarecovery.node.disk.StorageDirectory;
 import dev.kafkarecovery.plan.StartRisks;
+import dev.kafkarecovery.plan.UnverifiedLogs;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -166,8 +168,21 @@ final class DiskVerdict {
     if (disk.directories().stream().allMatch(directory -> directory.folders().isEmpty())) {
       add(Kind.DATA_MISSING, "its directories have no logs");
     }
-    List<TopicPartition> all = List.copyOf(new TreeSet<>(disk.partitions()));
-    add(Kind.NOT_COMPARED, damage(all).keySet());
+    RecoveryDamage damage = damage(disk.partitions());
+    if (!damage.offsets().isEmpty()) {
+      // The comparison of the disks with each other has the records behind the damage saved.
+      risks.add(
+          new StartRisk(
+              Kind.UNUSUAL_LOG,
+              List.copyOf(new TreeSet<>(damage.offsets().keySet())),
+              List.of(),
+              "Kafka will truncate them at a damaged batch"));
+    }
+    if (mayBeDamaged(damage)) {
+      risks.add(
+          UnverifiedLogs.notVerified(
+              List.copyOf(damage.unverified().keySet()), damage.unverifiedBytes()));
+    }
   }
 
   private StartVerdict compare(ClusterView cluster) {
@@ -201,13 +216,19 @@ final class DiskVerdict {
     add(Kind.REMOVES_FORMER_REPLICA, movedAway);
     checkTopicIds(described);
     add(Kind.LOGS_NOT_FOUND, inOtherDirectories(seen.partitions()));
-    Map<TopicPartition, Long> damage = damage(offline);
-    List<PartitionState> verified = new ArrayList<>();
-    for (PartitionState partition : described) {
-      Long offset = damage.get(partition.id());
-      verified.add(offset == null ? partition : partition.damagedAt(disk.node(), offset));
+    RecoveryDamage damage = damage(offline);
+    List<PartitionState> verified =
+        described.stream().map(partition -> damage.mark(disk.node(), partition)).toList();
+    StartVerdict verdict = StartRisks.of(disk.node(), seen.with(verified), cluster.topicPolicies());
+    if (mayBeDamaged(damage) && !seen.has(MissingEvidence.Kind.CONTROLLER)) {
+      List<PartitionState> inDoubt =
+          verified.stream()
+              .filter(partition -> damage.unverified().containsKey(partition.id()))
+              .toList();
+      risks.addAll(
+          UnverifiedLogs.risks(disk.node(), inDoubt, verdict.unsaved(), damage.unverifiedBytes()));
     }
-    return StartRisks.of(disk.node(), seen.with(verified), cluster.topicPolicies());
+    return verdict;
   }
 
   /** Such a folder is usually of a deleted topic, but its ID may be what is wrong. */
@@ -290,12 +311,14 @@ final class DiskVerdict {
             .anyMatch(partition -> partition.replica(disk.node()).isPresent());
   }
 
-  private Map<TopicPartition, Long> damage(List<TopicPartition> partitions) {
+  private RecoveryDamage damage(Collection<TopicPartition> partitions) {
     RecoveryDamage damage = disk.recoveryDamage(partitions);
     add(Kind.NOT_COMPARED, damage.unreadable());
-    if (damage.unverifiedBytes() > 0) {
-      add(Kind.SEGMENTS_NOT_VERIFIED, "");
-    }
-    return damage.offsets();
+    return damage;
+  }
+
+  private boolean mayBeDamaged(RecoveryDamage damage) {
+    return !damage.unverified().isEmpty()
+        && (damage.possible() || evidence.logged().contains(Causes.IO_ERROR));
   }
 }

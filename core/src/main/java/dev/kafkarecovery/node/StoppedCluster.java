@@ -6,13 +6,13 @@ import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.DiskWait;
 import dev.kafkarecovery.node.log.ServerLogSources;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -25,18 +25,20 @@ import java.util.stream.Stream;
  * @param behind see {@link DiskReplicas#behind}
  * @param controllers those that are known to be KRaft controllers too
  * @param problems hosts that could not be asked which brokers they have
+ * @param beingRead the brokers whose disks are not in the comparison yet
  */
 public record StoppedCluster(
     List<Broker> brokers,
     Map<Integer, Integer> behind,
     Set<Integer> controllers,
     List<String> problems,
-    DiskDifferences differences) {
+    DiskDifferences differences,
+    Set<Integer> beingRead) {
   public static final StoppedCluster NONE =
-      new StoppedCluster(List.of(), Map.of(), Set.of(), List.of(), DiskDifferences.NONE);
+      new StoppedCluster(List.of(), Map.of(), Set.of(), List.of(), DiskDifferences.NONE, Set.of());
 
   public StoppedCluster with(DiskDifferences others) {
-    return new StoppedCluster(brokers, behind, controllers, problems, others);
+    return new StoppedCluster(brokers, behind, controllers, problems, others, beingRead);
   }
 
   /** Without the node whose log does not give its ID. */
@@ -46,7 +48,8 @@ public record StoppedCluster(
         behind,
         controllers,
         problems,
-        differences);
+        differences,
+        beingRead);
   }
 
   /**
@@ -54,9 +57,9 @@ public record StoppedCluster(
    *
    * @param named brokers that have a log or an address
    */
-  public static StoppedCluster find(Set<Integer> named, BrokerDisks disks, Duration timeLimit)
+  public static StoppedCluster find(Set<Integer> named, BrokerDisks disks, DiskWait wait)
       throws InterruptedException {
-    Deadline end = Deadline.after(timeLimit);
+    Deadline end = Deadline.after(wait.limit());
     Map<Integer, String> hosts = new TreeMap<>();
     Stream.concat(named.stream(), disks.nodes().stream()).forEach(id -> hosts.put(id, ""));
     boolean noneNamed = hosts.isEmpty();
@@ -85,13 +88,19 @@ public record StoppedCluster(
         hosts.entrySet().stream()
             .map(entry -> new Broker(entry.getKey(), entry.getValue(), 0, "", Broker.State.FENCED))
             .toList();
-    disks.locate(brokers, DiskWait.of(timeLimit));
-    DiskReplicas replicas = DiskReplicas.of(disks, timeLimit);
+    disks.locate(brokers, wait);
+    Set<Integer> beingRead = new TreeSet<>();
+    brokers.stream()
+        .filter(broker -> !disks.site(broker).isDone())
+        .forEach(broker -> beingRead.add(broker.id()));
+    DiskReplicas replicas = DiskReplicas.of(disks, wait);
+    beingRead.addAll(replicas.beingRead());
     return new StoppedCluster(
         brokers,
         brokers.size() < 2 ? Map.of() : replicas.behind(),
         disks.controllers(),
         problems,
-        replicas.differences());
+        replicas.differences(),
+        beingRead);
   }
 }

@@ -119,9 +119,12 @@ public final class RecoveryContext {
     }
   }
 
-  /** A new run folder in the salvage directory, for records that are saved outside an election. */
+  /**
+   * The run folder of an unfinished save, or else a new one, for records that are saved outside an
+   * election.
+   */
   public Optional<Path> collectFolder() {
-    return salvageDirectory().map(root -> root.resolve(JournalFolder.stamp(log.now()) + "-0"));
+    return salvageDirectory().map(root -> UnsavedCheck.runFolder(root, log));
   }
 
   /** The same cluster, appending to this journal unless the user named another. */

@@ -5,6 +5,8 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Known;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Observed.Unknown;
+import dev.kafkarecovery.common.Activity;
+import dev.kafkarecovery.common.Ticker;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,7 +30,15 @@ final class RangeSaver {
 
   private static final int CHUNK_BYTES = 8 * 1024 * 1024;
   static final long RESERVE_BYTES = 256 * 1024 * 1024;
-  private static final Duration READ_TIME_LIMIT = Duration.ofSeconds(5);
+  private static final int FIRST_CHUNK_BYTES = CHUNK_BYTES / 4;
+  private static final int SMALLEST_CHUNK_BYTES = CHUNK_BYTES / 32;
+
+  /**
+   * A stop waits for the chunks under way, and a kill loses them. So each takes about this long.
+   */
+  private static final Duration CHUNK_TIME = Duration.ofSeconds(2);
+
+  private static final Duration SILENCE = Duration.ofSeconds(5);
   private static final int ATTEMPTS = 4;
 
   private final LogSource source;
@@ -37,6 +47,11 @@ final class RangeSaver {
 
   /** Brokers that did not answer, and are not asked any more. */
   private final Map<Integer, String> silent = new ConcurrentHashMap<>();
+
+  private final Map<Integer, Integer> chunkBytes = new ConcurrentHashMap<>();
+
+  /** That of the thread which began the save. */
+  private final Activity activity = Activity.current();
 
   RangeSaver(LogSource source, LongSupplier freeBytes, BooleanSupplier stop) {
     this.source = source;
@@ -55,8 +70,7 @@ final class RangeSaver {
     checkSameLog(range, files.last());
     List<Offsets> deleted = new ArrayList<>();
     for (Offsets missing : files.missing(range)) {
-      try (ReadAhead chunks =
-          new ReadAhead(offset -> read(range, offset, CHUNK_BYTES), missing.to())) {
+      try (ReadAhead chunks = new ReadAhead(offset -> readChunk(range, offset), missing.to())) {
         copy(range, missing, chunks, files, deleted);
       }
     }
@@ -114,6 +128,7 @@ final class RangeSaver {
         files.finish();
       } else if (chunk.batches().hasRemaining()) {
         checkSpace(chunk.batches().remaining());
+        activity.received(chunk.batches().remaining());
         position = files.append(chunk.batches(), missing.to());
       } else {
         // Compaction can remove the last records before the end of a log.
@@ -132,6 +147,25 @@ final class RangeSaver {
     }
   }
 
+  /** Whether a save that failed for this reason can be continued as it is. */
+  boolean passes(String failure) {
+    return failure.equals(STOPPED) || silent.containsValue(failure);
+  }
+
+  private LogChunk readChunk(TruncatedRange range, long offset) throws InterruptedException {
+    int bytes = chunkBytes.getOrDefault(range.broker(), FIRST_CHUNK_BYTES);
+    long began = System.nanoTime();
+    LogChunk chunk = read(range, offset, bytes);
+    Duration took = Ticker.SYSTEM.since(began);
+    if (took.compareTo(CHUNK_TIME) > 0) {
+      chunkBytes.put(range.broker(), Math.max(SMALLEST_CHUNK_BYTES, bytes / 2));
+    } else if (took.compareTo(CHUNK_TIME.dividedBy(2)) < 0
+        && chunk.batches().remaining() > bytes / 2) {
+      chunkBytes.put(range.broker(), Math.min(CHUNK_BYTES, bytes * 2));
+    }
+    return chunk;
+  }
+
   /** Reads the log of a range's replica in small chunks. */
   ReadAhead.Reader reader(TruncatedRange range) {
     return offset -> read(range, offset, CHUNK_BYTES / 8);
@@ -146,8 +180,7 @@ final class RangeSaver {
         throw new SalvageException(silence);
       }
       Observed<LogChunk> answer =
-          source.readLog(
-              range.partition(), range.topicId(), broker, offset, maxBytes, READ_TIME_LIMIT);
+          source.readLog(range.partition(), range.topicId(), broker, offset, maxBytes, SILENCE);
       if (answer instanceof Known<LogChunk> known) {
         return known.value();
       }

@@ -281,8 +281,12 @@ public final class Salvager implements RecordSaver, AutoCloseable {
     failed.merge(id, "broker %d: %s".formatted(broker, why), (first, more) -> first + "; " + more);
   }
 
-  /** Saves ranges, several at a time; gives those that are not saved, and why. */
-  private Map<TruncatedRange, String> save(
+  /**
+   * Saves ranges, several at a time; gives those that are not saved, and why.
+   *
+   * @param notes takes a line for each part that is deleted or damaged, from several threads
+   */
+  public Map<TruncatedRange, String> save(
       List<TruncatedRange> ranges, BooleanSupplier stop, Queue<String> notes)
       throws InterruptedException {
     Map<TruncatedRange, String> unsaved = new ConcurrentHashMap<>();
@@ -315,6 +319,9 @@ public final class Salvager implements RecordSaver, AutoCloseable {
     try {
       if (!ranges.isEmpty()) {
         manifest().force();
+        // A directory in which a save fails for another reason must not be offered again.
+        UnfinishedSave.mark(
+            directory, !unsaved.isEmpty() && unsaved.values().stream().allMatch(saver::passes));
       }
     } catch (IOException | SalvageException e) {
       ranges.forEach(range -> unsaved.putIfAbsent(range, SalvageException.reason(e)));
@@ -331,6 +338,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
             ? known
             : new ReplicaFiles(
                 path, range.topicId(), manifest().files(path), maxFileBytes, bytesWritten)) {
+      UnfinishedSave.mark(directory, /* unfinished= */ true);
       List<Offsets> deleted = saver.save(range, files);
       String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
       SavedRange done =

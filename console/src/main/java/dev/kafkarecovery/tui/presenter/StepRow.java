@@ -70,6 +70,7 @@ public record StepRow(
               || (key.equals(RepairPresenter.MOVE) && step.movesReplicas());
       case SAVE ->
           key.equals(SavePresenter.KEY) || key.equals(UnfinishedCheck.UNSAVED_RECORDS.code());
+      case SAVE_DIFFERENCES -> key.equals(DifferencesPresenter.KEY);
       case COPY_SEGMENTS -> key.equals(SegmentPresenter.KEY);
       case RESTORE_ORDER -> key.startsWith(OrderPresenter.KEY);
       default -> false;

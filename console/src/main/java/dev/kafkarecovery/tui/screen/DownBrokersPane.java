@@ -67,6 +67,7 @@ record DownBrokersPane(App app, Session session) {
     public List<Binding> bindings() {
       List<Binding> bindings = new ArrayList<>(reading());
       bindings.addAll(session.readers().bindings());
+      bindings.add(session.verification().binding());
       if (session.state().snapshot().isPresent()) {
         bindings.add(session.disks().binding('r').labelled("read a disk").ifRoom());
         bindings.add(

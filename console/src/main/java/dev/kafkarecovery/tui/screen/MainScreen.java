@@ -91,6 +91,7 @@ final class MainScreen extends Screen {
     bindings.add(session.progress().binding());
 
     bindings.add(session.quorum().binding());
+    bindings.add(session.verification().binding());
     bindings.addAll(0, session.readers().bindings());
     bindings.add(DiagnosisPane.binding(app, session));
     bindings.add(

@@ -18,6 +18,9 @@ import java.util.TreeMap;
 
 /** Keeps the incident's log recovery up to date, also when the sources change. */
 final class ProgressMonitor {
+  /** The pause between two comparisons while a disk is still being read. */
+  private static final long POLL_MS = 1_000;
+
   private final App app;
   private final ConsoleState state;
   private final ProgressSources sources;
@@ -29,6 +32,7 @@ final class ProgressMonitor {
 
   private boolean searching;
   private boolean searched;
+  private boolean searchAgain;
 
   ProgressMonitor(App app, ConsoleState state, ProgressSources sources, Jobs jobs) {
     this.app = app;
@@ -45,9 +49,19 @@ final class ProgressMonitor {
       absent = last.get().brokers().stream().map(ProgressMonitor::fenced).toList();
       watch.ifPresent(current -> current.watch(absent));
     } else if (!searching) {
+      compareDisks();
+    }
+  }
+
+  /** Compares the disks with each other, unless a broker has answered. */
+  void compareDisks() {
+    searchAgain = searching;
+    if (!searching && state.snapshot().isEmpty()) {
       searching = true;
+      boolean polling = !stopped().beingRead().isEmpty();
       jobs.start(
           () -> {
+            Thread.sleep(polling ? POLL_MS : 0);
             sources.readStopped(state.collector());
             return state.collector().stoppedNodes();
           },
@@ -58,6 +72,9 @@ final class ProgressMonitor {
               state.evidenceChanged();
               absent = found;
               watch.ifPresent(current -> current.watch(absent));
+            }
+            if (searchAgain || !stopped().beingRead().isEmpty()) {
+              compareDisks();
             }
           });
     }
@@ -136,6 +153,12 @@ final class ProgressMonitor {
     state.evidenceChanged();
   }
 
+  /** Withdraws a broker's verdict, since more is known of its disk now. */
+  void judgeAgain(int broker) {
+    sourcesChanged();
+    earlier.remove(broker);
+  }
+
   private void restart() {
     close();
     earlier.putAll(state.recovery());
@@ -179,9 +202,7 @@ final class ProgressMonitor {
 
   private void sourcesChanged() {
     restart();
-    if (state.snapshot().isEmpty()) {
-      seeNoCluster();
-    }
+    compareDisks();
   }
 
   private static Broker fenced(Broker broker) {

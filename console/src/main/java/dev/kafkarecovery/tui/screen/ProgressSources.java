@@ -1,8 +1,10 @@
 package dev.kafkarecovery.tui.screen;
 
 import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.check.quorum.DifferencesOperation;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.progress.InvalidOptionException;
 import dev.kafkarecovery.node.progress.RecoverySource;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
@@ -22,6 +24,11 @@ public interface ProgressSources {
 
   /** Reads the disks and the journals while no broker answers. Blocks. */
   default void readStopped(Collector collector) throws InterruptedException {}
+
+  /** The save of what differs between these disks; empty if the console may not save. */
+  default Optional<DifferencesOperation> saveDifferences(StoppedCluster stopped) {
+    return Optional.empty();
+  }
 
   /** Empty if the sources cannot be changed, as for a saved snapshot. */
   default Optional<Editor> editor() {

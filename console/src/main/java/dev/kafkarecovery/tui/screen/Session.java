@@ -17,6 +17,7 @@ import dev.kafkarecovery.tui.presenter.CheckPresenter;
 import dev.kafkarecovery.tui.presenter.Connection;
 import dev.kafkarecovery.tui.presenter.ConsoleContext;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
+import dev.kafkarecovery.tui.presenter.DifferencesPresenter;
 import dev.kafkarecovery.tui.presenter.DiskPrompt;
 import dev.kafkarecovery.tui.presenter.ElectionPresenter;
 import dev.kafkarecovery.tui.presenter.FilePrompts;
@@ -28,6 +29,7 @@ import dev.kafkarecovery.tui.presenter.RestorePresenter;
 import dev.kafkarecovery.tui.presenter.ResumePresenter;
 import dev.kafkarecovery.tui.presenter.SavePresenter;
 import dev.kafkarecovery.tui.presenter.StepRow;
+import dev.kafkarecovery.tui.presenter.VerifyPresenter;
 import dev.kafkarecovery.tui.widget.App;
 import dev.kafkarecovery.tui.widget.Jobs;
 import dev.kafkarecovery.tui.widget.QuestionScreen;
@@ -67,6 +69,8 @@ final class Session {
   private final ProgressMonitor progress;
   private final QuorumSteps quorum;
   private final ReaderStep readers;
+  private final DifferencesPresenter differences;
+  private final VerifyPresenter verification;
   private Optional<ClusterException> trouble = Optional.empty();
   private Optional<Instant> unansweredSince = Optional.empty();
   private boolean mayBeSlow;
@@ -103,6 +107,10 @@ final class Session {
     progress = new ProgressMonitor(app, state, setup.progress(), jobs);
     quorum = new QuorumSteps(app, this, setup.quorum());
     readers = new ReaderStep(console, operations, setup.readers());
+    differences =
+        new DifferencesPresenter(
+            console, operations, setup.progress()::saveDifferences, progress::compareDisks);
+    verification = new VerifyPresenter(console, operations, setup.disks(), progress::judgeAgain);
     setup.lostBrokers().forEach(state.choices()::toggleLost);
     app.ownedBy(new App.Owner(() -> leave(130), operations::running, connection::readOnly));
   }
@@ -165,6 +173,10 @@ final class Session {
     return quorum;
   }
 
+  VerifyPresenter verification() {
+    return verification;
+  }
+
   ReaderStep readers() {
     return readers;
   }
@@ -180,7 +192,13 @@ final class Session {
   /** The steps that have a review here, or that run. */
   List<StepRow> steps() {
     return Stream.of(
-            elections.rows(), collect.rows(), repairs.rows(), restore.rows(), orders.rows())
+            elections.rows(),
+            collect.rows(),
+            repairs.rows(),
+            restore.rows(),
+            orders.rows(),
+            differences.rows(),
+            verification.rows())
         .flatMap(List::stream)
         .filter(row -> !collect.replaces(row))
         .toList();

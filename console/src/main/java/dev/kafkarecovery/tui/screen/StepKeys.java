@@ -21,7 +21,6 @@ final class StepKeys {
           AWAIT_VOTER,
           RESUME_OPERATOR,
           STOP_STARTING,
-          SAVE_DIFFERENCES,
           START,
           START_AT_RISK,
           START_UNCOMPARED,
@@ -40,6 +39,7 @@ final class StepKeys {
       case DECLARE_LOST -> Optional.of('b');
       case AWAIT_LEADER -> Optional.of('o');
       case SAVE,
+          SAVE_DIFFERENCES,
           INSPECT,
           STOP_EMPTY_LEADER,
           AWAIT_VERDICT,

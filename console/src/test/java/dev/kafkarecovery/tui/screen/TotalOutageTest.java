@@ -44,6 +44,7 @@ final class TotalOutageTest {
   private final Map<Integer, Integer> behind = new TreeMap<>();
   private Set<Integer> controllers = Set.of();
   private List<LogTail> unsaved = List.of();
+  private Set<Integer> beingRead = Set.of();
   private List<String> notes = List.of();
 
   @BeforeEach
@@ -89,7 +90,8 @@ final class TotalOutageTest {
             behind,
             controllers,
             List.of(),
-            DiskDifferences.NONE.withTails(unsaved));
+            DiskDifferences.NONE.withTails(unsaved),
+            beingRead);
     console.cluster.before(
         FakeCluster.Call.SNAPSHOT,
         () -> {

@@ -180,7 +180,7 @@ final class DiskReader {
           missing(
               scan.activity().silentFor(wait.limit())
                   ? "it is not responding"
-                  : "it is still being read"));
+                  : DiskWait.STILL_READING));
     } catch (ExecutionException e) {
       DebugLog.failure("reading a broker's disks", e);
       missing.add(missing(Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse("")));

@@ -26,6 +26,9 @@ public record DiskWait(
     Duration limit, Targets.Disks reading, IntPredicate needed, Duration otherLimit) {
   private static final Duration UNNEEDED = Duration.ofSeconds(5);
 
+  /** The detail of the missing evidence for a disk that was not waited for. */
+  public static final String STILL_READING = "it is still being read";
+
   /** Waits for every disk. */
   public static DiskWait of(Duration silence) {
     return of(silence, Targets.Disks.AWAITED, List.of());
@@ -43,6 +46,11 @@ public record DiskWait(
         reading,
         broker -> reading != Targets.Disks.IN_BACKGROUND && (all || replicas.contains(broker)),
         Collections.min(List.of(silence, UNNEEDED)));
+  }
+
+  /** This wait, for a reading that also looks for damage. */
+  public DiskWait verifying() {
+    return new DiskWait(limit, Targets.Disks.VERIFIED, needed, otherLimit);
   }
 
   /** The wait that ends at the operator's limit, also while bytes arrive. */

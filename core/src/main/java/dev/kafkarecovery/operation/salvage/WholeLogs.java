@@ -2,6 +2,7 @@ package dev.kafkarecovery.operation.salvage;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.BrokerSite;
@@ -25,7 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
@@ -96,11 +99,13 @@ public final class WholeLogs {
     }
   }
 
+  @SuppressWarnings("try") // The activity shows the progress of what runs within it.
   public static Result copy(
       List<LogTail> logs, Salvager salvager, boolean write, BooleanSupplier stop)
       throws InterruptedException {
     Map<LogTail, String> failed = new LinkedHashMap<>();
-    List<String> gaps = new ArrayList<>();
+    Map<TruncatedRange, LogTail> ranges = new LinkedHashMap<>();
+    Queue<String> gaps = new ConcurrentLinkedQueue<>();
     salvager.check();
     for (LogTail log : write ? logs : List.<LogTail>of()) {
       if (log.to() == Long.MAX_VALUE) {
@@ -115,16 +120,21 @@ public final class WholeLogs {
                 log.from(),
                 log.to(),
                 log.from());
-        salvager
-            .save(range, Optional.empty(), stop, gaps::add)
-            .ifPresent(why -> failed.put(log, why));
+        ranges.put(range, log);
       }
     }
-    return new Result(logs, failed, List.of(), gaps);
+    try (Activity shown = Activity.begin("Saving records")) {
+      Map<TruncatedRange, String> unsaved = salvager.save(List.copyOf(ranges.keySet()), stop, gaps);
+      ranges.forEach(
+          (range, log) ->
+              Optional.ofNullable(unsaved.get(range)).ifPresent(why -> failed.put(log, why)));
+    }
+    return new Result(logs, failed, List.of(), gaps.stream().sorted().toList());
   }
 
+  @SuppressWarnings("try") // The activity shows the progress of what runs within it.
   public static NodeDisk read(BrokerDisks disks, Broker node) throws InterruptedException {
-    try {
+    try (Activity shown = BrokerDisks.showReading(node.id())) {
       BrokerSite site = disks.awaitSite(node);
       NodeDisk disk =
           NodeDisk.read(
