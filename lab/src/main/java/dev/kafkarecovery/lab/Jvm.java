@@ -58,6 +58,21 @@ final class Jvm {
     return builder;
   }
 
+  /** A JVM that runs a class of the lab on this JVM's class path, with nothing on its stdin. */
+  static ProcessBuilder lab(Class<?> main) {
+    return new ProcessBuilder(
+            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-Xmx400m",
+            "-Xmn32m",
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-Dlogback.configurationFile=dev/kafkarecovery/lab/logback-lab.xml",
+            "-cp",
+            System.getProperty("java.class.path"),
+            main.getName())
+        .redirectInput(new File("/dev/null"));
+  }
+
   /** Makes the disks of a node with these settings those of a new cluster. */
   static ProcessBuilder format(Path jars, Path logFile, String clusterId, Path settings) {
     return kafka(

@@ -207,8 +207,22 @@ public final class Lab implements AutoCloseable {
    */
   public SshAccess ssh() {
     SshAccess access = SshServer.lay(dir);
-    nodes.note(Map.of("broker.shell", access.brokerShell(), "connect.via", access.connectVia()));
+    note(access);
     return access;
+  }
+
+  /**
+   * The line that all later logins through {@link #ssh} cross. The first call sets it up, without a
+   * delay or a limit.
+   */
+  public SshLine line() {
+    SshLine line = SshLine.in(dir);
+    note(line.access());
+    return line;
+  }
+
+  private void note(SshAccess access) {
+    nodes.note(Map.of("broker.shell", access.brokerShell(), "connect.via", access.connectVia()));
   }
 
   /** The release of the brokers. */
@@ -455,6 +469,7 @@ public final class Lab implements AutoCloseable {
 
   /** Kills all processes of the lab and deletes its folder, whoever started it. */
   public void destroy() {
+    SshLine.relay(dir).kill();
     nodes.end();
     closeClient();
     Folders.delete(dir);

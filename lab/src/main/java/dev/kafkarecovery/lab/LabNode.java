@@ -85,14 +85,18 @@ record LabNode(int id, Map<String, String> lines) {
     return find(KubernetesNode.NAME);
   }
 
-  /** A later process with the same pid is told by the time of its start. */
   private Optional<ProcessHandle> find(String name) {
     String pid = lines.getOrDefault(name + ".pid", "");
     if (pid.isEmpty()) {
       return Optional.empty();
     }
     long started = Long.parseLong(lines.getOrDefault(name + ".started", "0"));
-    return ProcessHandle.of(Long.parseLong(pid))
+    return find(Long.parseLong(pid), started);
+  }
+
+  /** A later process with the same pid is told by the time of its start. */
+  static Optional<ProcessHandle> find(long pid, long started) {
+    return ProcessHandle.of(pid)
         .filter(ProcessHandle::isAlive)
         .filter(now -> Math.abs(Long.parseLong(started(now)) - started) <= TOLERANCE_MILLIS);
   }

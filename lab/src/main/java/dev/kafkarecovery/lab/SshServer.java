@@ -7,11 +7,13 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
  * An OpenSSH server with throw-away keys. The client runs {@code sshd -i} as its proxy command, so
- * nothing listens on a port, and no process is left to end with the lab.
+ * nothing listens on a port, and no process is left to end with the lab. An {@link SshLine} takes
+ * the place of that command.
  */
 final class SshServer {
 
@@ -42,7 +44,7 @@ final class SshServer {
   private static final String CLIENT =
       """
       Host *
-        ProxyCommand %2$s -i -f %3$s -E %4$s
+        %2$s
         IdentityFile "%1$s/client_key"
         IdentitiesOnly yes
         IdentityAgent none
@@ -58,25 +60,58 @@ final class SshServer {
 
   /** Writes keys and settings into the lab's folder unless they are there, and tries a login. */
   static SshAccess lay(Path labDir) {
-    Path folder = labDir.resolve("ssh");
-    SshAccess access = new SshAccess(folder.resolve("config"));
-    if (!Files.exists(access.config())) {
-      try {
-        write(folder, access.config());
-      } catch (IOException e) {
-        throw new LabException("Cannot set up the SSH server in " + folder + ": " + e + ".", e);
-      }
-    }
-    run(folder, "ssh", "-F", access.config().toString(), "bastion", "true");
+    writeOnce(labDir);
+    SshAccess access = access(labDir);
+    run(folder(labDir), "ssh", "-F", access.config().toString(), "bastion", "true");
     return access;
   }
 
-  private static void write(Path folder, Path config) throws IOException {
+  static SshAccess access(Path labDir) {
+    return new SshAccess(folder(labDir).resolve("config"));
+  }
+
+  /** The command that serves one connection on its standard input and output. */
+  static List<String> command(Path labDir) {
+    Path folder = folder(labDir);
+    return List.of(
+        sshd().toString(),
+        "-i",
+        "-f",
+        folder.resolve("sshd_config").toString(),
+        "-E",
+        folder.resolve("sshd.log").toString());
+  }
+
+  /** Sends all later logins to a port on 127.0.0.1. */
+  static void routeTo(Path labDir, int port) {
+    Folders.replace(
+        access(labDir).config(),
+        CLIENT.formatted(folder(labDir), "HostName 127.0.0.1\n  Port " + port));
+  }
+
+  /** Writes keys and settings into the lab's folder unless they are there. */
+  static void writeOnce(Path labDir) {
+    if (!Files.exists(access(labDir).config())) {
+      try {
+        write(labDir);
+      } catch (IOException e) {
+        throw new LabException(
+            "Cannot set up the SSH server in " + folder(labDir) + ": " + e + ".", e);
+      }
+    }
+  }
+
+  private static Path folder(Path labDir) {
+    return labDir.resolve("ssh");
+  }
+
+  private static void write(Path labDir) throws IOException {
+    Path folder = folder(labDir);
     if (folder.toString().matches("(?s).*[\"\\\\%$\\n].*")) {
       throw new LabException.Usage(
           "--ssh: OpenSSH would misread the folder's name " + folder + ".");
     }
-    Path sshd = sshd();
+    String proxy = command(labDir).stream().map(SshServer::word).collect(Collectors.joining(" "));
     if ("root".equals(System.getProperty("user.name")) && Files.isWritable(Path.of("/run"))) {
       Files.createDirectories(JAIL);
     }
@@ -89,10 +124,8 @@ final class SshServer {
     }
     Files.writeString(
         folder.resolve("known_hosts"), "lab " + Files.readString(folder.resolve("host_key.pub")));
-    Path settings = Files.writeString(folder.resolve("sshd_config"), SERVER.formatted(folder));
-    Files.writeString(
-        config,
-        CLIENT.formatted(folder, word(sshd), word(settings), word(folder.resolve("sshd.log"))));
+    Files.writeString(folder.resolve("sshd_config"), SERVER.formatted(folder));
+    Files.writeString(access(labDir).config(), CLIENT.formatted(folder, "ProxyCommand " + proxy));
   }
 
   private static Path sshd() {
@@ -109,8 +142,7 @@ final class SshServer {
   }
 
   /** One word for a shell; quoted only where that is needed. */
-  static String word(Path file) {
-    String text = file.toString();
+  static String word(String text) {
     return text.matches("[\\w/.+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 }

@@ -1,11 +1,14 @@
 package dev.kafkarecovery.lab.cli;
 
 import dev.kafkarecovery.lab.Damage;
+import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabException;
 import dev.kafkarecovery.lab.LabSpec;
+import dev.kafkarecovery.lab.SshAccess;
 import dev.kafkarecovery.lab.incident.Scenario;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that say what kind of lab is wanted. */
@@ -72,8 +75,17 @@ final class LabOptions {
               + " --connect-via. It listens on no port.")
   private boolean ssh;
 
+  @Mixin private LineOptions line = new LineOptions();
+
+  /** Sets up SSH at the wanted speed. */
+  SshAccess sshTo(Lab lab) {
+    SshAccess access = lab.ssh();
+    line.applyTo(lab);
+    return access;
+  }
+
   boolean ssh() {
-    return ssh;
+    return ssh || line.given();
   }
 
   boolean fresh() {
@@ -110,6 +122,7 @@ final class LabOptions {
   }
 
   LabSpec spec() {
+    line.check();
     return argument("--kafka-version", () -> LabSpec.defaults().withKafkaVersion(kafkaVersion))
         .withAddOn(addOn)
         .withSecured(secured);

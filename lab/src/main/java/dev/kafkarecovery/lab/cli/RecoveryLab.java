@@ -29,7 +29,7 @@ import picocli.CommandLine.ScopeType;
     description =
         "Starts a real local Kafka cluster, produces an incident, opens the recovery console on"
             + " it, and cleans up when the console ends.",
-    subcommands = {UpCommand.class, DownCommand.class, BrokerCommand.class})
+    subcommands = {UpCommand.class, DownCommand.class, BrokerCommand.class, LineCommand.class})
 public final class RecoveryLab implements Callable<Integer> {
 
   static final int FAILED = 1;
@@ -116,7 +116,7 @@ public final class RecoveryLab implements Callable<Integer> {
             command.addAll(
                 List.of("--command-config", access.clientProperties(Secured.ONCALL).toString())));
     if (options.ssh()) {
-      SshAccess ssh = lab.ssh();
+      SshAccess ssh = options.sshTo(lab);
       command.addAll(
           List.of("--broker-shell", ssh.brokerShell(), "--connect-via", ssh.connectVia()));
     } else {

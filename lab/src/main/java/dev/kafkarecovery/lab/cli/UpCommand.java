@@ -84,7 +84,8 @@ final class UpCommand implements Callable<Integer> {
               .ifPresent(file -> System.out.println("client.properties=" + file));
           return 0;
         }
-        Optional<SshAccess> ssh = options.ssh() ? Optional.of(lab.ssh()) : Optional.empty();
+        Optional<SshAccess> ssh =
+            options.ssh() ? Optional.of(options.sshTo(lab)) : Optional.empty();
         session.keepLab();
         System.out.println("bootstrap.servers=" + lab.bootstrapServers());
         lab.brokerIds()

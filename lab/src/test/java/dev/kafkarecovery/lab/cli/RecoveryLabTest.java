@@ -33,6 +33,8 @@ class RecoveryLabTest {
     "up --cause checkpoint,--cause",
     "up --scenario will-not-start --cause rain,--cause",
     "--scenario power-cut --secured,--secured",
+    "up --ssh-delay -1,--ssh-delay",
+    "line --ssh-rate NaN,--ssh-rate",
     "--what,--what",
     "broker fly 1,ACTION",
     "broker stop one,ID",
