@@ -14,14 +14,24 @@ import java.util.concurrent.locks.LockSupport;
  *
  * @param folder holds the process ID, the output and the files of that JVM
  */
-record Companion(Path folder) {
+public record Companion(Path folder) {
 
   private static final Duration END_LIMIT = Duration.ofSeconds(60);
   private static final String PROCESS = "process";
   private static final String OUTPUT = "output.log";
 
+  /** The relay of a lab's slow line. */
+  static Companion relay(Path labDir) {
+    return new Companion(labDir.resolve("line"));
+  }
+
+  /** The producers and consumers of a busy lab. */
+  public static Companion traffic(Path labDir) {
+    return new Companion(labDir.resolve("traffic"));
+  }
+
   /** Starts a main class, whose first argument is the folder. */
-  void start(Class<?> main, List<String> arguments) {
+  public void start(Class<?> main, List<String> arguments) {
     ProcessBuilder builder = Jvm.lab(main);
     builder.command().add(folder.toString());
     builder.command().addAll(arguments);
@@ -37,7 +47,7 @@ record Companion(Path folder) {
   }
 
   /** Waits until the process has written a file into its folder, and gives the text. */
-  String awaitFile(String name, Duration limit) {
+  public String awaitFile(String name, Duration limit) {
     Path file = folder.resolve(name);
     Await.until(file.toString(), limit, () -> Files.exists(file) || !isRunning());
     if (!Files.exists(file)) {
@@ -47,12 +57,12 @@ record Companion(Path folder) {
     return Folders.textFrom(file, 0);
   }
 
-  boolean isRunning() {
+  public boolean isRunning() {
     return find().isPresent();
   }
 
   /** Ends the process with SIGTERM, if it runs, and waits until it is gone. */
-  void stop() {
+  public void stop() {
     find().ifPresent(ProcessHandle::destroy);
     Await.until("the end of the process in " + folder, END_LIMIT, () -> !isRunning());
   }
@@ -70,7 +80,7 @@ record Companion(Path folder) {
   }
 
   /** Makes the calling JVM end once a folder is deleted. */
-  static void endWith(Path folder) {
+  public static void endWith(Path folder) {
     Thread watch =
         new Thread(
             () -> {

@@ -23,6 +23,11 @@ public interface Incident {
     return false;
   }
 
+  /** False if disks cannot keep the incident, so that each lab brings it about anew. */
+  default boolean savable() {
+    return true;
+  }
+
   /** Brokers that it kills while others run, and that need a JVM of their own for that. */
   default Set<Integer> ownJvms() {
     return Set.of();

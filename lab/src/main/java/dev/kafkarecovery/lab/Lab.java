@@ -469,7 +469,8 @@ public final class Lab implements AutoCloseable {
 
   /** Kills all processes of the lab and deletes its folder, whoever started it. */
   public void destroy() {
-    SshLine.relay(dir).kill();
+    Companion.relay(dir).kill();
+    Companion.traffic(dir).kill();
     nodes.end();
     closeClient();
     Folders.delete(dir);

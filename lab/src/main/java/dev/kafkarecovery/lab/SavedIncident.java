@@ -78,7 +78,7 @@ public final class SavedIncident {
    * @param owner is given each lab before its first process starts, to end it whatever happens
    */
   public Lab start(boolean fresh, Consumer<Lab> owner, Progress progress) {
-    if (CombinedNodes.wanted(wanted)) {
+    if (CombinedNodes.wanted(wanted) || !incident.savable()) {
       return startUnsaved(owner, progress);
     }
     Path file = file();
@@ -101,7 +101,10 @@ public final class SavedIncident {
     return lab;
   }
 
-  /** A broker cannot start without a quorum, so disks cannot preserve the loss of one. */
+  /**
+   * Disks preserve neither running clients nor the loss of a quorum, without which no broker
+   * starts.
+   */
   private Lab startUnsaved(Consumer<Lab> owner, Progress progress) {
     Lab lab = Lab.prepare(wanted.withOneJvm(false), progress);
     owner.accept(lab);

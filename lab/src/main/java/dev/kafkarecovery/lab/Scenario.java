@@ -16,7 +16,8 @@ public enum Scenario {
   LOST_QUORUM,
   WILL_NOT_START,
   POWER_CUT,
-  ALREADY_ELECTED;
+  ALREADY_ELECTED,
+  BUSY;
 
   /** The name on the command line, such as {@code lost-isr}. */
   public String label() {

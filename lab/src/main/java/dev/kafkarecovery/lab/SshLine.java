@@ -26,7 +26,7 @@ public final class SshLine {
    */
   public static synchronized SshLine in(Path folder) {
     Path dir = folder.toAbsolutePath();
-    Companion relay = relay(dir);
+    Companion relay = Companion.relay(dir);
     if (!relay.isRunning()) {
       SshServer.writeOnce(dir);
       List<String> arguments = new ArrayList<>(List.of("0", "0"));
@@ -36,10 +36,6 @@ public final class SshLine {
           dir, Integer.parseInt(relay.awaitFile(LineRelay.PORT, Duration.ofMinutes(1))));
     }
     return new SshLine(SshServer.access(dir), new LineState(relay.folder()));
-  }
-
-  static Companion relay(Path labDir) {
-    return new Companion(labDir.resolve("line"));
   }
 
   /** The commands that connect over this line. */

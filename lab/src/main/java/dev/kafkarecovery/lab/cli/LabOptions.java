@@ -1,10 +1,12 @@
 package dev.kafkarecovery.lab.cli;
 
 import dev.kafkarecovery.lab.Damage;
+import dev.kafkarecovery.lab.Incident;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabException;
 import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.SshAccess;
+import dev.kafkarecovery.lab.busy.Busy;
 import dev.kafkarecovery.lab.incident.Scenario;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +21,7 @@ final class LabOptions {
       paramLabel = "NAME",
       description =
           "The incident: none, lost-isr, wide, slow-recovery, diverged, production, lost-quorum,"
-              + " will-not-start, power-cut or already-elected. Default: ${DEFAULT-VALUE}.",
+              + " will-not-start, power-cut, already-elected or busy. Default: ${DEFAULT-VALUE}.",
       defaultValue = "lost-isr")
   private String scenario = "lost-isr";
 
@@ -48,6 +50,13 @@ final class LabOptions {
               + " diverged 42, for production 34, for will-not-start 8, for power-cut 84,"
               + " for already-elected 6.")
   private @Nullable Integer partitions;
+
+  @Option(
+      names = "--megabytes",
+      paramLabel = "N",
+      description =
+          "For busy: how much each broker holds at first. Default: " + Busy.DEFAULT_MEGABYTES + ".")
+  private @Nullable Integer megabytes;
 
   @Option(
       names = "--addon",
@@ -90,6 +99,18 @@ final class LabOptions {
 
   boolean fresh() {
     return fresh;
+  }
+
+  /** The scenario in the wanted size. */
+  Incident incident() {
+    Integer size = megabytes;
+    if (size == null) {
+      return scenario();
+    }
+    if (!scenario().equals(Scenario.BUSY)) {
+      throw new LabException.Usage("--megabytes needs --scenario busy.");
+    }
+    return argument("--megabytes", () -> new Busy(size));
   }
 
   Scenario scenario() {

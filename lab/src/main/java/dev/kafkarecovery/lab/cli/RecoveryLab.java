@@ -29,7 +29,14 @@ import picocli.CommandLine.ScopeType;
     description =
         "Starts a real local Kafka cluster, produces an incident, opens the recovery console on"
             + " it, and cleans up when the console ends.",
-    subcommands = {UpCommand.class, DownCommand.class, BrokerCommand.class, LineCommand.class})
+    subcommands = {
+      UpCommand.class,
+      DownCommand.class,
+      BrokerCommand.class,
+      LineCommand.class,
+      OutageCommand.class,
+      JudgeCommand.class
+    })
 public final class RecoveryLab implements Callable<Integer> {
 
   static final int FAILED = 1;
@@ -39,6 +46,7 @@ public final class RecoveryLab implements Callable<Integer> {
       List.of(
           Scenario.WILL_NOT_START.name(),
           Scenario.POWER_CUT.name(),
+          Scenario.BUSY.name(),
           Scenario.ALREADY_ELECTED.name());
 
   @Mixin private LabOptions options = new LabOptions();
@@ -92,7 +100,7 @@ public final class RecoveryLab implements Callable<Integer> {
     LabSpec spec = options.spec();
     try (LabSession session = new LabSession(RecoveryLab::say, () -> {})) {
       try {
-        Lab lab = session.start(spec, scenario, options.fresh());
+        Lab lab = session.start(spec, options.incident(), options.fresh());
         return session.runConsole(command(lab, scenario));
       } catch (RuntimeException e) {
         return session.statusOf(e);

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.lab.cli;
 
+import dev.kafkarecovery.lab.Incident;
 import dev.kafkarecovery.lab.KubernetesLab;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabException;
@@ -31,7 +32,7 @@ final class UpCommand implements Callable<Integer> {
       names = "--brokers",
       paramLabel = "N",
       description =
-          "How many brokers. Default: 4, which the incidents need at least; lost-quorum has 3.")
+          "How many brokers. Default: 4, which the incidents need at least; lost-quorum and busy have 3.")
   private @Nullable Integer wantedBrokers;
 
   @Option(
@@ -46,16 +47,22 @@ final class UpCommand implements Callable<Integer> {
   public Integer call() {
     Scenario scenario = options.scenario();
     boolean quorum = scenario.equals(Scenario.LOST_QUORUM);
+    Incident incident = options.incident();
+    boolean busy = scenario.equals(Scenario.BUSY);
+    boolean hasThree = quorum || busy;
+    if (busy && pods != null) {
+      throw new LabException.Usage("--kubernetes: the clients of busy cannot reach the pods.");
+    }
     Optional<PodModel> model = model(quorum);
     boolean combinedPods = model.isPresent() && model.get().combined();
-    int brokers = Objects.requireNonNullElse(wantedBrokers, quorum || combinedPods ? 3 : 4);
+    int brokers = Objects.requireNonNullElse(wantedBrokers, hasThree || combinedPods ? 3 : 4);
     if (combinedPods) {
       checkCombinedPods(scenario, brokers);
     }
-    if (quorum && brokers != 3) {
-      throw new LabException.Usage("--brokers: the scenario lost-quorum has 3.");
+    if (hasThree && brokers != 3) {
+      throw new LabException.Usage("--brokers: the scenario " + scenario.name() + " has 3.");
     }
-    if (brokers < 4 && !quorum && !combinedPods && !scenario.equals(Scenario.NONE)) {
+    if (brokers < 4 && !hasThree && !combinedPods && !scenario.equals(Scenario.NONE)) {
       throw new LabException.Usage(
           "--brokers: the scenario " + scenario.name() + " needs at least 4.");
     }
@@ -69,7 +76,7 @@ final class UpCommand implements Callable<Integer> {
         LabSession session = new LabSession(RecoveryLab::say, lock::close)) {
       clearLeftovers(lock.dir());
       try {
-        Lab lab = session.start(spec, scenario, options.fresh());
+        Lab lab = session.start(spec, incident, options.fresh());
         if (model.isPresent()) {
           boolean thirdStarts =
               scenario.name().equals("will-not-start") || scenario.name().equals("slow-recovery");

@@ -7,6 +7,7 @@ import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabException;
 import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.Progress;
+import dev.kafkarecovery.lab.busy.Busy;
 import java.util.List;
 import java.util.Set;
 
@@ -51,6 +52,9 @@ public record Scenario(String name, int partitions, int fewestPartitions, Damage
   /** Kafka's tool has elected new leaders. One old leader is down, and one has truncated. */
   public static final Scenario ALREADY_ELECTED = new Scenario("already-elected", 6, 3);
 
+  /** A healthy cluster under traffic; {@link Busy} has it in other sizes. */
+  public static final Scenario BUSY = new Scenario("busy", 0, 0);
+
   private static final List<Scenario> ALL =
       List.of(
           NONE,
@@ -62,7 +66,8 @@ public record Scenario(String name, int partitions, int fewestPartitions, Damage
           LOST_QUORUM,
           WILL_NOT_START,
           POWER_CUT,
-          ALREADY_ELECTED);
+          ALREADY_ELECTED,
+          BUSY);
 
   /** With the default cause. */
   public Scenario(String name, int partitions, int fewestPartitions) {
@@ -107,8 +112,14 @@ public record Scenario(String name, int partitions, int fewestPartitions, Damage
       case "power-cut" -> PowerCut.fit(wanted);
       // Each broker needs a log of its own.
       case "already-elected" -> wanted.withOneJvm(false);
+      case "busy" -> new Busy(Busy.DEFAULT_MEGABYTES).fit(wanted);
       default -> wanted;
     };
+  }
+
+  @Override
+  public boolean savable() {
+    return !name.equals(BUSY.name);
   }
 
   @Override
@@ -128,6 +139,10 @@ public record Scenario(String name, int partitions, int fewestPartitions, Damage
   /** Produces the incident, checks it, and writes {@code expected.json}. */
   @Override
   public void bringAbout(Lab lab, Progress progress) {
+    if (name.equals(BUSY.name)) {
+      new Busy(Busy.DEFAULT_MEGABYTES).bringAbout(lab, progress);
+      return;
+    }
     Expected expected =
         switch (name) {
           case "lost-isr" -> new LostIsr(lab, progress, partitions).play();
