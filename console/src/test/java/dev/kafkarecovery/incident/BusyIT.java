@@ -1,0 +1,111 @@
+package dev.kafkarecovery.incident;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.lab.Lab;
+import dev.kafkarecovery.lab.LabSpec;
+import dev.kafkarecovery.lab.LineSpeed;
+import dev.kafkarecovery.lab.Prerequisite;
+import dev.kafkarecovery.lab.busy.Busy;
+import dev.kafkarecovery.lab.busy.Judge;
+import dev.kafkarecovery.lab.busy.Judgement;
+import dev.kafkarecovery.lab.busy.Outage;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Recovers the scenario {@code busy} under its traffic, with the disks behind SSH at 40 ms and 10
+ * MB/s. {@code -Dbusy.megabytes=5000} sets the size of a broker, and {@code busy.delay} and {@code
+ * busy.rate} another line. By default only the verbs bring back killed brokers; {@code
+ * -Drecovery.long=true} adds the lost leader and the console.
+ */
+final class BusyIT {
+  @TempDir private Path folder;
+
+  @Test
+  void verbs_bring_back_killed_brokers_by_one_save_and_their_starts() throws Exception {
+    try (Lab lab = start()) {
+      Outage.ALL_KILLED.strike(lab, System.out::println);
+
+      List<String> steps = new VerbOperator(folder, lab, Set.of()).follow(disks(lab));
+
+      assertEveryRecordOnce(lab);
+      assertOneSaveAndStarts(lab, steps);
+    }
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
+  void verbs_bring_back_the_records_of_a_lost_leader() throws Exception {
+    try (Lab lab = start()) {
+      Outage.LEADER_LOST.strike(lab, System.out::println);
+
+      List<String> steps = new VerbOperator(folder, lab, Set.of(3)).follow(disks(lab));
+
+      assertEveryRecordOnce(lab);
+      assertThat(steps).containsSubsequence("ELECT", "NOT_RESTORED");
+    }
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
+  void console_brings_back_killed_brokers_by_one_save_and_their_starts() {
+    try (Shell shell = new Shell(folder);
+        Lab lab = start()) {
+      Outage.ALL_KILLED.strike(lab, System.out::println);
+
+      List<String> steps = new BusyConsole(shell, lab).follow(disks(lab));
+
+      assertEveryRecordOnce(lab);
+      assertOneSaveAndStarts(lab, steps);
+    }
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
+  void console_brings_back_the_records_of_a_lost_leader() {
+    try (Shell shell = new Shell(folder);
+        Lab lab = start()) {
+      Outage.LEADER_LOST.strike(lab, System.out::println);
+
+      List<String> steps = new BusyConsole(shell, lab).follow("--lost-brokers 3 " + disks(lab));
+
+      assertEveryRecordOnce(lab);
+      assertThat(steps).noneMatch(step -> step.startsWith("Start"));
+    }
+  }
+
+  private static Lab start() {
+    Prerequisite.OPENSSH.require();
+    Busy busy = new Busy(Integer.getInteger("busy.megabytes", Busy.DEFAULT_MEGABYTES));
+    Lab lab = Lab.start(LabSpec.defaults(), busy, System.out::println);
+    lab.line()
+        .setSpeed(
+            LineSpeed.of(
+                Integer.getInteger("busy.delay", 40), Integer.getInteger("busy.rate", 10)));
+    return lab;
+  }
+
+  private static String disks(Lab lab) {
+    return "--broker-shell '%1$s' --log-dirs '%2$s/logs-1,%2$s/metadata' --broker-log '%2$s/server.log'"
+        .formatted(lab.line().access().brokerShell(), lab.dir().resolve("broker-{id}"));
+  }
+
+  /** The product elects only in a step, so these steps also show that it sent no election. */
+  private static void assertOneSaveAndStarts(Lab lab, List<String> steps) {
+    assertThat(steps).allMatch(step -> step.matches("(?i)(save|start).*"), "a save or a start");
+    assertThat(steps).filteredOn(step -> step.matches("(?i)save.*")).hasSizeLessThanOrEqualTo(1);
+    assertThat(lab.brokerIds()).filteredOn(lab::isRunning).containsExactly(1, 2, 3);
+  }
+
+  private static void assertEveryRecordOnce(Lab lab) {
+    Busy.awaitTraffic(lab);
+    List<Judgement> judgements = Judge.of(lab);
+    judgements.forEach(System.out::println);
+    assertThat(judgements).hasSize(4).allMatch(Judgement::isRight, "without a fault");
+  }
+}

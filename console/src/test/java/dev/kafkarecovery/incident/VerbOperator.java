@@ -1,0 +1,130 @@
+package dev.kafkarecovery.incident;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.lab.Lab;
+import dev.kafkarecovery.lab.SshLine;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Takes the first step of {@code check --output json} as it is printed, until the check exits with
+ * 0. The operator's only knowledge is which brokers are lost, and so cannot be started.
+ */
+final class VerbOperator {
+  private static final Duration WAIT_LIMIT = Duration.ofMinutes(5);
+
+  private final Path folder;
+  private final Lab lab;
+  private final SshLine line;
+  private final Set<Integer> lost;
+  private final TakenSteps taken;
+
+  VerbOperator(Path folder, Lab lab, Set<Integer> lost) {
+    this.folder = folder;
+    this.lab = lab;
+    this.lost = lost;
+    line = lab.line();
+    taken = new TakenSteps(lab);
+  }
+
+  /** Gives the action of each step that was no wait, or the code of its finding. */
+  List<String> follow(String options) throws Exception {
+    String check =
+        "bin/kafka-recovery check --output json --bootstrap-server %s %s"
+            .formatted(lab.bootstrapServers(), options);
+    long lastStep = System.nanoTime();
+    for (Tool.Run run = run(check); run.status() != 0; run = run(check)) {
+      if (take(next(run))) {
+        lastStep = System.nanoTime();
+      }
+      assertThat(Duration.ofNanos(System.nanoTime() - lastStep))
+          .as("the wait in %s", run.out())
+          .isLessThan(WAIT_LIMIT);
+    }
+    return taken.names();
+  }
+
+  private JsonNode next(Tool.Run run) throws IOException {
+    for (JsonNode step : new ObjectMapper().readTree(run.out()).path("steps")) {
+      boolean possible = !starts(step) || !lost.containsAll(nodes(step));
+      System.out.printf(
+          "%s %s: %s%n", possible ? "Step" : "Cannot", action(step), step.get("text").asText());
+      if (possible) {
+        return step;
+      }
+    }
+    throw new AssertionError(
+        "After %s, no step can be taken: %s%s".formatted(taken.names(), run.out(), run.err()));
+  }
+
+  /** Returns false for a wait. */
+  private boolean take(JsonNode step) throws Exception {
+    String text = step.get("text").asText();
+    if (text.startsWith("wait")) {
+      Thread.sleep(1_000);
+      return false;
+    }
+    taken.add(step.path("finding").asText(action(step)), text);
+    if (starts(step)) {
+      List<Integer> brokers = nodes(step).stream().filter(id -> !lost.contains(id)).toList();
+      brokers.forEach(lab::startBroker);
+      brokers.forEach(lab::awaitServing);
+      return true;
+    }
+
+    List<String> commands = step.get("instructions").findValuesAsText("command");
+    assertThat(commands).as("the commands of %s", step).isNotEmpty();
+    if (action(step).equals("DECLARE_LOST")) {
+      assertThat(nodes(step)).as("the brokers to give up").isSubsetOf(lost);
+      // The declaration changes nothing by itself: it prints the steps that follow from it.
+      return take(next(run(commands.get(0) + " --output json")));
+    }
+    Tool.Run run = run(Tool.confirmed(commands.get(0)));
+    System.out.print(run.err() + run.out());
+    assertThat(run.status()).as("%s%n%s", commands.get(0), run.err()).isIn(0, 1);
+    return true;
+  }
+
+  private static String action(JsonNode step) {
+    return step.get("action").asText();
+  }
+
+  private static boolean starts(JsonNode step) {
+    return Action.valueOf(action(step)).starts();
+  }
+
+  private static List<Integer> nodes(JsonNode step) {
+    List<Integer> nodes = new ArrayList<>();
+    step.get("nodes").forEach(node -> nodes.add(node.asInt()));
+    return nodes;
+  }
+
+  /** Runs a printed command in a shell at the root of the checkout, and prints what it cost. */
+  private Tool.Run run(String command) throws Exception {
+    long begun = System.nanoTime();
+    long before = line.bytesReceived();
+    List<String> shell =
+        List.of(
+            "env",
+            "BROKER_SHELL=" + line.access().brokerShell(),
+            "sh",
+            "-c",
+            "cd \"$0\" && exec " + command);
+    Tool.Run run = Tool.start(folder, shell, "..").await();
+    System.out.printf(
+        "$ %s%n[exit %d, %.1f s, %.1f MB over SSH]%n",
+        command,
+        run.status(),
+        (System.nanoTime() - begun) / 1e9,
+        (line.bytesReceived() - before) / 1e6);
+    return run;
+  }
+}
