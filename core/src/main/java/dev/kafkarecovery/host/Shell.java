@@ -109,6 +109,7 @@ final class Shell implements AutoCloseable {
                 .formatted(script, echoMark()),
             expected,
             MAX_REPLY);
+    DebugLog.log("process %d: round trip for %d bytes", process.pid(), all.limit());
     int end = all.limit() - NUMBERS;
     String numbers =
         end < 0 ? "" : StandardCharsets.US_ASCII.decode(all.slice(end, NUMBERS)).toString();
