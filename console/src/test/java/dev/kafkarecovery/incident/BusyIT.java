@@ -97,7 +97,9 @@ final class BusyIT {
 
   /** The product elects only in a step, so these steps also show that it sent no election. */
   private static void assertOneSaveAndStarts(Lab lab, List<String> steps) {
-    assertThat(steps).allMatch(step -> step.matches("(?i)(save|start).*"), "a save or a start");
+    // A last review of the restore accounts for the saved records, which producers have resent.
+    assertThat(String.join("\n", steps))
+        .matches("(?i)((save|start).*\n?)+(NOT_RESTORED|Restore.*)?");
     assertThat(steps).filteredOn(step -> step.matches("(?i)save.*")).hasSizeLessThanOrEqualTo(1);
     assertThat(lab.brokerIds()).filteredOn(lab::isRunning).containsExactly(1, 2, 3);
   }

@@ -33,9 +33,10 @@ import java.util.Set;
  *       planner has the steps.
  *   <li>Stop the applications that would make a restore impossible.
  *   <li>Save the records that a stopped broker would truncate.
- *   <li>Start a broker that is shown to bring offline partitions back whole, after its remedy if it
- *       has one. The one with the most partitions comes first. A fix or a pending verdict that may
- *       lead to such a start stands here too.
+ *   <li>Start a broker that is safe to start and that Kafka waits for, or that is shown to bring
+ *       offline partitions back whole, after its remedy if it has one. The one with the most
+ *       partitions comes first. A fix or a pending verdict that may lead to such a start stands
+ *       here too.
  *   <li>Elect where nothing is lost.
  *   <li>Bring back the other brokers that offline partitions would gain from: fix them, read their
  *       disks, or wait for them. Inspect what cannot be decided.

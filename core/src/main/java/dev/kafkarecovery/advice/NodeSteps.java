@@ -155,7 +155,7 @@ record NodeSteps(
         List<OfflineGroup> helped = concerned(List.of(id), action);
         if (stage.get() == Stage.SAFE_STARTS && node.outcome().startable()) {
           groups.stream()
-              .filter(group -> group.lossless() && group.first().brokers().equals(List.of(id)))
+              .filter(group -> group.lossless() && group.endsWithReturnOf(id))
               .forEach(helped::add);
         }
         steps.add(Step.of(stage.get(), action, List.of(id), helped));
@@ -204,7 +204,11 @@ record NodeSteps(
     if (action == Action.KEEP_DOWN && !concerned(List.of(id), action).isEmpty()) {
       return Optional.of(Stage.AFTER_ELECTIONS);
     }
-    if (!isNeeded(id)) {
+    // Kafka elects by itself once the brokers that were in sync are back, which no unclean election
+    // beats.
+    boolean sparesElections =
+        action == Action.START && groups.stream().anyMatch(group -> group.endsWithReturnOf(id));
+    if (!isNeeded(id) && !sparesElections) {
       return inPlaceOfMove(node);
     }
     boolean bringsBackWhole = false;
@@ -221,7 +225,7 @@ record NodeSteps(
     }
     boolean leadsToStart =
         action.starts() || action == Action.FIX || action == Action.AWAIT_VERDICT;
-    if (leadsToStart && bringsBackWhole) {
+    if (sparesElections || (leadsToStart && bringsBackWhole)) {
       return Optional.of(Stage.SAFE_STARTS);
     }
     return Optional.of(awaited ? Stage.AWAITED_BROKERS : Stage.OTHER_LOGS);

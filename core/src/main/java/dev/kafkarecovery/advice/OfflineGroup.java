@@ -36,7 +36,19 @@ public record OfflineGroup(
     return state != State.ELECTING && !offlineCase.elects() && first().brokers().contains(broker);
   }
 
-  /** The same, or it may have a part of what an election would lose. */
+  /** Whether Kafka holds back its own election until this broker, which was in sync, is back. */
+  boolean endsWithReturnOf(int broker) {
+    boolean heldBack =
+        first().kind() != Decision.Kind.ELECT_IN_SYNC
+            && first().partition().wasInSync(broker)
+            && first().brokers().contains(broker);
+    return heldBack && state != State.ELECTING && (lossless() || awaits(broker));
+  }
+
+  /**
+   * Whether they {@link #awaits await} this broker, or it may have a part of what an election would
+   * lose.
+   */
   boolean gainsFrom(int broker) {
     boolean mayHaveMore = first().partly().contains(broker) || first().better().contains(broker);
     return awaits(broker) || (state != State.ELECTING && mayHaveMore);

@@ -71,7 +71,7 @@ public record Step(
   public Set<Integer> alsoAwaited() {
     Set<Integer> others = new TreeSet<>();
     for (OfflineGroup group : groups) {
-      if (nodes.stream().anyMatch(group::awaits)) {
+      if (nodes.stream().anyMatch(id -> group.awaits(id) || group.endsWithReturnOf(id))) {
         others.addAll(group.first().brokers());
       }
     }
