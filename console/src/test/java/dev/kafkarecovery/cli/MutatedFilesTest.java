@@ -47,7 +47,9 @@ final class MutatedFilesTest {
           "654577f0",
           "journals/journal-20261226T123500Z-12621.jsonl",
           "61192cae",
-          "journals/journal-20261229T002038Z-12342.jsonl");
+          "journals/journal-20261229T002038Z-12342.jsonl",
+          "9fa87056",
+          "journals/journal-20261230T230013Z-22530.jsonl");
   private static final Pattern VALUE =
       Pattern.compile("\"[^\"]*\"|\\d+|true|false|\\[[\\d, ]*]|\\{[^{}]*}(?=[,\\]])");
   private static final List<String> VALUES =

@@ -337,7 +337,7 @@ record ReleaseCase(Path release, String line) {
           onThisMachine(rig.read(rig.variables.get("CONFIG"))));
     }
     rig.terminal = words.element().equals("kafka-recovery-console");
-    Rig.Run run = rig.run(command(words.remove()), words.toArray(String[]::new));
+    Rig.Run run = rig.program(words.remove(), words.toArray(String[]::new));
     if (!words.contains("--overwrite")) {
       for (Path file : before.keySet()) {
         assertThat(Arrays.mismatch(before.get(file), Files.readAllBytes(file)))
@@ -348,11 +348,12 @@ record ReleaseCase(Path release, String line) {
     return run;
   }
 
-  /** Replaces SSH by a local shell, and the broker's log by its copy. */
+  /** Replaces SSH by a local shell, and broker 3's log by its copy. Broker 4's was not kept. */
   private static String onThisMachine(String config) {
     return config
         .replace("ssh -F /var/lib/recovery/ssh/config ", "env SSH_HOST=")
         .replace("/var/lib/kafka/broker-3/server.log", "@broker-3-server.log")
+        .replaceAll(".*broker-log=4=.*", "")
         .replace("/var/lib/recovery/", "@");
   }
 
@@ -380,6 +381,9 @@ record ReleaseCase(Path release, String line) {
         ReleasedJson.assertExpressible(
             QuorumCommand.Document.class,
             read(folder, expected.substring("quorum-step ".length())));
+      } else if (expected.startsWith("fields ")) {
+        ReleasedJson.assertHasFields(
+            read(folder, expected.substring("fields ".length())), run.out());
       } else if (expected.startsWith("numbers ")) {
         assertThat(run.out().split("\\D+", -1))
             .containsSubsequence(
@@ -404,7 +408,8 @@ record ReleaseCase(Path release, String line) {
 
   private static String read(Path folder, String name) throws IOException {
     String text = Files.readString(folder.resolve(name)).replace(folder + "/", "");
-    return ReleasedIncident.relocated(text, "", name.substring(0, name.indexOf('/') + 1));
+    String home = name.substring(0, name.indexOf('/') + 1);
+    return ReleasedIncident.relocated(text, "", ReleasedIncident.HOMES.contains(home) ? home : "");
   }
 
   /** The numbers in each table row of a Markdown text. */

@@ -140,7 +140,9 @@ final class ReleasedIncident {
     this.last = last;
     clock = clock(release);
     home = homeOfLast();
-    facts = Objects.requireNonNull(INCIDENTS.get(release.getFileName().resolve(home).toString()));
+    // The incidents of 9fa87056 are the scenarios and steps of 61192cae.
+    String scenarios = release.endsWith("9fa87056") ? "61192cae" : release.getFileName().toString();
+    facts = Objects.requireNonNull(INCIDENTS.get(Path.of(scenarios, home).toString()));
     moved.addAll(facts.copied());
   }
 
@@ -156,7 +158,12 @@ final class ReleasedIncident {
 
   /** Soon after the incidents: elections are evidence for 14 days. */
   static Clock clock(Path release) {
-    String now = release.endsWith("61192cae") ? "2026-12-29T01:00:00Z" : "2026-12-26T13:00:00Z";
+    String now =
+        switch (release.getFileName().toString()) {
+          case "9fa87056" -> "2026-12-31T00:00:00Z";
+          case "61192cae" -> "2026-12-29T01:00:00Z";
+          default -> "2026-12-26T13:00:00Z";
+        };
     return Clock.fixed(Instant.parse(now), ZoneOffset.UTC);
   }
 
@@ -180,15 +187,17 @@ final class ReleasedIncident {
     kafka.defaultMinIsr = OptionalInt.of(2);
     facts.minIsrOfThree().forEach(topic -> kafka.settings.put(SettingKey.minIsr(topic), "3"));
     facts.groups().forEach(group -> kafka.committed(group, ORDERS, 0));
-    for (Path journal : journals(home)) {
+    List<Path> journals = new ArrayList<>(journals(home));
+    // A restore writes two journals with the same process ID.
+    while (!isLast(journals.get(journals.size() - 1))) {
+      journals.remove(journals.size() - 1);
+    }
+    for (Path journal : journals) {
       install(journal);
       new ObjectMapper()
           .readerFor(JsonNode.class)
           .<JsonNode>readValues(Files.readString(journal))
           .forEachRemaining(this::line);
-      if (isLast(journal)) {
-        break;
-      }
     }
     List<PartitionState> states =
         led.entrySet().stream().map(one -> state(one.getKey(), one.getValue())).toList();

@@ -9,7 +9,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -22,6 +21,8 @@ final class ReleasedJson {
   private static final Set<String> FREE =
       Set.of(
           "sentence",
+          "text",
+          "advice",
           "reason",
           "explanation",
           "warnings",
@@ -38,9 +39,21 @@ final class ReleasedJson {
   static void assertValid(Path schema, String output) throws IOException {
     assertThat(
             JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012)
-                .getSchema(Files.readString(schema))
+                .getSchema(schema.toUri())
                 .validate(JSON.readTree(output)))
         .isEmpty();
+  }
+
+  /** The output has the fields of a verb's document and of its result, from another incident. */
+  static void assertHasFields(String released, String output) throws IOException {
+    for (String pointer : List.of("", "/result")) {
+      JsonNode now = JSON.readTree(output).at(pointer);
+      for (var field : JSON.readTree(released).at(pointer).properties()) {
+        assertThat(now.path(field.getKey()).getNodeType())
+            .as("%s/%s", pointer, field.getKey())
+            .isEqualTo(field.getValue().getNodeType());
+      }
+    }
   }
 
   /** Today's type has every field and constant of the released document. */

@@ -34,6 +34,10 @@ final class ReleasesTest {
   private static final Pattern LISTED =
       Pattern.compile("(?m)^ {6}(--[a-z.-]+)(?:, (--[a-z-]+))?(?:=|  |$| [A-Z])");
 
+  /** The same for the help of a verb. */
+  private static final Pattern LISTED_BY_VERB =
+      Pattern.compile("(?m)^ {2}(--[a-z.-]+)(?:, (--[a-z.-]+))?");
+
   private static final Set<String> USED_BY_THE_RIG =
       Set.of("help", "journals", "snapshot-before-journals.json");
 
@@ -104,6 +108,7 @@ final class ReleasesTest {
           .filter(name -> name.endsWith(".jsonl"))
           .forEach(name -> files.add(name.replaceFirst(".*-(\\d+)\\.jsonl", "AFTER=$1")));
     }
+    names(release.resolve("verbs")).forEach(name -> files.add("verbs/" + name));
     return files;
   }
 
@@ -113,40 +118,56 @@ final class ReleasesTest {
 
   @ParameterizedTest
   @MethodSource("dev.kafkarecovery.cli.ReleaseCase#releases")
-  void every_file_and_option_has_a_case(Path release) throws IOException {
+  void every_file_has_a_case(Path release) throws IOException {
     List<ReleaseCase> cases =
-        Stream.concat(cases().stream(), ReleaseCase.read("produce.txt").stream())
-            .filter(one -> one.release().equals(release))
-            .toList();
+        allCases().stream().filter(one -> one.release().equals(release)).toList();
     for (String file : files(release)) {
       assertThat(cases).as(file).anyMatch(one -> one.line().contains(file));
     }
-    for (String help : release.resolve("help").toFile().list()) {
-      String tool = help.replace(".txt", "").replaceFirst("(salvage|repair)-", "$1 ");
-      List<String> used =
-          cases.stream()
-              .map(one -> one.columns().get(0))
-              .filter(command -> command.contains(tool))
-              .flatMap(
-                  command -> Stream.of(command.replace("$B", "--bootstrap-server").split(" ", -1)))
-              .toList();
-      List<String> listed =
-          LISTED
-              .matcher(Files.readString(release.resolve("help").resolve(help)))
-              .results()
-              .flatMap(match -> Stream.of(match.group(1), match.group(2)))
-              .filter(Objects::nonNull)
-              .toList();
-      assertThat(listed).as("options of " + tool).isSubsetOf(used);
-      for (String option : List.of("-h", "--help", "-V", "--version")) {
-        Rig rig = new Rig(folder);
-        rig.variables.put("BARE", "");
-        String[] words = (tool + " " + option).split(" ", -1);
-        assertThat(
-                rig.run(ReleaseCase.command(words[0]), Arrays.copyOfRange(words, 1, words.length))
-                    .out())
-            .containsAnyOf("Usage:", "Kafka Recovery Console");
+  }
+
+  /** An option that several releases list needs a case in only one of them. */
+  @ParameterizedTest
+  @MethodSource("dev.kafkarecovery.cli.ReleaseCase#releases")
+  void every_option_has_a_case(Path release) throws IOException {
+    Path programs = release.resolve("help");
+    for (String page : names(programs).filter(name -> name.endsWith(".txt")).toList()) {
+      String tool = page.replace(".txt", "").replaceFirst("(salvage|repair)-", "$1 ");
+      assertOptionsAreUsed(tool, LISTED, programs.resolve(page));
+    }
+    Path verbs = programs.resolve("verbs");
+    for (String page : names(verbs).toList()) {
+      String tool = page.replaceFirst("(-options)?\\.txt", "").replaceAll("(?<!kafka|min)-", " ");
+      assertOptionsAreUsed(tool, LISTED_BY_VERB, verbs.resolve(page));
+    }
+  }
+
+  private static List<ReleaseCase> allCases() throws IOException {
+    return Stream.concat(cases().stream(), ReleaseCase.read("produce.txt").stream()).toList();
+  }
+
+  private void assertOptionsAreUsed(String tool, Pattern listing, Path help) throws IOException {
+    List<String> used = new ArrayList<>();
+    for (ReleaseCase one : allCases()) {
+      String command = one.columns().get(0).replace("$B", "--bootstrap-server");
+      if (command.contains(tool + " ")) {
+        used.addAll(List.of(command.split(" ", -1)));
       }
+    }
+    List<String> listed =
+        listing
+            .matcher(Files.readString(help))
+            .results()
+            .flatMap(match -> Stream.of(match.group(1), match.group(2)))
+            .filter(Objects::nonNull)
+            .toList();
+    assertThat(listed).as("options of " + tool).isSubsetOf(used);
+    for (String option : List.of("-h", "--help", "-V", "--version")) {
+      Rig rig = new Rig(folder);
+      rig.variables.put("BARE", "");
+      String[] words = (tool + " " + option).split(" ", -1);
+      assertThat(rig.program(words[0], Arrays.copyOfRange(words, 1, words.length)).out())
+          .containsAnyOf("Usage:", "Kafka Recovery Console");
     }
   }
 }

@@ -127,8 +127,8 @@ final class VerbLineTest {
   @Test
   void the_released_programs_list_every_option_that_the_last_release_listed() throws IOException {
     Pattern listed = Pattern.compile("(?m)^ {2,6}(?:-., )?(--[a-z.-]+)(?:[=,\\[]|  |$| [A-Z])");
-    Path pages = Path.of("src/test/resources/releases/61192cae/help");
-    for (String page : pages.toFile().list()) {
+    Path pages = Path.of("src/test/resources/releases/9fa87056/help");
+    for (String page : pages.toFile().list((folder, name) -> name.endsWith(".txt"))) {
       String[] words =
           page.replace(".txt", " --help").replaceFirst("(salvage|repair)-", "$1 ").split(" ", 2);
       String now = rig.program(words[0], words[1].split(" ", -1)).out();
