@@ -204,7 +204,7 @@ public final class LogVerdict {
     if (lines.isEmpty()) {
       return "";
     }
-    Optional<OrdinaryEvent> ordinary = OrdinaryEvent.in(new LogLine(lines));
+    Optional<OrdinaryEvent> ordinary = run.errors().ordinaryEvent();
     if (ordinary.isPresent()) {
       notes.add(ordinary.get().step());
       notes.add("Its log: " + lines);

@@ -3,7 +3,10 @@ package dev.kafkarecovery.node.log;
 import java.util.List;
 import java.util.Optional;
 
-/** What running nodes log in an incident. None keeps a node from starting; each has a next step. */
+/**
+ * What running nodes log in an incident. None keeps a node from starting; each has a next step.
+ * Those without keywords are found by {@link TrafficErrors}.
+ */
 enum OrdinaryEvent {
   OFFLINE(
       "partitions without a leader",
@@ -38,6 +41,15 @@ enum OrdinaryEvent {
       "Error sending fetch request",
       "NotLeaderOrFollowerException",
       "NotLeaderForPartitionException"),
+  LOST_CONNECTION(
+      "a lost connection",
+      "Its log tells of a connection that ended or failed, which is usual when a client or another node stops. Run kafka-recovery check with --bootstrap-server: it shows which brokers are down."),
+  LEADER_CHANGE(
+      "a change of leader",
+      "Its log tells of a request that met a change of leader or topic. Kafka repeats such a request. Run kafka-recovery check with --bootstrap-server: it shows the replicas that stay behind."),
+  REFUSED_WRITE(
+      "a producer's refused write",
+      "Its log tells of a write that it refused, such as one out of sequence or from a fenced producer. That does not stop a broker. If producers keep failing, run kafka-recovery check with --bootstrap-server."),
   NO_LOGIN(
       "a client without a login",
       "Its log tells of a client that did not log in. If this tool gets no answer, give it the login with --command-config.",
@@ -73,6 +85,13 @@ enum OrdinaryEvent {
       }
     }
     return Optional.empty();
+  }
+
+  /** The event that an error tells of. Its innermost exception may be empty. */
+  static Optional<OrdinaryEvent> ofError(String firstLine, String rootCause) {
+    LogLine line = new LogLine(firstLine);
+    LogLine cause = new LogLine(rootCause);
+    return in(cause).or(() -> in(line)).or(() -> TrafficErrors.of(line, cause));
   }
 
   String subject() {

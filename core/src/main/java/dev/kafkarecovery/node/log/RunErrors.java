@@ -18,12 +18,19 @@ final class RunErrors {
    * @param number counts the messages of the log
    * @param rootCause the innermost exception; may be empty
    */
-  private record Message(long number, String line, String rootCause, double second) {}
+  private record Message(long number, String line, String rootCause, double second) {
+    Optional<OrdinaryEvent> event() {
+      return OrdinaryEvent.ofError(line, rootCause);
+    }
+  }
 
   private Optional<Message> last = Optional.empty();
   private Optional<Message> lastWithCause = Optional.empty();
   private Optional<Message> fatal = Optional.empty();
   private boolean onlyWarnings = true;
+
+  /** The best explanation before the last message that is no {@link OrdinaryEvent}. */
+  private Optional<Message> unusual = Optional.empty();
 
   /** A line of a message that reports an error. */
   void add(long number, String line, String exception, boolean warning, double second) {
@@ -33,6 +40,9 @@ final class RunErrors {
     boolean duringShutdown = fatal.isPresent() && (explained || second - fatal.get().second() > 1);
     if (same.isEmpty() && duringShutdown) {
       return;
+    }
+    if (same.isEmpty()) {
+      unusual = latestUnusual();
     }
     String root = exception.isEmpty() ? same.map(Message::rootCause).orElse("") : exception;
     last = Optional.of(new Message(number, same.map(Message::line).orElse(line), root, second));
@@ -44,9 +54,26 @@ final class RunErrors {
     }
   }
 
+  /** A busy broker logs ordinary errors all the time, and they must not displace another. */
+  private Optional<Message> latestUnusual() {
+    if (last.isEmpty() || last.get().event().isPresent()) {
+      return unusual;
+    }
+    boolean earlierSaysMore =
+        unusual.isPresent()
+            && !unusual.get().rootCause().isEmpty()
+            && last.get().rootCause().isEmpty()
+            && last.get().second() - unusual.get().second() <= RECENT;
+    return earlierSaysMore ? unusual : last;
+  }
+
   /** The first message that says that the process gives up. Its lines are added afterwards. */
   void giveUp(long number, String line, double second) {
-    if (lastWithCause.filter(message -> second - message.second() <= RECENT).isEmpty()) {
+    Optional<Message> recent =
+        latestUnusual().filter(message -> second - message.second() <= RECENT);
+    if (recent.isPresent()) {
+      lastWithCause = recent;
+    } else if (lastWithCause.filter(message -> second - message.second() <= RECENT).isEmpty()) {
       lastWithCause = last.filter(message -> second - message.second() <= RECENT);
     }
     fatal = Optional.of(new Message(number, line, "", second));
@@ -64,6 +91,7 @@ final class RunErrors {
     if (fatal.isEmpty()) {
       onlyWarnings = true;
       last = Optional.empty();
+      unusual = Optional.empty();
       lastWithCause = Optional.empty();
     }
   }
@@ -75,8 +103,12 @@ final class RunErrors {
           .or(() -> lastWithCause)
           .or(() -> fatal);
     }
-    double newest = last.map(Message::second).orElse(0.0);
-    return lastWithCause.filter(message -> newest - message.second() <= RECENT).or(() -> last);
+    return latestUnusual().or(() -> last);
+  }
+
+  /** What the errors tell of, if all of them are ordinary. */
+  Optional<OrdinaryEvent> ordinaryEvent() {
+    return explanation().flatMap(Message::event);
   }
 
   boolean hasRootCause() {
