@@ -27,6 +27,7 @@ import dev.kafkarecovery.journal.repairs.BlockingTransaction;
 import dev.kafkarecovery.journal.repairs.FindingSummary;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
+import dev.kafkarecovery.journal.repairs.RestlessFindings;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.store.FileException;
@@ -52,6 +53,9 @@ public final class ClusterCheck implements RepairInput.Recheck {
   private final CheckInputReader reader;
   private final ReplicaCheck replicas;
   private final List<Check> checks;
+
+  /** The first findings of a process are journalled at once, since it may not check again. */
+  private boolean checkedBefore;
 
   /** Compares the stopped brokers' disks with the journals. */
   public interface Unsaved {
@@ -161,7 +165,15 @@ public final class ClusterCheck implements RepairInput.Recheck {
       summaries.add(finding.shortened(NAMES_IN_JOURNAL));
     }
     Optional<RepairHistory.LastCheck> last = evidence.history().lastCheck();
-    if (last.isEmpty() || !last.get().findings().equals(summaries)) {
+    boolean changed = last.isEmpty() || !last.get().findings().equals(summaries);
+    boolean canWait =
+        checkedBefore
+            && RestlessFindings.canWait(
+                new RepairHistory.LastCheck(context.log().now(), summaries),
+                evidence.history().checks(),
+                evidence.incident().lastEvent());
+    checkedBefore = true;
+    if (changed && !canWait) {
       journal(List.of(new RepairEvent.Checked(summaries)), found);
     }
   }

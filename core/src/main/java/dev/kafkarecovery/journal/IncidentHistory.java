@@ -178,6 +178,11 @@ public final class IncidentHistory {
         && unsaved.open().stream().allMatch(tail -> outages(tail.id()).isEmpty());
   }
 
+  /** When the incident last had an event other than a check. */
+  public Instant lastEvent() {
+    return last;
+  }
+
   /** Whether the report needs the findings of a check. */
   public boolean needsChecks() {
     return repairs.anyElection()
