@@ -2,11 +2,12 @@ package dev.kafkarecovery.salvage;
 
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.store.FileException;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,12 +21,15 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.ControlRecordType;
-import org.apache.kafka.common.record.internal.FileRecords;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.Utils;
 
 /** What salvaged records tell about transactions and groups. Unreadable files tell nothing. */
 public final class SalvagedEvidence {
+  private static final int PIECE_BYTES = 256 * 1024;
+
   /** The end of a transaction. */
   public record Marker(boolean committed, int producerEpoch) {}
 
@@ -91,84 +95,62 @@ public final class SalvagedEvidence {
   private Map<String, Map<TopicPartition, Long>> readCommits(TopicPartition id) {
     Map<String, Map<TopicPartition, Long>> found = new TreeMap<>();
     for (Source source : sources.getOrDefault(id, List.of())) {
-      // A transactional commit counts once its marker says so.
-      Map<Long, Map<String, Map<TopicPartition, Long>>> pending = new HashMap<>();
+      SavedCommits saved = new SavedCommits();
       scan(
           source,
           batch -> {
-            takeCommits(batch, pending, found);
+            saved.take(batch);
             return true;
           });
+      saved.addTo(found);
     }
     return found;
   }
 
-  private static void takeCommits(
-      RecordBatch batch,
-      Map<Long, Map<String, Map<TopicPartition, Long>>> pending,
-      Map<String, Map<TopicPartition, Long>> found) {
-    batch.ensureValid();
-    for (Record record : batch) {
-      if (batch.isControlBatch()) {
-        Map<String, Map<TopicPartition, Long>> ended = pending.remove(batch.producerId());
-        if (ended != null && isCommit(record)) {
-          for (Map.Entry<String, Map<TopicPartition, Long>> group : ended.entrySet()) {
-            Map<TopicPartition, Long> offsets =
-                found.computeIfAbsent(group.getKey(), name -> new TreeMap<>());
-            group.getValue().forEach((id, offset) -> offsets.merge(id, offset, Math::max));
-          }
-        }
-      } else if (batch.isTransactional()) {
-        takeCommit(record, pending.computeIfAbsent(batch.producerId(), id -> new HashMap<>()));
-      } else {
-        takeCommit(record, found);
-      }
-    }
-  }
-
-  /**
-   * Key versions 0 and 1 are group, topic and partition. Every value version begins with the
-   * offset.
-   */
-  private static void takeCommit(Record record, Map<String, Map<TopicPartition, Long>> found) {
-    ByteBuffer key = record.key();
-    if (key != null && key.getShort() <= 1 && record.valueSize() >= Short.BYTES + Long.BYTES) {
-      String group = string(key);
-      TopicPartition id = new TopicPartition(string(key), key.getInt());
-      ByteBuffer value = record.value();
-      found
-          .computeIfAbsent(group, any -> new TreeMap<>())
-          .merge(id, value.getLong(value.position() + Short.BYTES), Math::max);
-    }
-  }
-
-  private static String string(ByteBuffer buffer) {
-    byte[] bytes = new byte[Short.toUnsignedInt(buffer.getShort())];
-    buffer.get(bytes);
-    return new String(bytes, StandardCharsets.UTF_8);
-  }
-
   private static void scan(Source source, Predicate<RecordBatch> wantsMore) {
-    for (SavedRange.SavedFile file : source.saved().files()) {
-      try (FileRecords records =
-          FileRecords.open(
-              source.saved().range().directory(source.directory()).resolve(file.name()).toFile(),
-              /* mutable= */ false)) {
-        for (RecordBatch batch : records.batches()) {
-          if (!wantsMore.test(batch)) {
+    TruncatedRange range = source.saved().range();
+    List<SavedRange.SavedFile> files = source.saved().files();
+    try (Activity activity = Activity.begin("Reading the saved records of " + range.partition())) {
+      activity.expect(
+          files.stream().mapToLong(SavedRange.SavedFile::bytes).sum(), Activity.Share.BYTES);
+      for (SavedRange.SavedFile file : files) {
+        try (FileChannel channel =
+            FileChannel.open(range.directory(source.directory()).resolve(file.name()))) {
+          if (!scanFile(channel, wantsMore, activity) || channel.size() != file.bytes()) {
             return;
           }
         }
-        if (records.sizeInBytes() != file.bytes()) {
-          return;
-        }
-      } catch (IOException
-          | KafkaException
-          | BufferUnderflowException
-          | IllegalArgumentException e) {
-        // A marker after a damaged part could belong to a later transaction.
-        return;
       }
+    } catch (IOException | KafkaException | BufferUnderflowException | IllegalArgumentException e) {
+      // A marker after a damaged part could belong to a later transaction.
     }
+  }
+
+  /** Reads in large pieces, since a batch may be a single commit. False if it stopped early. */
+  private static boolean scanFile(
+      FileChannel file, Predicate<RecordBatch> wantsMore, Activity activity) throws IOException {
+    ByteBuffer piece = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, file.size()));
+    long position = 0;
+    while (position < file.size()) {
+      long begin = position;
+      Utils.readFully(file, piece.clear(), position);
+      MemoryRecords records = MemoryRecords.readableRecords(piece.flip());
+      Integer firstSize = records.firstBatchSize();
+      if (firstSize == null || firstSize <= 0 || firstSize > file.size() - position) {
+        return false;
+      }
+      if (firstSize > piece.capacity()) {
+        piece = ByteBuffer.allocate(firstSize);
+      }
+      for (RecordBatch batch : records.batches()) {
+        if (!wantsMore.test(batch)) {
+          return false;
+        }
+        position += batch.sizeInBytes();
+      }
+      activity.received(position - begin);
+      activity.advance(position - begin);
+    }
+    return true;
   }
 }

@@ -132,6 +132,23 @@ final class SalvagedRecordsTest {
   }
 
   @Test
+  void a_commit_is_found_behind_batches_that_straddle_or_exceed_one_read() throws Exception {
+    byte[] groupMetadata = {0, 2, 0, 1, 'g'};
+    byte[] key = {0, 1, 0, 1, 'g', 0, 1, 't', 0, 0, 0, 7};
+    FakeLogs.Log log = logs.log(P, 2);
+    for (int size : List.of(200_000, 200_000, 600_000)) {
+      SimpleRecord members = new SimpleRecord(groupMetadata, new byte[size]);
+      log.batch(MemoryRecords.withRecords(log.end(), Compression.NONE, 1, members));
+    }
+    SimpleRecord commit = new SimpleRecord(key, new byte[] {0, 3, 0, 0, 0, 0, 0, 0, 0, 90});
+    log.batch(MemoryRecords.withRecords(log.end(), Compression.NONE, 1, commit));
+    save(0, 2);
+
+    assertThat(new SalvagedEvidence(List.of(directory)).commits(P))
+        .isEqualTo(Map.of("g", Map.of(new TopicPartition("t", 7), 90L)));
+  }
+
+  @Test
   void salvaged_commits_are_the_highest_of_each_group_without_tombstones() throws Exception {
     // Key version 1, group "g", topic "t", partition 7. Value version 3, then the offset.
     byte[] key = {0, 1, 0, 1, 'g', 0, 1, 't', 0, 0, 0, 7};
