@@ -83,6 +83,17 @@ public final class Activity implements AutoCloseable {
     return inner;
   }
 
+  /** Does work whose progress is shown, and that has no stages. */
+  public static <T> T during(String title, BackgroundTask.Task<T> work)
+      throws InterruptedException {
+    Activity activity = begin(title);
+    try {
+      return work.run();
+    } finally {
+      activity.close();
+    }
+  }
+
   public static Activity current() {
     return CURRENT.get();
   }

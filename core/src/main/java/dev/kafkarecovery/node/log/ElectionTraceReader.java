@@ -10,6 +10,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.StorageTraces;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
@@ -50,7 +51,7 @@ import java.util.function.Supplier;
  */
 public final class ElectionTraceReader implements ElectionSources {
 
-  private static final Duration TIME_LIMIT = Duration.ofSeconds(15);
+  private static final Duration SILENCE = Duration.ofSeconds(15);
 
   /** With ZooKeeper no broker has a metadata log. */
   private static final int BROKERS_TRIED = 2;
@@ -301,18 +302,27 @@ public final class ElectionTraceReader implements ElectionSources {
 
   /** On a thread of its own, since a file or a shell can hang. */
   private static Search start(Source source, int node, BackgroundTask.Task<ElectionTraces> task) {
-    return new Search(source, node, new BackgroundTask<>("election-search", task));
+    String title =
+        node == ElectionTraces.NO_NODE
+            ? "Searching a metadata log for elections"
+            : "Searching the files of node %d for elections".formatted(node);
+
+    return new Search(
+        source, node, new BackgroundTask<>("election-search", () -> Activity.during(title, task)));
   }
 
   private static ElectionTraces await(List<Search> searches) throws InterruptedException {
-    Deadline end = Deadline.after(TIME_LIMIT);
+
     List<ElectionTraces> parts = new ArrayList<>();
     for (Search search : searches) {
       String problem;
       try {
-        Optional<ElectionTraces> result = search.result().get(end.remaining());
+        Optional<ElectionTraces> result = search.result().get(SILENCE);
         result.ifPresent(parts::add);
-        problem = result.isPresent() ? "" : "it could not be read in time";
+        problem =
+            result.isPresent()
+                ? ""
+                : "its source was silent for %d s".formatted(SILENCE.toSeconds());
       } catch (HostException e) {
         problem = String.valueOf(e.getMessage());
       } catch (RuntimeException e) {

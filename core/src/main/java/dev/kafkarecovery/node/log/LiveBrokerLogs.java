@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
@@ -15,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Reads the errors of a live broker from the same sources as the log of a stopped one. */
 public final class LiveBrokerLogs implements ErrorLog {
-  private static final Duration TIME_LIMIT = Duration.ofSeconds(10);
+  private static final Duration SILENCE = Duration.ofSeconds(10);
 
   /** The console checks every few seconds, and a reading can be megabytes over SSH. */
   private static final Duration KEPT_FOR = Duration.ofSeconds(30);
@@ -35,18 +36,21 @@ public final class LiveBrokerLogs implements ErrorLog {
   public Observed<List<Entry>> of(Broker broker) throws InterruptedException {
     Reading last = readings.get(broker.id());
     if (last == null || last.kept().passed()) {
-      last = new Reading(readInTime(broker), Deadline.after(KEPT_FOR));
+      last = new Reading(readUntilSilent(broker), Deadline.after(KEPT_FOR));
       readings.put(broker.id(), last);
     }
     return last.errors();
   }
 
   /** On a thread of its own, since a file or a shell can hang. */
-  private Observed<List<Entry>> readInTime(Broker broker) throws InterruptedException {
+  private Observed<List<Entry>> readUntilSilent(Broker broker) throws InterruptedException {
+    String title = "Reading the log of broker " + broker.id();
     try {
-      return new BackgroundTask<>("live-broker-log", () -> read(broker))
-          .get(TIME_LIMIT)
-          .orElse(Observed.unknown(Reason.NOT_RESPONDING, "its log could not be read in time"));
+      return new BackgroundTask<>(
+              "live-broker-log", () -> Activity.during(title, () -> read(broker)))
+          .get(SILENCE)
+          .orElse(
+              Observed.unknown(Reason.NOT_RESPONDING, "the source of its log is not responding"));
     } catch (RuntimeException e) {
       DebugLog.failure("reading a live broker's log", e);
       return Observed.unknown(Reason.FAILED, "its log could not be evaluated");
@@ -54,6 +58,7 @@ public final class LiveBrokerLogs implements ErrorLog {
   }
 
   private Observed<List<Entry>> read(Broker broker) throws InterruptedException {
+
     return sources
         .readOnce(
             broker,

@@ -18,7 +18,11 @@ final class LogCommand implements LogFeed {
   /** What is printed until the first pause is the past. */
   private static final Duration PAUSE = Duration.ofMillis(700);
 
-  private static final Duration LONGEST_PAST = Duration.ofSeconds(8);
+  /** For {@link Backlog}. It includes the start of the command. */
+  private static final Duration TRICKLE = Duration.ofSeconds(8);
+
+  /** An old timestamp without a zone can look like the present, so none counts at first. */
+  private static final Duration UNZONED_AFTER = Duration.ofSeconds(2);
 
   private final Supplier<ShellCommand> command;
   private Output output;
@@ -27,7 +31,8 @@ final class LogCommand implements LogFeed {
   /** Of one run of the command. */
   private final class Output {
     private final NodeLogs log = new NodeLogs();
-    private final Deadline past = Deadline.after(LONGEST_PAST);
+    private final Backlog backlog = new Backlog(Ticker.SYSTEM, TRICKLE);
+    private final Deadline unzoned = Deadline.after(UNZONED_AFTER);
     private final Deadline again = Deadline.after(AGAIN);
     private Optional<Long> lastNanos = Optional.empty();
     private boolean current;
@@ -36,6 +41,7 @@ final class LogCommand implements LogFeed {
 
     private void add(ByteBuffer bytes) {
       synchronized (LogCommand.this) {
+        backlog.add(bytes.remaining());
         log.add(bytes, System.nanoTime() / 1e9);
         lastNanos = Optional.of(System.nanoTime());
         grew |= current;
@@ -48,6 +54,9 @@ final class LogCommand implements LogFeed {
     }
 
     boolean caughtUp() {
+      if (!current) {
+        backlog.report();
+      }
       boolean paused =
           lastNanos
               .map(Ticker.SYSTEM::since)
@@ -58,13 +67,10 @@ final class LogCommand implements LogFeed {
       }
       current |=
           !process.running()
-              || past.passed()
+              || backlog.over()
               || (paused && hasLog())
               || log.lastTime()
-                  .filter(
-                      time ->
-                          time.zoned()
-                              || past.remaining().compareTo(LONGEST_PAST.minusSeconds(2)) < 0)
+                  .filter(time -> time.zoned() || unzoned.passed())
                   .filter(time -> time.age(Instant.now()).toSeconds() < 2)
                   .isPresent();
       return current;

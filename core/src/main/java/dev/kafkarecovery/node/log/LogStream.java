@@ -28,10 +28,8 @@ final class LogStream implements LogFeed {
   /** A pipe that is silent for so long is following a log, and has given the past. */
   private static final Duration PAUSE = Duration.ofSeconds(2);
 
-  /** So is one that gives less than {@link #BURST} bytes in this time. */
+  /** For {@link Backlog}, from the first byte on. */
   private static final Duration TRICKLE = Duration.ofSeconds(5);
-
-  private static final int BURST = 256 << 10;
 
   /** A pipe gives its bytes only once, so all who read it in this process share them. */
   private static final Map<Path, LogStream> PIPES = new ConcurrentHashMap<>();
@@ -40,8 +38,7 @@ final class LogStream implements LogFeed {
   private Optional<Long> lastNanos = Optional.empty();
   private Optional<IOException> failure = Optional.empty();
   private final long beganNanos = System.nanoTime();
-  private long burstNanos;
-  private long sinceBurst;
+  private Optional<Backlog> backlog = Optional.empty();
   private boolean ended;
   private boolean current;
 
@@ -89,11 +86,10 @@ final class LogStream implements LogFeed {
   }
 
   private synchronized void add(ByteBuffer bytes) {
-    sinceBurst += bytes.remaining();
-    if (lastNanos.isEmpty() || sinceBurst > BURST) {
-      sinceBurst = 0;
-      burstNanos = System.nanoTime();
+    if (backlog.isEmpty()) {
+      backlog = Optional.of(new Backlog(Ticker.SYSTEM, TRICKLE));
     }
+    backlog.get().add(bytes.remaining());
     logs.add(bytes, System.nanoTime() / 1e9);
     lastNanos = Optional.of(System.nanoTime());
   }
@@ -145,7 +141,10 @@ final class LogStream implements LogFeed {
     // A broker that logs without a pause has reached the present by its timestamps, or by its pace.
     boolean followed = Ticker.SYSTEM.since(beganNanos).compareTo(PAUSE) > 0;
     current |= followed && age.filter(duration -> duration.compareTo(PAUSE) < 0).isPresent();
-    current |= lastNanos.isPresent() && Ticker.SYSTEM.since(burstNanos).compareTo(TRICKLE) > 0;
+    current |= backlog.isPresent() && backlog.get().over();
+    if (!current) {
+      backlog.ifPresent(Backlog::report);
+    }
     Duration silence = age.filter(older -> older.compareTo(waited) > 0).orElse(waited);
     return current ? Optional.of(new Reading(logs, silence)) : Optional.empty();
   }
