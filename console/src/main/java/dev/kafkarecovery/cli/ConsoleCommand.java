@@ -130,6 +130,9 @@ public final class ConsoleCommand extends VerbCommand {
         saved.isPresent() || connection.withoutCluster()
             ? Optional.empty()
             : Optional.of(connection.open(environment, disks));
+    if (config().typed("--recovery-duration-ms")) {
+      cluster.ifPresent(opened -> opened.enforce(legacy.logTimeLimit()));
+    }
 
     try {
       int status =

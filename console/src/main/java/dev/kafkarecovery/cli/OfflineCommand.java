@@ -51,7 +51,7 @@ abstract class OfflineCommand extends VerbCommand {
   @Option(
       names = "--recovery-duration-ms",
       paramLabel = "<ms>",
-      description = "Time limit for reading the replicas' logs. Default: 30000.")
+      description = "Time limit for reading the replicas' logs. Default: until 30 s of silence.")
   private int durationMs = 30_000;
 
   @Option(

@@ -126,6 +126,9 @@ final class RecoveryRun {
     }
     try (Cluster cluster = connection.open(environment, disks);
         WaitingNotice waiting = new WaitingNotice(cluster, environment)) {
+      if (config.typed("--recovery-duration-ms")) {
+        cluster.enforce(timeLimit);
+      }
       // Reports unusable options before anything is connected to.
       if (connection.hasProgressSource()) {
         connection.recoveryWatch(environment, disks, known -> {}).close();

@@ -20,6 +20,7 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionHealth.Service;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.common.Backoff;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentHistory;
@@ -145,6 +146,10 @@ public final class ClusterCheck implements RepairInput.Recheck {
 
   @Override
   public synchronized Findings run() throws InterruptedException {
+    return Activity.during("Checking the cluster", this::runChecks);
+  }
+
+  private Findings runChecks() throws InterruptedException {
     FindingList found = new FindingList();
     CheckInput evidence = reader.read(found);
     for (Check check : checks) {

@@ -4,11 +4,13 @@ import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterRepairs;
+import dev.kafkarecovery.cluster.ClusterRepairs.Scan;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.LogRange;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.operation.RecoveryContext;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,10 +31,10 @@ public record FaultSearch(RecoveryContext context, ErrorLog logs) {
 
   /**
    * Verifies the leaders' whole logs. Gives the offset of the first corrupt batch of each, if it
-   * has one. A log that could not be read to its end in time is missing.
+   * has one. A log that could not be read to its end is missing.
    */
   public static Map<TopicPartition, OptionalLong> verifyLogs(
-      RecoveryContext context, ClusterHealth health, Collection<TopicPartition> ids)
+      RecoveryContext context, ClusterHealth health, Collection<TopicPartition> ids, Scan scan)
       throws InterruptedException {
     ClusterRepairs cluster = context.cluster().repairs();
     Duration limit = context.settings().checkTimeout();
@@ -40,7 +42,9 @@ public record FaultSearch(RecoveryContext context, ErrorLog logs) {
     ids.forEach(id -> noEpochs.put(id, Set.of()));
     Map<TopicPartition, LogRange> ranges = new HashMap<>();
     cluster.logs(health, noEpochs, limit).forEach((id, log) -> ranges.put(id, LogRange.all(log)));
-    return cluster.firstCorruptBatches(health, ranges, limit);
+    return Activity.during(
+        "Searching the leaders' logs for a corrupt batch",
+        () -> cluster.firstCorruptBatches(health, ranges, scan, limit));
   }
 
   /** Asks the in-sync followers for a batch that is corrupt on the leader. */

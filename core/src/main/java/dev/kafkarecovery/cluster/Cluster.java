@@ -20,6 +20,12 @@ public interface Cluster extends AutoCloseable {
    */
   ClusterSnapshot snapshot(Targets targets, Duration timeLimit) throws InterruptedException;
 
+  /**
+   * Says that the operator has set this time limit. A {@link #snapshot} that is given it stops
+   * reading the live brokers' logs when it is up. Any other limit bounds only a broker's silence.
+   */
+  default void enforce(Duration timeLimit) {}
+
   /** The cluster's ID, by the first broker that answers. It does not wait for a controller. */
   String clusterId(Duration timeLimit) throws InterruptedException;
 

@@ -56,13 +56,20 @@ public interface ClusterRepairs {
       ClusterHealth health, int replica, Map<TopicPartition, Set<Long>> offsets, Duration timeLimit)
       throws InterruptedException;
 
+  /** What the time limit of a search for corrupt batches bounds. */
+  enum Scan {
+    /** Only a broker's silence: a finding rests on the result. */
+    WHOLE,
+    /** Also the time in which requests are sent: the caller names what is left, and goes on. */
+    SPOT_CHECK
+  }
+
   /**
    * Verifies these parts of the leaders' logs, one after the other. Gives the offset of the first
-   * corrupt batch in each, if there is one. A part that could not be read to its end in time is
-   * missing.
+   * corrupt batch in each, if there is one. A part that could not be read to its end is missing.
    */
   Map<TopicPartition, OptionalLong> firstCorruptBatches(
-      ClusterHealth health, Map<TopicPartition, LogRange> logs, Duration timeLimit)
+      ClusterHealth health, Map<TopicPartition, LogRange> logs, Scan scan, Duration timeLimit)
       throws InterruptedException;
 
   /** Sends no request unless {@link ClusterHealth#tieredTopics} has one. */

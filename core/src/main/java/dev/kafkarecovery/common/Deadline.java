@@ -2,8 +2,12 @@ package dev.kafkarecovery.common;
 
 import java.time.Duration;
 
-/** A moment of a monotonic clock by which something must be done. */
-public record Deadline(Ticker ticker, long nanoTime, Duration allowed) {
+/**
+ * A moment of a monotonic clock by which something must be done.
+ *
+ * @param firm the operator has set it, so it also ends work whose bytes still arrive
+ */
+public record Deadline(Ticker ticker, long nanoTime, Duration allowed, boolean firm) {
   /** A question that may block. */
   public interface Condition {
     boolean holds() throws InterruptedException;
@@ -12,6 +16,18 @@ public record Deadline(Ticker ticker, long nanoTime, Duration allowed) {
   /** On the system's clock, for waits on sockets, files and threads. */
   public static Deadline after(Duration allowed) {
     return Ticker.SYSTEM.after(allowed);
+  }
+
+  public Deadline asFirm() {
+    return new Deadline(ticker, nanoTime, allowed, /* firm= */ true);
+  }
+
+  /**
+   * Allows the whole time again from a sign of life at this moment, unless the deadline is firm.
+   */
+  public Deadline renewedAt(long heardNanos) {
+    long renewed = heardNanos + allowed.toNanos();
+    return firm || renewed - nanoTime <= 0 ? this : new Deadline(ticker, renewed, allowed, firm);
   }
 
   /** Milliseconds left; 0 when it has passed. */
@@ -31,7 +47,10 @@ public record Deadline(Ticker ticker, long nanoTime, Duration allowed) {
   /** The earlier of this deadline and that one. */
   public Deadline atMost(Duration other) {
     Deadline candidate = ticker.after(other);
-    return candidate.nanoTime - nanoTime < 0 ? candidate : this;
+    if (candidate.nanoTime - nanoTime >= 0) {
+      return this;
+    }
+    return firm ? candidate.asFirm() : candidate;
   }
 
   /** Asks at once, and again after each pause, until the condition holds or the time is up. */

@@ -28,6 +28,6 @@ public interface Ticker {
   }
 
   default Deadline after(Duration allowed) {
-    return new Deadline(this, nanoTime() + allowed.toNanos(), allowed);
+    return new Deadline(this, nanoTime() + allowed.toNanos(), allowed, /* firm= */ false);
   }
 }

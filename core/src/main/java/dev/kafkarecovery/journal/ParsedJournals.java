@@ -1,6 +1,7 @@
 package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.cluster.Uptimes;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.journal.file.JournalFolder;
 import dev.kafkarecovery.journal.file.JournalSeal;
 import dev.kafkarecovery.journal.file.JournalStore;
@@ -184,14 +185,20 @@ public final class ParsedJournals {
   /** Replaces each reader with one that is up to date. */
   private static void update(List<HistoryReader> readers) {
     AtomicInteger next = new AtomicInteger();
-    IntStream.range(0, Math.min(AT_ONCE, readers.size()))
-        .parallel()
-        .forEach(
-            worker -> {
-              for (int i = next.getAndIncrement(); i < readers.size(); i = next.getAndIncrement()) {
-                readers.set(i, readers.get(i).read());
-              }
-            });
+    try (Activity activity = Activity.begin("Reading the journals")) {
+      activity.expect(readers.size(), "journals");
+      IntStream.range(0, Math.min(AT_ONCE, readers.size()))
+          .parallel()
+          .forEach(
+              worker -> {
+                for (int i = next.getAndIncrement();
+                    i < readers.size();
+                    i = next.getAndIncrement()) {
+                  readers.set(i, readers.get(i).read());
+                  activity.advance(1);
+                }
+              });
+    }
   }
 
   /** In the order of their time. A line that a copy of its journal has too counts once. */

@@ -2,6 +2,7 @@ package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ClusterRepairs.Scan;
 import dev.kafkarecovery.cluster.LogRange;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Deadline;
@@ -35,14 +36,12 @@ record BatchReader(BrokerConnection broker, ClusterHealth health, Deadline deadl
    */
   private static final List<Integer> PARTITION_BYTES = List.of(32 * 1024, 1024 * 1024 + 4096);
 
-  private static final int RESPONSE_BYTES = 16 * 1024 * 1024;
+  private static final int RESPONSE_BYTES = 4 * 1024 * 1024;
 
-  private static final int SCAN_BYTES = 4 * 1024 * 1024;
+  /** So many of the smallest reads fill a response. */
+  private static final int PARTITIONS_PER_REQUEST = RESPONSE_BYTES / PARTITION_BYTES.get(0);
 
-  /** The time that is left for handing over what was read. */
-  private static final long LAST_REQUEST_MS = 500;
-
-  /** Gives what could be read in time. */
+  /** A spot check: it sends no request after the deadline, and gives what it has read. */
   List<BatchCheck> check(List<TopicPartition> ids, Map<TopicPartition, Set<Long>> offsets)
       throws BrokerException, InterruptedException {
     List<BatchCheck> checked = new ArrayList<>();
@@ -52,12 +51,16 @@ record BatchReader(BrokerConnection broker, ClusterHealth health, Deadline deadl
     while (!open.isEmpty()) {
       // A request takes one offset for each partition.
       Map<TopicPartition, Long> round = new LinkedHashMap<>();
-      open.forEach((id, left) -> round.put(id, left.remove()));
+      for (var partition : open.entrySet()) {
+        if (round.size() < PARTITIONS_PER_REQUEST) {
+          round.put(partition.getKey(), partition.getValue().remove());
+        }
+      }
       open.values().removeIf(Deque::isEmpty);
       for (int attempt = 0, before = -1;
           !round.isEmpty() && (attempt <= 1 || round.size() < before);
           attempt++) {
-        if (deadline.remainingMs() < LAST_REQUEST_MS) {
+        if (deadline.passed()) {
           return checked;
         }
         before = round.size();
@@ -67,27 +70,28 @@ record BatchReader(BrokerConnection broker, ClusterHealth health, Deadline deadl
     return checked;
   }
 
-  /** Reads these logs one after the other until the time is up. */
+  /** Reads these logs one after the other. */
   Map<TopicPartition, OptionalLong> firstCorrupt(
-      List<TopicPartition> ids, Map<TopicPartition, LogRange> logs)
+      List<TopicPartition> ids, Map<TopicPartition, LogRange> logs, Scan scan)
       throws BrokerException, InterruptedException {
     Map<TopicPartition, OptionalLong> results = new HashMap<>();
     for (TopicPartition id : ids) {
-      firstCorrupt(id, Objects.requireNonNull(logs.get(id)))
+      firstCorrupt(id, Objects.requireNonNull(logs.get(id)), scan)
           .ifPresent(result -> results.put(id, result));
     }
     return results;
   }
 
   /** Empty if the range could not be read to its end. */
-  private Optional<OptionalLong> firstCorrupt(TopicPartition id, LogRange range)
+  private Optional<OptionalLong> firstCorrupt(TopicPartition id, LogRange range, Scan scan)
       throws BrokerException, InterruptedException {
     BatchSequence sequence = new BatchSequence(range.from());
     long bytesLeft = range.mostBytes();
     long end = Long.MAX_VALUE;
-    while (deadline.remainingMs() >= LAST_REQUEST_MS) {
+    while (scan == Scan.WHOLE || !deadline.passed()) {
       long from = sequence.next();
-      PartitionData data = fetch(Map.of(id, from), (int) Math.min(bytesLeft, SCAN_BYTES)).get(id);
+      PartitionData data =
+          fetch(Map.of(id, from), (int) Math.min(bytesLeft, RESPONSE_BYTES)).get(id);
       if (data != null && data.errorCode() == Errors.CORRUPT_MESSAGE.code()) {
         return Optional.of(OptionalLong.of(from));
       }

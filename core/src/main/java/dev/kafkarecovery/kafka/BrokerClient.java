@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.ClusterException.Kind;
 import dev.kafkarecovery.cluster.ClusterException.Result;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.Tunnel;
@@ -35,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Talks to brokers, each over a connection and a thread of its own: one that is silent, speaks
  * something else or has a host name that cannot be resolved holds up nobody but itself.
+ *
+ * <p>A deadline limits each broker's silence: see {@link LastHeard}.
  */
 final class BrokerClient implements AutoCloseable {
   /** After so long without an answer another broker is asked the same. */
@@ -53,6 +56,7 @@ final class BrokerClient implements AutoCloseable {
   private static final class Peer {
     private final Node node;
     private final ExecutorService thread;
+    private final LastHeard heard = new LastHeard();
     private @Nullable BrokerConnection connection;
 
     /** When the conversation under way began, by System.nanoTime; null without one. */
@@ -72,6 +76,19 @@ final class BrokerClient implements AutoCloseable {
                 made.setContextClassLoader(BrokerClient.class.getClassLoader());
                 return made;
               });
+    }
+  }
+
+  /** The answer to a conversation, which may have to wait for earlier ones with its broker. */
+  static final class Pending<T> extends CompletableFuture<Observed<T>> {
+    private final LastHeard heard;
+
+    /** Whether another conversation was under way when this one was asked for. */
+    private final boolean queued;
+
+    private Pending(Peer peer) {
+      heard = peer.heard;
+      queued = peer.begun != null;
     }
   }
 
@@ -110,16 +127,21 @@ final class BrokerClient implements AutoCloseable {
         .toList();
   }
 
-  /** Whether this address has answered since a moment of {@link System#nanoTime}. */
+  /**
+   * Whether this address has answered, or is answering, since a moment of {@link System#nanoTime}.
+   */
   synchronized boolean answeredSince(Node node, long nanoTime) {
-    return Optional.ofNullable(peers.get(address(node)))
-        .map(peer -> peer.answered)
-        .filter(at -> at - nanoTime >= 0)
-        .isPresent();
+    Peer peer = peers.get(address(node));
+    if (peer == null) {
+      return false;
+    }
+    Long answered = peer.answered;
+    boolean answering = peer.begun != null && peer.heard.since(nanoTime);
+    return answering || (answered != null && answered - nanoTime >= 0);
   }
 
   /** Begins a conversation as soon as the one before with this broker is over. */
-  <T> CompletableFuture<Observed<T>> ask(Node node, Conversation<T> conversation) {
+  <T> Pending<T> ask(Node node, Conversation<T> conversation) {
     return ask(node, conversation, Deadline.after(Duration.ZERO));
   }
 
@@ -128,7 +150,7 @@ final class BrokerClient implements AutoCloseable {
    *
    * @param until when to give up
    */
-  <T> CompletableFuture<Observed<T>> ask(Node node, Conversation<T> conversation, Deadline until) {
+  <T> Pending<T> ask(Node node, Conversation<T> conversation, Deadline until) {
     Peer peer;
     synchronized (this) {
       if (closed) {
@@ -136,36 +158,39 @@ final class BrokerClient implements AutoCloseable {
       }
       peer = peers.computeIfAbsent(address(node), key -> new Peer(node));
     }
-    CompletableFuture<Observed<T>> answer = new CompletableFuture<>();
+    Pending<T> answer = new Pending<>(peer);
+    Activity asker = Activity.current();
     try {
-      peer.thread.execute(
-          () -> {
-            peer.begun = System.nanoTime();
-            Observed<T> result = hold(peer, conversation);
-            while (result.isUnknown(Reason.UNREACHABLE)
-                && until.remainingMs() > PAUSE_MS
-                && pause()) {
-              result = hold(peer, conversation);
-            }
-            peer.begun = null;
-            if (result.isKnown()) {
-              peer.answered = System.nanoTime();
-            }
-            answer.complete(result);
-          });
+      peer.thread.execute(() -> asker.run(() -> converse(peer, conversation, until, answer)));
     } catch (RejectedExecutionException e) {
       answer.complete(Observed.unknown(Reason.FAILED, "the connection was closed"));
     }
     return answer;
   }
 
-  /** The addresses of brokers that have owed an answer for longer than this. */
+  private <T> void converse(
+      Peer peer, Conversation<T> conversation, Deadline until, Pending<T> answer) {
+    peer.begun = System.nanoTime();
+
+    Observed<T> result = hold(peer, conversation);
+    while (result.isUnknown(Reason.UNREACHABLE) && until.remainingMs() > PAUSE_MS && pause()) {
+      result = hold(peer, conversation);
+    }
+    if (result.isKnown()) {
+      peer.answered = System.nanoTime();
+    }
+    peer.begun = null;
+    answer.complete(result);
+  }
+
+  /** The addresses of brokers that have owed an answer, and sent nothing, for longer than this. */
   synchronized Set<String> notResponding(Duration time) {
     Set<String> silent = new TreeSet<>();
     peers.forEach(
         (address, peer) -> {
           Long begun = peer.begun;
-          if (begun != null && System.nanoTime() - begun > time.toNanos()) {
+          long since = System.nanoTime() - time.toNanos();
+          if (begun != null && since - begun > 0 && !peer.heard.since(since)) {
             silent.add(address);
           }
         });
@@ -185,7 +210,7 @@ final class BrokerClient implements AutoCloseable {
     try {
       if (peer.connection == null || !peer.connection.usable()) {
         close(peer);
-        peer.connection = BrokerConnection.open(settings, peer.node);
+        peer.connection = BrokerConnection.open(settings, peer.node, peer.heard);
       }
       return Observed.known(conversation.with(peer.connection));
     } catch (BrokerException e) {
@@ -208,14 +233,45 @@ final class BrokerClient implements AutoCloseable {
     }
   }
 
-  /** The answer, or that there was none in time. */
+  /** The answer, or that its broker was silent for as long as the deadline allows. */
   static <T> Observed<T> await(CompletableFuture<Observed<T>> answer, Deadline deadline)
       throws InterruptedException {
+    List<LastHeard> brokers =
+        answer instanceof Pending<?> pending ? List.of(pending.heard) : List.of();
+    if (awaitWhileHeard(answer, brokers, deadline) || completes(answer, GRACE_MS)) {
+      return answer.join();
+    }
+    return Observed.unknown(Reason.NOT_RESPONDING, "no response within " + deadline.allowedText());
+  }
+
+  /** False once the deadline has passed, and none of these brokers has renewed it. */
+  private static boolean awaitWhileHeard(
+      CompletableFuture<?> answer, List<LastHeard> brokers, Deadline deadline)
+      throws InterruptedException {
+    Deadline end = deadline;
+    do {
+      if (completes(answer, Math.max(1, Math.min(PAUSE_MS, end.remainingMs())))) {
+        return true;
+      }
+      long before = end.nanoTime();
+      for (LastHeard broker : brokers) {
+        end = broker.renew(end);
+      }
+      if (end.nanoTime() != before) {
+        // The bytes may belong to the conversation before the awaited one.
+        Activity.current().alive();
+      }
+    } while (!end.passed());
+    return false;
+  }
+
+  private static boolean completes(CompletableFuture<?> answer, long millis)
+      throws InterruptedException {
     try {
-      return answer.get(deadline.remainingMs() + GRACE_MS, TimeUnit.MILLISECONDS);
+      answer.get(millis, TimeUnit.MILLISECONDS);
+      return true;
     } catch (TimeoutException e) {
-      return Observed.unknown(
-          Reason.NOT_RESPONDING, "no response within " + deadline.allowedText());
+      return false;
     } catch (ExecutionException e) {
       throw new IllegalStateException("a request failed unexpectedly", e.getCause());
     }
@@ -254,7 +310,7 @@ final class BrokerClient implements AutoCloseable {
   <T> T askAny(
       List<Node> candidates, Duration headStart, Conversation<T> conversation, Deadline deadline)
       throws InterruptedException {
-    Map<String, CompletableFuture<Observed<T>>> asked = new LinkedHashMap<>();
+    Map<String, Pending<T>> asked = new LinkedHashMap<>();
     Map<String, Observed.Unknown<T>> failures = new LinkedHashMap<>();
     for (Node node : candidates) {
       if (asked.containsKey(address(node))) {
@@ -266,13 +322,14 @@ final class BrokerClient implements AutoCloseable {
       if (node.equals(candidates.get(0)) && turn.compareTo(headStart) < 0) {
         turn = headStart;
       }
-      Observed<T> answer = first(asked, failures, deadline.atMost(PATIENCE).atMost(turn));
-      if (answer instanceof Observed.Known<T> known) {
+      Deadline patience = deadline.atMost(PATIENCE).atMost(turn);
+      if (awaitAny(asked.values(), patience, /* alsoQueued= */ false)
+          && first(asked, failures) instanceof Observed.Known<T> known) {
         return known.value();
       }
     }
-    while (!asked.isEmpty() && !deadline.passed()) {
-      if (first(asked, failures, deadline) instanceof Observed.Known<T> known) {
+    while (!asked.isEmpty() && awaitAny(asked.values(), deadline, /* alsoQueued= */ true)) {
+      if (first(asked, failures) instanceof Observed.Known<T> known) {
         return known.value();
       }
     }
@@ -287,20 +344,27 @@ final class BrokerClient implements AutoCloseable {
     throw nobody(failures);
   }
 
-  /** Waits for the next answer; failures are taken out and remembered. */
-  private <T> Observed<T> first(
-      Map<String, CompletableFuture<Observed<T>>> asked,
-      Map<String, Observed.Unknown<T>> failures,
-      Deadline deadline)
+  /**
+   * Waits until one of these conversations ends; false if their brokers are silent.
+   *
+   * @param alsoQueued whether to wait for a broker that is still answering an earlier conversation
+   */
+  private static <T> boolean awaitAny(
+      Collection<Pending<T>> asked, Deadline deadline, boolean alsoQueued)
       throws InterruptedException {
-    try {
-      CompletableFuture.anyOf(asked.values().toArray(CompletableFuture[]::new))
-          .get(Math.max(1, deadline.remainingMs()), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      return Observed.unknown(Reason.NOT_RESPONDING, "");
-    } catch (ExecutionException e) {
-      throw new IllegalStateException("a request failed unexpectedly", e.getCause());
+    List<LastHeard> brokers = new ArrayList<>();
+    for (Pending<T> pending : asked) {
+      if (alsoQueued || !pending.queued) {
+        brokers.add(pending.heard);
+      }
     }
+    return awaitWhileHeard(
+        CompletableFuture.anyOf(asked.toArray(CompletableFuture[]::new)), brokers, deadline);
+  }
+
+  /** The first answer that has come; failures are taken out and remembered. */
+  private <T> Observed<T> first(
+      Map<String, Pending<T>> asked, Map<String, Observed.Unknown<T>> failures) {
     Observed<T> last = Observed.unknown(Reason.NOT_RESPONDING, "");
     for (String address : List.copyOf(asked.keySet())) {
       CompletableFuture<Observed<T>> future = asked.get(address);

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.Tunnel;
@@ -47,6 +48,7 @@ final class BrokerConnection implements AutoCloseable {
   private final Node node;
   private final Metrics metrics;
   private final NetworkClient client;
+  private final LastHeard heard;
 
   /** The one of the host's addresses that is being tried or used. */
   private InetAddress[] current = {};
@@ -60,10 +62,11 @@ final class BrokerConnection implements AutoCloseable {
    *
    * @throws BrokerException when the process can have no more of them
    */
-  static BrokerConnection open(ClientSettings settings, Node node) throws BrokerException {
+  static BrokerConnection open(ClientSettings settings, Node node, LastHeard heard)
+      throws BrokerException {
     Metrics metrics = new Metrics();
     try {
-      return new BrokerConnection(settings, node, metrics);
+      return new BrokerConnection(settings, node, heard, metrics);
     } catch (KafkaException e) {
       metrics.close();
       throw new BrokerException(Reason.FAILED, "cannot connect: " + settings.secrets().explain(e));
@@ -74,7 +77,8 @@ final class BrokerConnection implements AutoCloseable {
     return node;
   }
 
-  private BrokerConnection(ClientSettings settings, Node node, Metrics metrics) {
+  private BrokerConnection(ClientSettings settings, Node node, LastHeard heard, Metrics metrics) {
+    this.heard = heard;
     this.settings = settings;
     this.node = node;
     this.metrics = metrics;
@@ -190,7 +194,7 @@ final class BrokerConnection implements AutoCloseable {
   }
 
   /**
-   * Sends a request and waits for its answer.
+   * Sends a request and waits for its answer. Every byte of a response renews the deadline.
    *
    * @throws BrokerException when none came; the channel is not usable any more then, but for an
    *     unsupported request
@@ -218,15 +222,14 @@ final class BrokerConnection implements AutoCloseable {
   private <T extends AbstractResponse> T exchange(
       AbstractRequest.Builder<?> request, Class<T> type, Deadline deadline)
       throws BrokerException, InterruptedException {
-    connect(deadline);
-    int timeoutMs = (int) Math.min(Integer.MAX_VALUE, Math.max(1, deadline.remainingMs()));
+    connect(heard.renew(deadline));
     ClientRequest clientRequest =
         client.newClientRequest(
             node.idString(),
             request,
             Time.SYSTEM.milliseconds(),
             /* expectResponse= */ true,
-            timeoutMs,
+            /* requestTimeoutMs= */ Integer.MAX_VALUE,
             response -> {});
     ClientResponse response;
     try {
@@ -241,10 +244,8 @@ final class BrokerConnection implements AutoCloseable {
     }
     if (response.wasDisconnected() || !response.hasResponse()) {
       throw failed(
-          response.wasTimedOut() || deadline.passed() ? Reason.NOT_RESPONDING : Reason.UNREACHABLE,
-          response.wasTimedOut() || deadline.passed()
-              ? "no response within " + deadline.allowedText()
-              : address() + " closed the connection" + (answered ? "" : STRANGER) + hint());
+          Reason.UNREACHABLE,
+          address() + " closed the connection" + (answered ? "" : STRANGER) + hint());
     }
     answered = true;
     return type.cast(response.responseBody());
@@ -252,9 +253,15 @@ final class BrokerConnection implements AutoCloseable {
 
   private ClientResponse await(ClientRequest request, Deadline deadline)
       throws BrokerException, InterruptedException {
-    while (!deadline.passed()) {
+    while (!heard.renew(deadline).passed()) {
+      long before = Network.bytesReceived(metrics);
       List<ClientResponse> responses =
-          client.poll(deadline.remainingMs(), Time.SYSTEM.milliseconds());
+          client.poll(heard.renew(deadline).remainingMs(), Time.SYSTEM.milliseconds());
+      long received = Network.bytesReceived(metrics) - before;
+      if (received > 0) {
+        heard.note(deadline.ticker().nanoTime());
+        Activity.current().received(received);
+      }
       for (ClientResponse response : responses) {
         if (response.requestHeader().correlationId() == request.correlationId()) {
           return response;

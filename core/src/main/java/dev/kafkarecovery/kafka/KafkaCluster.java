@@ -118,6 +118,11 @@ public final class KafkaCluster implements Cluster {
   }
 
   @Override
+  public void enforce(Duration timeLimit) {
+    snapshots.enforce(timeLimit);
+  }
+
+  @Override
   public Map<String, TopicPolicy> topicPolicies() {
     return snapshots.topicPolicies();
   }

@@ -219,11 +219,11 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
 
   @Override
   public Map<TopicPartition, OptionalLong> firstCorruptBatches(
-      ClusterHealth health, Map<TopicPartition, LogRange> logs, Duration timeLimit)
+      ClusterHealth health, Map<TopicPartition, LogRange> logs, Scan scan, Duration timeLimit)
       throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
     Leaders.Question<Map<TopicPartition, OptionalLong>> question =
-        (broker, ids) -> new BatchReader(broker, health, deadline).firstCorrupt(ids, logs);
+        (broker, ids) -> new BatchReader(broker, health, deadline).firstCorrupt(ids, logs, scan);
     Map<TopicPartition, OptionalLong> corrupt = new HashMap<>();
     for (var reply : new Leaders(brokers, health).ask(logs.keySet(), question, deadline)) {
       reply.value().asOptional().ifPresent(corrupt::putAll);

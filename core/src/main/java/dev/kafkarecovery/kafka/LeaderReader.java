@@ -151,7 +151,8 @@ final class LeaderReader {
     List<TopicPartition> unmoved = new ArrayList<>(watermarks.keySet());
     for (long pause = 50; pause <= LONGEST_PAUSE_MS && !unmoved.isEmpty(); pause *= 2) {
       unmoved.forEach(id -> seen.put(id, Service.UNKNOWN));
-      if (deadline.remainingMs() < 2 * pause) {
+      // A pause must not look like the silence of the broker.
+      if (deadline.allowed().toMillis() < 2 * pause) {
         break;
       }
       Thread.sleep(pause);

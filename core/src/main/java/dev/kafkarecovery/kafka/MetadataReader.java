@@ -284,6 +284,7 @@ final class MetadataReader {
     topics.forEach(name -> open.add(new TopicRequest().setName(name)));
     DescribeTopicPartitionsRequestData request =
         new DescribeTopicPartitionsRequestData().setTopics(open);
+    Set<DescribeTopicPartitionsResponseData.Cursor> cursors = new HashSet<>();
     while (!open.isEmpty()) {
       DescribeTopicPartitionsResponseData data =
           broker
@@ -298,6 +299,9 @@ final class MetadataReader {
       DescribeTopicPartitionsResponseData.Cursor next = data.nextCursor();
       if (next == null) {
         break;
+      }
+      if (!cursors.add(next)) {
+        throw new BrokerException(Observed.Reason.FAILED, "its list of partitions repeats a page");
       }
       request.setCursor(
           new DescribeTopicPartitionsRequestData.Cursor()

@@ -45,6 +45,12 @@ final class Network {
 
   private Network() {}
 
+  /** How many bytes the selector with these metrics has read, also of unfinished responses. */
+  static long bytesReceived(Metrics metrics) {
+    var total = metrics.metric(metrics.metricName("incoming-byte-total", "recovery-metrics"));
+    return ((Number) total.metricValue()).longValue();
+  }
+
   /** Stands for a host that only the far side can resolve. */
   static InetAddress[] unresolved(String host) throws UnknownHostException {
     return new InetAddress[] {

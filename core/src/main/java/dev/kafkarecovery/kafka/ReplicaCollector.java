@@ -32,26 +32,37 @@ final class ReplicaCollector {
   private final Map<Integer, Node> live;
   private final BrokerDisks disks;
   private final Duration timeLimit;
+  private final boolean firm;
   private final List<MissingEvidence> gaps = new ArrayList<>();
   private final Map<Integer, BrokerStorage> storage = new HashMap<>();
 
   /**
    * @param timeLimit for each step: a broker that is not responding takes all of one, and what the
    *     others hold must still be compared
+   * @param firm whether the limit also ends a step whose responses still arrive
    */
   ReplicaCollector(
-      BrokerClient brokers, Map<Integer, Node> live, BrokerDisks disks, Duration timeLimit) {
+      BrokerClient brokers,
+      Map<Integer, Node> live,
+      BrokerDisks disks,
+      Duration timeLimit,
+      boolean firm) {
     this.brokers = brokers;
     this.live = live;
     this.disks = disks;
     this.timeLimit = timeLimit;
+    this.firm = firm;
+  }
+
+  private Deadline deadline() {
+    return firm ? Deadline.after(timeLimit).asFirm() : Deadline.after(timeLimit);
   }
 
   /** The partitions with their logs. */
   List<PartitionState> collect(
       List<PartitionState> partitions, Map<String, Boolean> tiered, DiskWait diskWait)
       throws InterruptedException {
-    Deadline deadline = Deadline.after(timeLimit);
+    Deadline deadline = deadline();
     Map<Integer, List<PartitionState>> byBroker = new TreeMap<>();
     for (PartitionState partition : partitions) {
       for (Replica replica : partition.replicas()) {
@@ -172,8 +183,9 @@ final class ReplicaCollector {
     }
     Map<TopicPartition, EpochSearch> open = new HashMap<>(searches);
     open.values().removeIf(search -> search.next().isEmpty());
-    Deadline deadline = Deadline.after(timeLimit);
-    while (!open.isEmpty() && !deadline.passed()) {
+    Deadline ofAllRounds = deadline();
+    while (!open.isEmpty() && !(firm && ofAllRounds.passed())) {
+      Deadline deadline = firm ? ofAllRounds : deadline();
       Map<Integer, Map<PartitionState, Integer>> byBroker = new TreeMap<>();
       for (var search : open.entrySet()) {
         PartitionState partition = Objects.requireNonNull(states.get(search.getKey()));

@@ -149,8 +149,14 @@ final class ReplicaFetcher {
             .setMaxBytes(maxBytes)
             .setSessionEpoch(NO_SESSION)
             .setTopics(topics);
+    // An empty response is no progress: a quota below the size of this fetch refuses it for ever.
+    Deadline throttled = deadline.renewedAt(deadline.ticker().nanoTime());
     FetchResponse response;
     do {
+      if (throttled.passed()) {
+        throw new BrokerException(
+            Reason.NOT_RESPONDING, "no records within " + deadline.allowedText());
+      }
       // Over a consumer quota a broker answers at once with nothing, and the connection then waits.
       response = broker.send(RawRequests.of(request), FetchResponse.class, deadline);
     } while (response.throttleTimeMs() > 0

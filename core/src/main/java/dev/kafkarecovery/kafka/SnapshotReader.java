@@ -12,6 +12,7 @@ import dev.kafkarecovery.cluster.Quorum;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.TopicPolicy;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.kafka.ControllerClient.Reassignments;
 import dev.kafkarecovery.kafka.MetadataReader.ClusterMetadata;
@@ -62,6 +63,8 @@ final class SnapshotReader implements AutoCloseable {
   /** The voters that ran with a new directory ID when the quorum last had a leader. */
   private volatile Set<Integer> replacedVoters = Set.of();
 
+  private volatile Optional<Duration> operatorsLimit = Optional.empty();
+
   /**
    * One attempt.
    *
@@ -96,6 +99,11 @@ final class SnapshotReader implements AutoCloseable {
   }
 
   ClusterSnapshot read(Targets targets, Duration timeLimit) throws InterruptedException {
+    return Activity.during("Reading the cluster", () -> readCurrent(targets, timeLimit));
+  }
+
+  private ClusterSnapshot readCurrent(Targets targets, Duration timeLimit)
+      throws InterruptedException {
     int longWaits = disks.longWaits();
     Attempt first = attempt(targets, timeLimit);
     // A broker that lost the controller goes on serving its last metadata.
@@ -103,6 +111,10 @@ final class SnapshotReader implements AutoCloseable {
     // The cluster may have changed while a large disk was read, which a second attempt need not do.
     current &= targets.disks() == Targets.Disks.IN_BACKGROUND || disks.longWaits() == longWaits;
     return current ? first.seen() : attempt(targets, timeLimit).seen();
+  }
+
+  void enforce(Duration timeLimit) {
+    operatorsLimit = Optional.of(timeLimit);
   }
 
   /** Makes the next snapshot ask the controller for its rules again. */
@@ -275,8 +287,9 @@ final class SnapshotReader implements AutoCloseable {
       throws InterruptedException {
     DiskWait diskWait = DiskWait.of(timeLimit, targets.disks(), metadata.partitions());
     locateDisks(metadata, diskWait);
+    boolean firm = operatorsLimit.equals(Optional.of(timeLimit));
     ReplicaCollector collector =
-        new ReplicaCollector(brokers, metadata.liveNodes(), disks, timeLimit);
+        new ReplicaCollector(brokers, metadata.liveNodes(), disks, timeLimit, firm);
     UnlistedPartitions.Found others =
         unlisted.find(targets, metadata.liveNodes().keySet(), timeLimit);
     List<PartitionState> wanted = new ArrayList<>(metadata.partitions());

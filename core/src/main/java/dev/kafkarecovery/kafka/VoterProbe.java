@@ -58,7 +58,8 @@ record VoterProbe(Contact contact, List<Node> registered) {
     Properties plain = new Properties();
     plain.setProperty("bootstrap.servers", BrokerClient.address(voter));
     tunnel.ifPresent(way -> way.attachTo(plain));
-    try (BrokerConnection connection = BrokerConnection.open(new ClientSettings(plain), voter)) {
+    try (BrokerConnection connection =
+        BrokerConnection.open(new ClientSettings(plain), voter, new LastHeard())) {
       connection.connect(deadline);
       return new VoterProbe(
           Contact.ANSWERS,

@@ -562,7 +562,7 @@ public final class FakeRepairs implements ClusterRepairs {
 
   @Override
   public Map<TopicPartition, OptionalLong> firstCorruptBatches(
-      ClusterHealth health, Map<TopicPartition, LogRange> logs, Duration timeLimit) {
+      ClusterHealth health, Map<TopicPartition, LogRange> logs, Scan scan, Duration timeLimit) {
     Map<TopicPartition, OptionalLong> offsets = new HashMap<>();
     for (Map.Entry<TopicPartition, LogRange> log : logs.entrySet()) {
       BatchCheck batch = corrupt.get(health.partition(log.getKey()).orElseThrow().leader());

@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -37,6 +38,13 @@ final class FakeBroker implements FakePort.Listener {
   /** Before each answer to an election. */
   Duration pause = Duration.ZERO;
 
+  /** Carries a response to the client. */
+  interface Line {
+    void carry(OutputStream out, byte[] response) throws IOException;
+  }
+
+  Line line = OutputStream::write;
+
   /** Without an answer, which is none, the connection is closed. */
   <R extends AbstractRequest> FakeBroker on(
       ApiKeys key, Class<R> type, Function<R, ApiMessage> answer) {
@@ -69,8 +77,8 @@ final class FakeBroker implements FakePort.Listener {
         write(out, header.toResponseHeader().data(), header.toResponseHeader().headerVersion());
         write(out, answer, header.apiVersion());
       }
-      DataOutputStream answer = new DataOutputStream(socket.getOutputStream());
-      answer.write(
+      line.carry(
+          socket.getOutputStream(),
           ByteBuffer.allocate(4 + bytes.size())
               .putInt(bytes.size())
               .put(bytes.toByteArray())

@@ -75,7 +75,8 @@ final class ReplicaLogReaderTest {
       Properties client = new Properties();
       client.setProperty("bootstrap.servers", "127.0.0.1:" + port.number());
       Node node = new Node(1, "127.0.0.1", port.number());
-      try (BrokerConnection broker = BrokerConnection.open(new ClientSettings(client), node)) {
+      try (BrokerConnection broker =
+          BrokerConnection.open(new ClientSettings(client), node, new LastHeard())) {
         return new ReplicaLogReader(broker, Deadline.after(Duration.ofSeconds(60)))
             .checkedEpochs(lookups);
       }

@@ -210,9 +210,7 @@ public final class ApplicationCheck implements Check {
                 : 0);
     if (!now.equals(state)) {
       try (TopicClient client = context.cluster().topicClient()) {
-        topics =
-            ApplicationTopics.read(
-                client, evidence, names, context.ticker().after(context.settings().checkTimeout()));
+        topics = ApplicationTopics.read(client, evidence, names, context.settings().checkTimeout());
         state = now;
       } catch (TopicClient.Failure e) {
         topics = ApplicationTopics.empty();

@@ -5,7 +5,7 @@ import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.journal.SalvageLedger;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.operation.salvage.TopicRecognizer;
@@ -20,6 +20,7 @@ import dev.kafkarecovery.salvage.topics.TopicRecord;
 import dev.kafkarecovery.salvage.topics.TopicSigns;
 import dev.kafkarecovery.store.FileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -71,10 +72,11 @@ record ApplicationTopics(
   /**
    * Reads their settings and some of their records.
    *
+   * @param silence once a leader has been silent for this long, no other is asked
    * @throws TopicClient.Failure if the topics cannot be described
    */
   static ApplicationTopics read(
-      TopicClient client, CheckInput evidence, Set<String> topics, Deadline deadline)
+      TopicClient client, CheckInput evidence, Set<String> topics, Duration silence)
       throws InterruptedException {
     ApplicationTopics found = empty();
     SalvageLedger ledger = evidence.incident().salvage();
@@ -88,9 +90,13 @@ record ApplicationTopics(
     names.addAll(namedAfterReaders(evidence, topics));
     found.unread.removeAll(names);
     Map<String, TopicClient.TopicInfo> infos = names.isEmpty() ? Map.of() : client.describe(names);
+    Activity.current().alive();
+    boolean stalled = false;
     for (String topic : names) {
       Optional<TopicClient.TopicInfo> info = Optional.ofNullable(infos.get(topic));
-      if (deadline.passed()) {
+      stalled |= Activity.current().silentFor(silence);
+      Activity.current().alive();
+      if (stalled) {
         found.unread.add(topic);
         // Without partitions, no leader is asked.
         info =

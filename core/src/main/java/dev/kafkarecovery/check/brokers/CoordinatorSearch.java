@@ -5,6 +5,7 @@ import dev.kafkarecovery.check.CorruptBatch;
 import dev.kafkarecovery.check.FaultSearch;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ClusterRepairs.Scan;
 import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -36,7 +37,7 @@ final class CoordinatorSearch {
   private final FaultSearch search;
   private final Map<Load, OptionalLong> corruptOffsets = new HashMap<>();
 
-  /** A scan takes seconds, so one that did not reach the end of the log is not repeated. */
+  /** A scan can take minutes, so one that did not reach the end of the log is not repeated. */
   private final Set<Load> scanned = new HashSet<>();
 
   private Set<Load> failedBefore = Set.of();
@@ -125,7 +126,7 @@ final class CoordinatorSearch {
       return;
     }
     Map<TopicPartition, OptionalLong> corrupt =
-        FaultSearch.verifyLogs(context, health, loads.stream().map(Load::id).toList());
+        FaultSearch.verifyLogs(context, health, loads.stream().map(Load::id).toList(), Scan.WHOLE);
     scanned.addAll(loads);
     for (Load load : loads) {
       OptionalLong offset = corrupt.get(load.id());

@@ -98,7 +98,7 @@ final class CommitPositions {
     if (checked.size() < open.size()) {
       limit =
           Optional.of(
-              "Not checked for a corrupt batch: %d of %d commits that are behind. They are too many, in remote storage, or need READ permission."
+              "Not checked for a corrupt batch: %d of %d commits that are behind. They are too many for a spot check, in remote storage, or need READ permission."
                   .formatted(open.size() - checked.size(), behind.size()));
     }
     return new Unreadable(beforeLogStart, corrupt, limit);

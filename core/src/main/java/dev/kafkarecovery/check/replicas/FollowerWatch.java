@@ -3,6 +3,7 @@ package dev.kafkarecovery.check.replicas;
 import dev.kafkarecovery.check.FaultSearch;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ClusterRepairs.Scan;
 import dev.kafkarecovery.cluster.LogRange;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
@@ -150,7 +151,7 @@ final class FollowerWatch {
       context
           .cluster()
           .repairs()
-          .firstCorruptBatches(health, ranges, deadline.remaining())
+          .firstCorruptBatches(health, ranges, Scan.SPOT_CHECK, deadline.remaining())
           .forEach((id, corrupt) -> verified.put(Objects.requireNonNull(round.get(id)), corrupt));
     }
   }

@@ -10,6 +10,7 @@ import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.RepairRun;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ClusterRepairs.Scan;
 import dev.kafkarecovery.cluster.DiskUsage;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
@@ -86,7 +87,8 @@ public final class RecreateRepair implements Repair {
         FaultSearch.verifyLogs(
             context,
             found.health(),
-            chosen.stream().filter(StalledFollower::deletesLog).map(StalledFollower::id).toList());
+            chosen.stream().filter(StalledFollower::deletesLog).map(StalledFollower::id).toList(),
+            Scan.SPOT_CHECK);
     for (StalledFollower follower : chosen) {
       PartitionHealth partition = found.health().partition(follower.id()).orElseThrow();
       RepairEvent.Recreating event =
