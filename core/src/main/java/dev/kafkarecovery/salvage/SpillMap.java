@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 public final class SpillMap implements AutoCloseable {
   private static final int SLOT_LONGS = 3;
   private static final int HEAP_SLOTS = 1 << 15;
+  private static final int PARKED_HEAP_SLOTS = 1 << 7;
   private static final int PAGE_SLOTS = 1 << 22;
 
   private long slots = 16;
@@ -43,7 +45,7 @@ public final class SpillMap implements AutoCloseable {
     boolean added = page.get(at + 2) == 0;
     page.put(at, high).put(at + 1, low).put(at + 2, value);
     if (added && ++size > slots / 4 * 3) {
-      grow();
+      move(slots * 2, HEAP_SLOTS);
     }
   }
 
@@ -76,14 +78,27 @@ public final class SpillMap implements AutoCloseable {
     return (int) (slot % PAGE_SLOTS) * SLOT_LONGS;
   }
 
-  private void grow() {
+  /**
+   * Moves a table that waits beside thousands of others off the heap, without taking a file
+   * descriptor. The table stays usable, and that disk space returns when it is garbage-collected.
+   */
+  public void park() {
+    if (slots <= PARKED_HEAP_SLOTS || pages.get(0).isDirect()) {
+      return;
+    }
+    move(slots, PARKED_HEAP_SLOTS);
+    Utils.closeQuietly(file, "temporary index");
+    file = null;
+  }
+
+  private void move(long newSlots, int heapSlots) {
     List<LongBuffer> old = pages;
     FileChannel oldFile = file;
     file = null;
-    slots *= 2;
+    slots = newSlots;
     size = 0;
     try {
-      pages = slots <= HEAP_SLOTS ? List.of(LongBuffer.allocate((int) slots * SLOT_LONGS)) : map();
+      pages = slots <= heapSlots ? List.of(LongBuffer.allocate((int) slots * SLOT_LONGS)) : map();
       for (LongBuffer page : old) {
         for (int at = 0; at < page.capacity(); at += SLOT_LONGS) {
           if (page.get(at + 2) != 0) {
@@ -113,7 +128,8 @@ public final class SpillMap implements AutoCloseable {
     // A full disk must fail here: in a sparse mapping it would crash a later write.
     ByteBuffer zeros = ByteBuffer.allocate(256 * 1024);
     while (channel.position() < bytes) {
-      channel.write(zeros.clear());
+      channel.write(
+          zeros.clear().limit((int) Math.min(zeros.capacity(), bytes - channel.position())));
     }
     long pageBytes = Math.min(slots, PAGE_SLOTS) * SLOT_LONGS * Long.BYTES;
     List<LongBuffer> mapped = new ArrayList<>();
