@@ -22,13 +22,14 @@ final class DismissCommand extends VerbCommand {
     unsaved,
     settings,
     journals,
-    applications
+    applications,
+    keys
   }
 
   @Parameters(
       paramLabel = "<work>",
       description =
-          "records (not restored), unsaved (records on brokers), settings (temporary), journals (damaged), or applications (whose steps are done).")
+          "records (not restored), unsaved (records on brokers), settings (temporary), journals (damaged), applications (whose steps are done), or keys (replaced by a restore).")
   private Work work = Work.records;
 
   @Option(

@@ -14,6 +14,7 @@ import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker;
 import dev.kafkarecovery.salvage.restore.RestoreOptions;
+import dev.kafkarecovery.salvage.restore.TargetScans;
 import dev.kafkarecovery.salvage.restore.TopicChoices;
 import dev.kafkarecovery.salvage.topics.TopicKind;
 import dev.kafkarecovery.text.AdviceStepText;
@@ -161,7 +162,8 @@ final class RestoreCommand extends VerbCommand {
     connection.properties();
     RestoreOptions options =
         options(choice.broker(), legacy.resumeAfter(salvage), choices(salvage, choice.topics()));
-    try (Cluster cluster = connection.open(environment, BrokerDisks.none())) {
+    try (Cluster cluster = connection.open(environment, BrokerDisks.none());
+        TargetScans scans = new TargetScans()) {
       OperationRunner runner = change.runner(environment, output);
       Contexts contexts = change.contexts(environment, journal);
       RecoveryContext context = runner.admit(contexts.connect(cluster), connection);
@@ -169,7 +171,7 @@ final class RestoreCommand extends VerbCommand {
       // Another topic may be in another cluster, and no step of the incident concerns it.
       boolean partOfRecovery = topic == null && !legacy.plain;
 
-      RestoreProposal proposal = review(context, salvage, options, runner, output);
+      RestoreProposal proposal = review(context, salvage, options, scans, runner, output);
       if (partOfRecovery) {
         CommandAdvice.separately(
                 environment, connection, config(), contexts, /* throughShells= */ false, output)
@@ -187,6 +189,7 @@ final class RestoreCommand extends VerbCommand {
                 context,
                 salvage,
                 options.withTimestamps(RestoreOptions.Timestamps.RENEW),
+                scans,
                 runner,
                 output);
       }
@@ -202,7 +205,7 @@ final class RestoreCommand extends VerbCommand {
       }
       var unused =
           runner.run(
-              new RestoreOperation(context, proposal),
+              new RestoreOperation(context, proposal, scans),
               new Presenter(proposal, context.log(), environment.stop(), output));
       if (partOfRecovery) {
         CommandAdvice.printNextSeparately(environment, connection, config(), contexts, output);
@@ -284,12 +287,14 @@ final class RestoreCommand extends VerbCommand {
       RecoveryContext context,
       SalvageContents salvage,
       RestoreOptions options,
+      TargetScans scans,
       OperationRunner runner,
       Output output)
       throws InterruptedException {
     output.error("Comparing %s with the topics ...".formatted(SalvageText.size(salvage)));
     // Until something is sent, a signal ends the process.
-    RestoreProposal proposal = new RestorePlanner(context).propose(salvage, options, () -> false);
+    RestoreProposal proposal =
+        new RestorePlanner(context).propose(salvage, options, scans, () -> false);
     for (RestoreBlocker blocker : proposal.blockers().values()) {
       if (blocker.cause() == RestoreBlocker.Cause.NO_TOPIC) {
         throw new UsageException(blocker.detail() + "; create it, or choose others with --topic");
@@ -362,7 +367,7 @@ final class RestoreCommand extends VerbCommand {
     @Override
     public void applied(RestoreProgress outcome) {
       log.report().ifPresent(report -> Journals.writeReport(log, report, connection, output));
-      if (proposal.records() > 0) {
+      if (proposal.hasWork()) {
         report(proposal, outcome, outcome.complete(), output);
       }
     }
@@ -371,7 +376,7 @@ final class RestoreCommand extends VerbCommand {
   /** Says what was produced, and how to continue. */
   private void report(
       RestoreProposal proposal, RestoreProgress progress, boolean whole, Output output) {
-    output.line(RestoreText.result(progress.acknowledged(), proposal.records(), whole));
+    output.line(RestoreText.result(progress, proposal.records(), whole));
     if (!whole) {
       RestoreText.blockers(progress.blockers(), this::advice).forEach(output::error);
       output.error(

@@ -295,6 +295,14 @@ public final class FindingStepText {
               Optional.of(
                   UnfinishedFindingText.produce(
                       all.evidence(UnfinishedCheck.NOT_RESTORED).get(0).directory())));
+      case FINISH_RESTORE ->
+          new StepWords(
+              label(step, "finish the restore", "restore"),
+              next(step),
+              Optional.of(ReplacedKeysText.command(all)));
+      case REPORT_KEYS ->
+          new StepWords(
+              "tell the owners, dismiss", "Once the topics' owners have checked these keys");
       case RESTORE_SETTINGS -> new StepWords(settingsLabel(step), next(step));
       case KEEP_SETTINGS ->
           new StepWords(

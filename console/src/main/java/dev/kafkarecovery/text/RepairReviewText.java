@@ -167,6 +167,8 @@ final class RepairReviewText {
                   "These records are lost once their broker starts, and its start verdict no longer waits for them.";
               case SETTINGS ->
                   "These settings stay in force, and this tool will no longer revert them.";
+              case KEYS ->
+                  "These keys may keep an older value until their applications write them again.";
               case JOURNALS ->
                   "What these lines recorded stays unknown. It may be a lowered min.insync.replicas, a throttle, unrestored records or commits that need a rewind: check those by hand.";
               case APPLICATIONS ->

@@ -100,6 +100,9 @@ public record RestoreReview(RestoreProposal proposal) {
   }
 
   public String action() {
+    if (proposal.records() == 0 && proposal.hasWork()) {
+      return "Finish the interrupted restore";
+    }
     return proposal.records() == 0
         ? "Restore no records"
         : "Restore " + Words.count(proposal.records(), "record");
@@ -119,6 +122,9 @@ public record RestoreReview(RestoreProposal proposal) {
   private String effect() {
     String topics = Words.few(proposal.topics(), 20);
     Optional<String> other = proposal.options().topic();
+    if (proposal.records() == 0 && proposal.hasWork()) {
+      return "Writes only the newer values that the interrupted restore has replaced, if any.";
+    }
     if (proposal.records() == 0) {
       return other.isPresent()
           ? "Nothing is written."
@@ -165,6 +171,7 @@ public record RestoreReview(RestoreProposal proposal) {
   /** The next step for a user of the console. */
   public static String advice(Cause cause) {
     return switch (cause) {
+      case OVERWROTE_NEWER_VALUE -> "A step of its own names the keys.";
       case NO_LEADER -> "Elect a leader first.";
       case BELOW_MIN_ISR -> "Move the replicas or lower min ISR first.";
       case HANGING_TRANSACTION -> "Abort it first; its committed records are then restored too.";

@@ -11,8 +11,10 @@ import dev.kafkarecovery.salvage.restore.RestoreTask;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 
 /** What a restore is about to do, and what it did. */
@@ -48,7 +50,7 @@ public final class RestoreText {
   }
 
   static List<String> warnings(RestoreProposal proposal) {
-    List<String> lines = new ArrayList<>();
+    List<String> lines = traffic(proposal);
     long renewed = proposal.partitions().stream().mapToLong(PartitionReview::renewed).sum();
     if (renewed > 0) {
       lines.add(
@@ -89,6 +91,36 @@ public final class RestoreText {
       lines.add(
           "%s: the records exceed retention.bytes, so Kafka may delete current and restored records. Raise it first."
               .formatted(Words.few(overfull)));
+    }
+    return lines;
+  }
+
+  /** What the writes of others to the targets mean for the restore. */
+  private static List<String> traffic(RestoreProposal proposal) {
+    List<String> lines = new ArrayList<>();
+    Set<String> guarded = new LinkedHashSet<>();
+    Set<String> others = new LinkedHashSet<>();
+    for (PartitionReview partition : proposal.partitions()) {
+      PartitionReview.Traffic traffic = partition.traffic();
+      String target = partition.task().target().toString();
+      if (traffic.live() && partition.records() > 0) {
+        (traffic.guarded() ? guarded : others).add(target);
+      }
+      if (traffic.unsettledKeys().orElse(0) > 0) {
+        lines.add(
+            "%s: an interrupted restore may have left %s with an older value. The newer values are written again first, where the log still has them."
+                .formatted(target, Words.count(traffic.unsettledKeys().getAsInt(), "key")));
+      }
+    }
+    if (!guarded.isEmpty()) {
+      lines.add(
+          "Being written: %s. A restored record can replace a value that arrives at the same moment. That value is then written again, so consumers see the older one in between."
+              .formatted(Words.few(guarded)));
+    }
+    if (!others.isEmpty()) {
+      lines.add(
+          "Being written: %s. The restored records will lie among new ones."
+              .formatted(Words.few(others)));
     }
     return lines;
   }
@@ -169,7 +201,7 @@ public final class RestoreText {
           "Add --new-timestamps, which keeps the original in a header, raise retention.ms, or accept it with --keep-timestamps.";
       case RUNNING_TRANSACTION -> "Try again when that transaction has ended.";
       case OVERWROTE_NEWER_VALUE ->
-          "Write those newer values again, and pause the topic's producers before you continue.";
+          "For the keys and their next step: " + Verb.CHECK.command(connection);
       case BROKE_ORDER ->
           "Export what that application holds in memory, stop it, and have its owners compare those records: it replays them in the wrong order.";
       case LOG_CHANGED ->
@@ -189,11 +221,18 @@ public final class RestoreText {
             progress.throttled() ? ", throttled by a quota" : "");
   }
 
-  public static String result(long acknowledged, long total, boolean whole) {
-    return "Produced %s of %s, acknowledged by all in-sync replicas.%s"
+  public static String result(RestoreProgress progress, long total, boolean whole) {
+    long acknowledged = progress.acknowledged();
+    String rewritten =
+        progress.rewritten() == 0
+            ? ""
+            : " Wrote %s again that the restore had replaced."
+                .formatted(Words.count(progress.rewritten(), "newer value"));
+    return "Produced %s of %s, acknowledged by all in-sync replicas.%s%s"
         .formatted(
             Words.number(acknowledged),
             Words.count(total, "record"),
+            rewritten,
             whole && acknowledged != total
                 ? " The topics changed after the review; the report accounts for each record."
                 : "");

@@ -36,6 +36,7 @@ final class UnfinishedFindingText {
             "not restored",
             "Salvaged records are missing from their topics. See [restore](salvage.md#restoring-salvaged-records).",
             UnfinishedFindingText::unrestored),
+        ReplacedKeysText.finding(),
         new KindText<>(
             TemporarySettings.IN_FORCE,
             "temporary setting",

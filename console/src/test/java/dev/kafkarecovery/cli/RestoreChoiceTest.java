@@ -27,7 +27,6 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
 import java.time.ZoneOffset;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -238,24 +237,6 @@ final class RestoreChoiceTest {
 
     assertThat(incident.produce().out()).contains("1 of keys with a newer value");
     assertThat(incident.restored()).isEqualTo("x1");
-  }
-
-  @Test
-  void value_written_during_the_restore_is_kept_or_reported() throws Exception {
-    leader.config.putAll(Map.of("cleanup.policy", "compact", "max.message.bytes", "400"));
-    incident.lose(plain(0, 10, "x=x1 y=y1 z=z1"));
-    for (String racing : List.of("y=y2", "z=z2")) {
-      leader.script.add(
-          (id, batch) -> {
-            incident.leaderGets(plain(9, leader.logEnd(id), racing));
-            return leader.write(id, batch);
-          });
-    }
-
-    Rig.Run run = incident.produce();
-    assertThat(incident.restored()).isEqualTo("x1 z1");
-    assertThat(run.status()).isEqualTo(1);
-    assertThat(run.err()).contains("replaced values written just before, at offsets 12-12");
   }
 
   @Test

@@ -31,7 +31,11 @@ final class RestoreRig {
   private final FakeLogs logs = new FakeLogs();
 
   RestoreRig(Path folder) throws IOException {
-    rig = new OperationRig(folder);
+    this(new OperationRig(folder));
+  }
+
+  RestoreRig(OperationRig rig) {
+    this.rig = rig;
     leader = rig.cluster.topicClient();
     leader.create(PAY, pay().alive(1, "0:10").build().topicId(), 10);
     serveLogs();

@@ -15,6 +15,7 @@ import dev.kafkarecovery.cluster.TieredReplicas;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;
+import dev.kafkarecovery.fake.FakeTopics;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentLog;
@@ -70,6 +71,9 @@ final class ScenarioState {
       case "producer" -> producer(name, words.get(2), options);
       case "compacted" -> cluster.topicClient().config.put("cleanup.policy", "compact");
       case "key" -> key(id(name), words.get(2));
+      case "kill-after-race" -> killAfterRace(name);
+      case "cleaned" -> cluster.topicClient().clean(id(name), Long.parseLong(words.get(2)));
+      case "saved-keys" -> savedKeys(words.subList(1, words.size()));
       case "kept-forever" -> cluster.topicClient().config.put("retention.ms", "-1");
       case "grow" -> kafka.grow(id(name), Long.parseLong(words.get(2)));
       case "lead" -> cluster.lead(id(name), OptionalInt.of(Integer.parseInt(words.get(2))));
@@ -197,6 +201,20 @@ final class ScenarioState {
             id,
             MemoryRecords.withRecords(
                 cluster.topicClient().logEnd(id), Compression.NONE, 0, record));
+  }
+
+  private void savedKeys(List<String> records) {
+    new RestoreRig(rig).lose(RestoreRig.plain(0, 10, String.join(" ", records)));
+  }
+
+  private void killAfterRace(String record) {
+    FakeTopics leader = cluster.topicClient();
+    leader.script.add(
+        (id, batch) -> {
+          leader.put(id, RestoreRig.plain(leader.leaderEpoch, leader.end(id), record));
+          leader.write(id, batch);
+          throw new IllegalStateException("killed");
+        });
   }
 
   private void corrupt(TopicPartition id, Map<String, String> options) {

@@ -18,7 +18,12 @@ import java.util.TreeSet;
  */
 public enum FindingCase {
   LAST_IN_SYNC_REPLICA_LOST(
-      SHARED, ReplicaFindings::lastInSyncReplicaLost, "OFFLINE", "UNSAVED_RECORDS", "NOT_RESTORED"),
+      SHARED,
+      ReplicaFindings::lastInSyncReplicaLost,
+      "OFFLINE",
+      "UNSAVED_RECORDS",
+      "NOT_RESTORED",
+      "KEYS_REPLACED"),
   FOLLOWER_LOST(SHARED, ReplicaFindings::followerLost, "BELOW_MIN_ISR", "REPLICAS_OFFLINE"),
   MIN_ISR_LOWERED(SHARED, ReplicaFindings::minIsrLowered, "TEMPORARY_SETTINGS"),
   WRITE_BELOW_MIN_ISR(SHARED, ReplicaFindings::writeBelowMinIsr, "HIGH_WATERMARK_BEHIND"),

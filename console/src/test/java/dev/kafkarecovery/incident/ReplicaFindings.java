@@ -4,12 +4,21 @@ import static dev.kafkarecovery.incident.FindingCluster.MIN_ISR;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kafkarecovery.journal.IncidentEvent;
+import dev.kafkarecovery.journal.IncidentLog;
+import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.lab.Await;
 import dev.kafkarecovery.lab.Topics;
+import dev.kafkarecovery.salvage.SalvageContents;
+import dev.kafkarecovery.salvage.TruncatedRange;
+import dev.kafkarecovery.salvage.UnverifiedWrite;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -25,7 +34,7 @@ final class ReplicaFindings {
     TopicPartition orders = cluster.create("orders", 3, 2);
     cluster.write(orders, 10);
     cluster.stop(2);
-    cluster.write(orders, 5);
+    writeKeys(cluster, orders, "old", "a", "b", "c", "d", "e");
     cluster.replaceBroker3WithStaleBroker2();
 
     checks.expect("OFFLINE", orders);
@@ -40,10 +49,69 @@ final class ReplicaFindings {
         .expect("UNSAVED_RECORDS", "orders-0 on broker 3, offsets 10 to 14")
         .runCommand("UNSAVED_RECORDS");
 
+    cluster.topics().configure("orders", "cleanup.policy", "compact");
+    writeKeys(cluster, orders, "new", "e");
     Path salvage = checks.tools().folder().resolve("kafka-recovery-console/salvage");
     checks.await("NOT_RESTORED").expectNaming("NOT_RESTORED", salvage).runCommand("NOT_RESTORED");
     assertThat(cluster.readableOffsets(orders)).hasSize(15);
-    checks.expectEnded("OFFLINE", "UNSAVED_RECORDS", "NOT_RESTORED");
+
+    leaveAsIfKilledInRace(cluster, checks, salvage);
+    assertThat(valuesFrom(cluster, orders, 15)).containsExactly("old");
+    checks.expect("KEYS_REPLACED", "orders-0: 'e'").runCommand("KEYS_REPLACED");
+    assertThat(valuesFrom(cluster, orders, 15)).containsExactly("old", "new");
+    checks.expectEnded("OFFLINE", "UNSAVED_RECORDS", "NOT_RESTORED", "KEYS_REPLACED");
+  }
+
+  private static void writeKeys(
+      FindingCluster cluster, TopicPartition id, String value, String... keys) throws Exception {
+    try (var producer = cluster.clients().producer(Map.of())) {
+      for (String key : keys) {
+        producer.send(new ProducerRecord<>(id.topic(), id.partition(), key, value)).get();
+      }
+    }
+  }
+
+  private static List<String> valuesFrom(FindingCluster cluster, TopicPartition id, long offset) {
+    return List.copyOf(cluster.clients().read(Map.of(id, offset)).get(id).values());
+  }
+
+  /**
+   * No kill can be aimed at a race of milliseconds. So the newer value is replaced on purpose, and
+   * that write is journalled as unverified.
+   */
+  private static void leaveAsIfKilledInRace(
+      FindingCluster cluster, FindingChecks checks, Path salvage) throws Exception {
+    Path state = salvage.getParent();
+    String clusterId = cluster.lab().admin().describeCluster().clusterId().get();
+    IncidentLog log =
+        new IncidentLog(
+            new JournalStore(Optional.empty(), state, state, Clock.systemUTC()), clusterId);
+    Path saved = log.history().salvage().directories().get(0);
+    Tool.Run run =
+        Tool.run(
+            checks.tools().folder(),
+            "kafka-salvage",
+            "produce",
+            saved.toString(),
+            "--into-source-topic",
+            "--older-values",
+            "--yes",
+            "--bootstrap-server=" + cluster.lab().bootstrapServers());
+    assertThat(run.status()).as(run.err()).isZero();
+    String lock = Files.readString(saved.resolve("restore.lock")).strip();
+    long producerId = Long.parseLong(lock.substring(lock.lastIndexOf(' ') + 1));
+    TruncatedRange range = SalvageContents.read(saved).ranges().get(0).range();
+    log.record(
+        List.of(
+            new IncidentEvent.KeysUnverified(
+                new UnverifiedWrite(
+                    range.partition(),
+                    range.topicId(),
+                    range.from(),
+                    Set.of(producerId),
+                    0,
+                    saved.toString(),
+                    Optional.empty()))));
   }
 
   static void followerLost(FindingCluster cluster, FindingChecks checks) throws Exception {

@@ -15,6 +15,7 @@ import dev.kafkarecovery.check.elections.UnservedRecordsCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.transactions.TransactionCheck;
+import dev.kafkarecovery.check.unfinished.ReplacedKeysCheck;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ErrorLog;
@@ -86,7 +87,8 @@ public final class ClusterCheck implements RepairInput.Recheck {
             new ElectionCheck(),
             new UnservedRecordsCheck(context),
             new ApplicationCheck(context),
-            new UnfinishedCheck(context));
+            new UnfinishedCheck(context),
+            new ReplacedKeysCheck(context));
   }
 
   @Override

@@ -93,6 +93,10 @@ public enum FindingAction {
   /** Their brokers have started, and so have truncated them. */
   ACCEPT_LOSS(Mode.IF_POSSIBLE),
   RESTORE_RECORDS(Mode.IN_ORDER),
+  /** A repeated restore writes the values again that an interrupted one has replaced. */
+  FINISH_RESTORE(Mode.IN_ORDER),
+  /** Only the applications can write the newest values of these keys again. */
+  REPORT_KEYS(Mode.IF_POSSIBLE),
   RESTORE_SETTINGS(Mode.IN_ORDER),
   /** Where the lowered minimum ISR is the only one that can be met. */
   KEEP_SETTINGS(Mode.IN_ORDER),

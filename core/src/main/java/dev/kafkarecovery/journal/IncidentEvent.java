@@ -23,6 +23,7 @@ import dev.kafkarecovery.salvage.RemoteSegment;
 import dev.kafkarecovery.salvage.SavedContent;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.salvage.StatusRange;
+import dev.kafkarecovery.salvage.UnverifiedWrite;
 import dev.kafkarecovery.salvage.topics.TopicKind;
 import dev.kafkarecovery.store.Json;
 import java.io.UncheckedIOException;
@@ -46,6 +47,9 @@ import java.util.TreeMap;
   @JsonSubTypes.Type(name = "saved", value = IncidentEvent.Saved.class),
   @JsonSubTypes.Type(name = "restored", value = IncidentEvent.Restored.class),
   @JsonSubTypes.Type(name = "accounted", value = IncidentEvent.Accounted.class),
+  @JsonSubTypes.Type(name = "keys-unverified", value = IncidentEvent.KeysUnverified.class),
+  @JsonSubTypes.Type(name = "keys-verified", value = IncidentEvent.KeysVerified.class),
+  @JsonSubTypes.Type(name = "keys-left", value = IncidentEvent.KeysLeft.class),
   @JsonSubTypes.Type(name = "collected", value = IncidentEvent.Collected.class),
   @JsonSubTypes.Type(name = "repair", value = IncidentEvent.Repairs.class),
   @JsonSubTypes.Type(name = "order", value = IncidentEvent.Order.class),
@@ -161,6 +165,15 @@ public sealed interface IncidentEvent {
       boolean running,
       Optional<String> stoppedBy)
       implements IncidentEvent {}
+
+  /** A restore is about to write to a compacted partition. Replaces that partition's last one. */
+  record KeysUnverified(UnverifiedWrite write) implements IncidentEvent {}
+
+  /** A partition's unverified write hides no newer value, except as {@link KeysLeft} says. */
+  record KeysVerified(TopicPartition id) implements IncidentEvent {}
+
+  /** A restore may have replaced newer values of these keys, and cannot write them again. */
+  record KeysLeft(TopicPartition id, List<String> keys) implements IncidentEvent {}
 
   /** Saved records were produced to a topic and acknowledged. */
   record Restored(RecordSpan span, String topic) implements IncidentEvent {}

@@ -332,6 +332,7 @@ public final class IncidentHistory {
             case SETTINGS -> "%s decided to keep the temporary %s";
             case JOURNALS -> "%s decided to go on without %s";
             case APPLICATIONS -> "%s marked the steps for %s as done";
+            case KEYS -> "%s decided to leave the keys that a restore may have replaced in %s";
           };
       notes.add(new Note(Note.Kind.DISMISSED, wording.formatted(by, dismissed.subject())));
     }

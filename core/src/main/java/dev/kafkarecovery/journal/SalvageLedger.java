@@ -43,6 +43,7 @@ public final class SalvageLedger {
 
   private final Set<Integer> collectedSinceElection = new TreeSet<>();
   private final ApplicationLedger applications = new ApplicationLedger();
+  private final KeyLedger keys = new KeyLedger();
 
   SalvageLedger() {}
 
@@ -50,7 +51,12 @@ public final class SalvageLedger {
     return applications;
   }
 
+  public KeyLedger keys() {
+    return keys;
+  }
+
   void take(IncidentEvent event) {
+    keys.take(event);
     applications.take(event);
     followLeader(event);
     if (event instanceof IncidentEvent.Saved saved) {
@@ -167,6 +173,7 @@ public final class SalvageLedger {
   /** The events that give the same unfinished work of earlier incidents. */
   List<IncidentEvent> earlierEvents() {
     List<IncidentEvent> events = new ArrayList<>(applications.events());
+    events.addAll(keys.events());
     earlier.values().forEach(ledger -> ledger.events().forEach(events::add));
     for (Path directory : directories(earlier)) {
       if (dismissed.contains(directory)) {

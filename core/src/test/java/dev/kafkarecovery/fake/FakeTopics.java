@@ -18,6 +18,7 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.LongConsumer;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
@@ -36,6 +37,12 @@ public final class FakeTopics implements TopicClient {
   public int leaderEpoch = 9;
   public long logStart;
   public boolean remembersProducers = true;
+
+  /** Takes the offset of each fetch. */
+  public LongConsumer beforeFetch = offset -> {};
+
+  /** Runs before each request for a log end. */
+  public Runnable beforeLogEnd = () -> {};
 
   /** What happens to the next produce requests, one each. */
   public final Queue<BiFunction<TopicPartition, ByteBuffer, Appended>> script = new ArrayDeque<>();
@@ -104,6 +111,12 @@ public final class FakeTopics implements TopicClient {
 
   @Override
   public synchronized long logEnd(TopicPartition id) {
+    beforeLogEnd.run();
+    return end(id);
+  }
+
+  /** The log end, without a request for it. */
+  public synchronized long end(TopicPartition id) {
     return ends.get(id);
   }
 
@@ -114,11 +127,12 @@ public final class FakeTopics implements TopicClient {
             .filter(batch -> batch.partitionLeaderEpoch() > epoch)
             .mapToLong(RecordBatch::baseOffset)
             .findFirst()
-            .orElse(logEnd(id)));
+            .orElse(end(id)));
   }
 
   @Override
   public synchronized Fetched fetch(TopicPartition id, long offset) {
+    beforeFetch.accept(offset);
     return new Fetched(
         logs.get(id).stream()
             .filter(one -> offset >= logStart && one.firstBatch().lastOffset() >= offset)
@@ -126,7 +140,7 @@ public final class FakeTopics implements TopicClient {
             .orElse(MemoryRecords.EMPTY)
             .buffer(),
         logStart,
-        logEnd(id));
+        end(id));
   }
 
   @Override
@@ -182,7 +196,7 @@ public final class FakeTopics implements TopicClient {
                   new Failure(
                       Answer.Status.REFUSED, "OUT_OF_ORDER_SEQUENCE_NUMBER", "out of order"));
     }
-    batch.setLastOffset(logEnd(id) + batch.lastOffset());
+    batch.setLastOffset(end(id) + batch.lastOffset());
     batch.setPartitionLeaderEpoch(leaderEpoch);
     put(id, records);
     return new Appended(batch.baseOffset(), Duration.ZERO);
@@ -190,6 +204,11 @@ public final class FakeTopics implements TopicClient {
 
   @Override
   public void close() {}
+
+  /** Removes the batch at this offset, as the cleaner may. */
+  public synchronized void clean(TopicPartition id, long offset) {
+    logs.get(id).removeIf(batch -> batch.firstBatch().baseOffset() == offset);
+  }
 
   /** Removes all batches so far, as the cleaner may. */
   public synchronized void clean(TopicPartition id) {

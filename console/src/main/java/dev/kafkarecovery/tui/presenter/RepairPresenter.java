@@ -107,7 +107,10 @@ public final class RepairPresenter {
     }
     for (CheckPresenter.FindingRow step : checks.steps()) {
       boolean runs = running.stream().anyMatch(repair -> repair.key().equals(step.kind().code()));
-      if (!runs && !step.kind().equals(UnfinishedCheck.NOT_RESTORED)) {
+      boolean restores =
+          step.kind().equals(UnfinishedCheck.NOT_RESTORED)
+              || RestorePresenter.finishes(step.finding());
+      if (!runs && !restores) {
         rows.add(operations.withFailure(row(step)));
       }
     }

@@ -4,6 +4,7 @@ import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.applications.ApplicationCheck;
+import dev.kafkarecovery.check.unfinished.ReplacedKeysCheck;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.RecoveryContext;
@@ -16,6 +17,7 @@ import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.Unrestored;
 import dev.kafkarecovery.salvage.restore.RestoreOptions;
+import dev.kafkarecovery.salvage.restore.TargetScans;
 import dev.kafkarecovery.text.FindingStepText;
 import dev.kafkarecovery.text.FindingText;
 import dev.kafkarecovery.text.RestoreReview;
@@ -52,6 +54,9 @@ public final class RestorePresenter {
   /** Whether the open review also moves groups past the records that they had read. */
   private boolean movesGroups;
 
+  /** What the open review has read, for its other choices and its restore. */
+  private volatile TargetScans scans = new TargetScans();
+
   private Optional<Supplier<StepRow>> running = Optional.empty();
 
   /**
@@ -85,8 +90,35 @@ public final class RestorePresenter {
     Runnable review =
         () -> {
           movesGroups = false;
+          scans.close();
+          scans = new TargetScans();
           review(RestoreOptions.intoSource(Set.of(), RestoreOptions.Timestamps.CHECK), Set.of());
         };
+    List<StepRow> rows = new ArrayList<>(recordRows(review));
+    for (CheckPresenter.FindingRow step : checks.steps()) {
+      if (finishes(step.finding())) {
+        rows.add(
+            StepRow.of(
+                    step.kind().code(),
+                    StepRow.State.OPEN,
+                    step.label(),
+                    step.problem(),
+                    step.details())
+                .reviewedBy(review));
+      }
+    }
+    return rows;
+  }
+
+  /** Whether the console's restore, which writes only to source topics, is this finding's step. */
+  static boolean finishes(Finding<?> finding) {
+    return ReplacedKeysCheck.KEYS_REPLACED.in(List.of(finding)).stream()
+        .flatMap(found -> found.evidence().stream())
+        .flatMap(keys -> keys.resumable().stream())
+        .anyMatch(write -> write.sourceTopic().isEmpty());
+  }
+
+  private List<StepRow> recordRows(Runnable review) {
     Optional<CheckPresenter.FindingRow> step = step();
     if (step.isEmpty()) {
       long leftOut = checks.findings().map(Findings::optionalRecords).orElse(0L);
@@ -196,9 +228,9 @@ public final class RestorePresenter {
       warnings.add(RestoreReview.topicsLeftOut(leftOut));
     }
     RestoreProposal proposal =
-        planner.propose(salvage.get().with(List.copyOf(included)), options, stop);
+        planner.propose(salvage.get().with(List.copyOf(included)), options, scans, stop);
     RestoreKeys keys = new RestoreKeys(console.app(), proposal, topics, leftOut, this::review);
-    return () -> screen(new RestoreOperation(context, proposal), proposal, warnings, keys);
+    return () -> screen(new RestoreOperation(context, proposal, scans), proposal, warnings, keys);
   }
 
   private Screen screen(
@@ -251,10 +283,11 @@ public final class RestorePresenter {
             KEY,
             title,
             operation,
-            done -> List.of(RestoreText.result(done.acknowledged(), total, done.complete())),
+            done -> List.of(RestoreText.result(done, total, done.complete())),
             done -> RestoreText.blockers(done.blockers(), RestoreReview::advice),
             () -> {
               running = Optional.empty();
+              scans.close();
               if (!toMove.isEmpty() && operations.failure(KEY).isEmpty()) {
                 repairs.skipRestored(toMove);
               }

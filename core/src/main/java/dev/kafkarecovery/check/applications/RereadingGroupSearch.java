@@ -159,7 +159,7 @@ final class RereadingGroupSearch {
         ends.put(
             run,
             RestoredRun.end(
-                new RetryingClient(client, context.ticker(), deadline::passed),
+                RetryingClient.retryingUntil(client, deadline),
                 id,
                 commit,
                 run.readUpTo(),

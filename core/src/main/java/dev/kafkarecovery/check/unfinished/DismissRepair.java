@@ -114,6 +114,13 @@ public final class DismissRepair implements Repair {
           }
         }
       }
+      case KEYS -> {
+        for (ReplacedKeysCheck.Keys keys : found.evidence(ReplacedKeysCheck.KEYS_REPLACED)) {
+          if (chosen(only, keys.id().topic()::equals)) {
+            add(keys.id().toString(), "leave its keys as they are");
+          }
+        }
+      }
       case JOURNALS -> {
         for (String what : found.unread(UnreadSource.Source.JOURNAL)) {
           if (chosen(

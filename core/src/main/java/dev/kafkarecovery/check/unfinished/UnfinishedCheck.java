@@ -52,6 +52,9 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
     if (kind.equals(NOT_RESTORED)) {
       return Optional.of(Unfinished.RECORDS);
     }
+    if (kind.equals(ReplacedKeysCheck.KEYS_REPLACED)) {
+      return Optional.of(Unfinished.KEYS);
+    }
     if (kind.equals(UNSAVED_RECORDS)) {
       return Optional.of(Unfinished.UNSAVED);
     }
@@ -94,6 +97,12 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
       List<Unrestored> unrestored, CheckInput evidence, FindingList found) {
     Set<TopicPartition> ids = new HashSet<>();
     unrestored.forEach(saved -> ids.addAll(saved.partitions()));
+    return restoreStep(FindingAction.RESTORE_RECORDS, ids, evidence, found);
+  }
+
+  /** A restore to these partitions, after the repairs that it depends on. */
+  static FindingStep restoreStep(
+      FindingAction action, Set<TopicPartition> ids, CheckInput evidence, FindingList found) {
     boolean offline =
         found.evidence(ReplicaCheck.OFFLINE).stream()
             .anyMatch(partition -> ids.contains(partition.id()));
@@ -112,7 +121,7 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
         !GroupCheck.unreadCommits(
                 evidence.health(), found.evidence(BrokerCheck.COORDINATOR_UNAVAILABLE))
             .isEmpty();
-    return FindingStep.manual(FindingAction.RESTORE_RECORDS)
+    return FindingStep.manual(action)
         .after(Stage.ELECTIONS, offline)
         .after(Stage.REWINDS, groupsWouldSkip)
         .after(Stage.WRITES, writesRefused)

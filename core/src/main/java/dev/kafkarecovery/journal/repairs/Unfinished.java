@@ -13,5 +13,7 @@ public enum Unfinished {
   /**
    * Steps in an application, which this tool cannot see; named by topic, application or connector.
    */
-  APPLICATIONS
+  APPLICATIONS,
+  /** Keys whose newer value a restore may have replaced; named by their partition. */
+  KEYS
 }

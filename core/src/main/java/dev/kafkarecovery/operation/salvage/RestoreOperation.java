@@ -3,6 +3,7 @@ package dev.kafkarecovery.operation.salvage;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.common.Chunks;
 import dev.kafkarecovery.journal.IncidentEvent;
+import dev.kafkarecovery.journal.KeyLedger;
 import dev.kafkarecovery.operation.Change;
 import dev.kafkarecovery.operation.Consent;
 import dev.kafkarecovery.operation.NotStartedException;
@@ -16,6 +17,7 @@ import dev.kafkarecovery.salvage.restore.RestoreLock;
 import dev.kafkarecovery.salvage.restore.RestoreTask;
 import dev.kafkarecovery.salvage.restore.RestoreWorkers;
 import dev.kafkarecovery.salvage.restore.RetryingClient;
+import dev.kafkarecovery.salvage.restore.TargetScans;
 import dev.kafkarecovery.store.FileException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -33,8 +35,11 @@ public final class RestoreOperation implements Operation<RestoreProgress, Restor
   private final RecoveryContext context;
   private final RestorePlanner planner;
   private final RestoreProposal proposal;
+  private final TargetScans scans;
 
-  public RestoreOperation(RecoveryContext context, RestoreProposal proposal) {
+  /** Continues the reading that the proposal has left in {@code scans}. */
+  public RestoreOperation(RecoveryContext context, RestoreProposal proposal, TargetScans scans) {
+    this.scans = scans;
     this.context = context;
     this.proposal = proposal;
     planner = new RestorePlanner(context);
@@ -42,12 +47,15 @@ public final class RestoreOperation implements Operation<RestoreProgress, Restor
 
   @Override
   public Consent consent() {
-    return proposal.records() == 0 ? Consent.NONE : Consent.typed("restore " + proposal.records());
+    if (proposal.records() > 0) {
+      return Consent.typed("restore " + proposal.records());
+    }
+    return proposal.hasWork() ? Consent.typed("restore keys") : Consent.NONE;
   }
 
   @Override
   public RestoreProgress dryRun() {
-    return new RestoreProgress(0, Optional.empty(), /* throttled= */ false, proposal.blockers());
+    return new RestoreProgress(0, 0, Optional.empty(), /* throttled= */ false, proposal.blockers());
   }
 
   /**
@@ -68,11 +76,11 @@ public final class RestoreOperation implements Operation<RestoreProgress, Restor
         throw new NotStartedException(new FileException(String.valueOf(e.getMessage()), e));
       }
       for (PartitionReview review : proposal.partitions()) {
-        if (review.records() == 0) {
+        if (!review.hasWork()) {
           review.blocker().ifPresent(why -> progress.stopped(review.task().target(), why));
         }
       }
-      if (proposal.records() == 0) {
+      if (!proposal.hasWork()) {
         return progress.now();
       }
       Set<String> recreated =
@@ -86,6 +94,8 @@ public final class RestoreOperation implements Operation<RestoreProgress, Restor
                   plain
                       ? new RestoreLock.Producer(newId.getAsLong(), /* reused= */ false)
                       : lock.producer(context.log().clusterId(), newId));
+      // Read under the lock: another restore may have been killed since the review.
+      KeyLedger keys = context.log().history().salvage().keys();
       new RestoreWorkers(
               context.cluster(),
               plain ? 1 : RestorePlanner.THREADS,
@@ -95,7 +105,7 @@ public final class RestoreOperation implements Operation<RestoreProgress, Restor
               PartitionReview::task,
               (client, review) -> {
                 if (!recreated.contains(review.task().target().topic())) {
-                  return restore(client, review, producer, journal, progress);
+                  return restore(client, review, keys, producer, journal, progress);
                 }
                 progress.stopped(
                     review.task().target(),
@@ -136,7 +146,7 @@ public final class RestoreOperation implements Operation<RestoreProgress, Restor
   /** Logs that are replayed in order come first, unless the run resumes by position. */
   private List<PartitionReview> toWrite(boolean plain) {
     List<PartitionReview> reviews = new ArrayList<>(proposal.partitions());
-    reviews.removeIf(partition -> partition.records() == 0);
+    reviews.removeIf(partition -> !partition.hasWork());
     if (!plain) {
       reviews.sort(Comparator.comparing(partition -> !partition.task().ordered()));
     }
@@ -146,6 +156,7 @@ public final class RestoreOperation implements Operation<RestoreProgress, Restor
   private Optional<RestoreBlocker> restore(
       RetryingClient client,
       PartitionReview review,
+      KeyLedger keys,
       RestoreLock.Producer producer,
       Consumer<List<IncidentEvent>> journal,
       RestoreTally progress) {
@@ -157,7 +168,13 @@ public final class RestoreOperation implements Operation<RestoreProgress, Restor
           RestoreRecorder.events(review.task(), Map.of(), /* running= */ true, Optional.empty()));
       blocker =
           PartitionRestorer.restore(
-              client, review, producer, context.log().journals().clock(), recorder);
+              client,
+              review.task(),
+              scans,
+              RestorePlanner.interrupted(review.task(), keys),
+              producer,
+              context.log().journals().clock(),
+              recorder);
       recorder.ended(blocker);
     } catch (UncheckedIOException e) {
       if (blocker.isEmpty()) {

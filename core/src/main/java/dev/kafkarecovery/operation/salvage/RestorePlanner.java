@@ -6,8 +6,11 @@ import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicClient.TopicInfo;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.common.Chunks;
 import dev.kafkarecovery.journal.IncidentHistory;
+import dev.kafkarecovery.journal.KeyLedger;
+import dev.kafkarecovery.journal.SalvageLedger;
 import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.operation.RecoveryContext;
@@ -15,6 +18,7 @@ import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.TruncatedRange;
+import dev.kafkarecovery.salvage.UnverifiedWrite;
 import dev.kafkarecovery.salvage.restore.PartitionReview;
 import dev.kafkarecovery.salvage.restore.PartitionReviewer;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker;
@@ -24,6 +28,7 @@ import dev.kafkarecovery.salvage.restore.RestoreOptions;
 import dev.kafkarecovery.salvage.restore.RestoreTask;
 import dev.kafkarecovery.salvage.restore.RestoreWorkers;
 import dev.kafkarecovery.salvage.restore.RetryingClient;
+import dev.kafkarecovery.salvage.restore.TargetScans;
 import dev.kafkarecovery.salvage.topics.Recognition;
 import dev.kafkarecovery.salvage.topics.TopicKind;
 import dev.kafkarecovery.salvage.topics.TopicSigns;
@@ -34,6 +39,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,11 +59,12 @@ public record RestorePlanner(RecoveryContext context) {
   /**
    * Reads the files and the target partitions, and writes nothing.
    *
+   * @param scans takes what is read of the targets, and has what earlier reviews read
    * @throws SalvageException if the records are of another cluster, or are being restored
    * @throws ClusterException if the topics cannot be described
    */
   public RestoreProposal propose(
-      SalvageContents salvage, RestoreOptions options, BooleanSupplier stop)
+      SalvageContents salvage, RestoreOptions options, TargetScans scans, BooleanSupplier stop)
       throws InterruptedException {
     SalvageContents wanted =
         salvage.with(
@@ -69,17 +76,26 @@ public record RestorePlanner(RecoveryContext context) {
     List<RestoreTask> tasks = tasks(wanted, options, history, stop);
     RestoreLock.check(directories(tasks), spareLockFolder());
     Queue<PartitionReview> reviews = new ConcurrentLinkedQueue<>();
-    new RestoreWorkers(context.cluster(), THREADS, stop)
-        .run(
-            tasks,
-            task -> task,
-            (client, task) -> {
-              PartitionReview review =
-                  PartitionReviewer.review(client, task, context.log().journals().clock());
-              reviews.add(review);
-              return review.blocker();
-            },
-            (task, blocker) -> reviews.add(PartitionReview.closed(task, blocker)));
+    try (Activity comparing = Activity.begin("Comparing the saved records")) {
+      comparing.expect(tasks.size(), "partitions");
+      new RestoreWorkers(context.cluster(), THREADS, stop)
+          .run(
+              tasks,
+              task -> task,
+              (client, task) -> {
+                PartitionReview review =
+                    PartitionReviewer.review(
+                        client,
+                        task,
+                        scans,
+                        interrupted(task, history.salvage().keys()),
+                        context.log().journals().clock());
+                reviews.add(review);
+                comparing.advance(1);
+                return review.blocker();
+              },
+              (task, blocker) -> reviews.add(PartitionReview.closed(task, blocker)));
+    }
     return new RestoreProposal(
         options,
         reviews.stream()
@@ -88,6 +104,12 @@ public record RestorePlanner(RecoveryContext context) {
         salvage.ranges().size() - wanted.ranges().size(),
         history.repairs().affectedGroups(),
         uncheckedGroups(reviews, history.repairs()));
+  }
+
+  /** What an earlier restore has left in a task's target, unless its topic was recreated since. */
+  static Optional<UnverifiedWrite> interrupted(RestoreTask task, KeyLedger keys) {
+    String topicId = task.topic().map(TopicInfo::topicId).orElse("");
+    return keys.unverified(task.target()).filter(write -> write.topicId().equals(topicId));
   }
 
   /** Our own elections journal the commits. After another's, only a check does. */
@@ -275,13 +297,23 @@ public record RestorePlanner(RecoveryContext context) {
   }
 
   /**
-   * Every directory in which this incident's records were saved, as one; empty if none is readable.
+   * Every directory in which this incident's records were saved, or whose restore has left keys
+   * unverified, as one; empty if none is readable.
    *
    * @param unreadable told why a directory is left out
    */
   public Optional<SalvageContents> incidentSalvage(Consumer<String> unreadable) {
     List<SalvageContents> parts = new ArrayList<>();
-    for (Path directory : context.log().history().salvage().restorable()) {
+    SalvageLedger ledger = context.log().history().salvage();
+    Set<Path> directories = new LinkedHashSet<>(ledger.restorable());
+    for (TopicPartition id : ledger.keys().partitions()) {
+      ledger
+          .keys()
+          .unverified(id)
+          .filter(write -> write.sourceTopic().isEmpty())
+          .ifPresent(write -> directories.add(Path.of(write.directory())));
+    }
+    for (Path directory : directories) {
       try {
         SalvageContents salvage = SalvageContents.read(directory);
         if (ofThisCluster(salvage)) {

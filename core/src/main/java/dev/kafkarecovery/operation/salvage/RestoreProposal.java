@@ -53,6 +53,11 @@ public record RestoreProposal(
     return names;
   }
 
+  /** See {@link PartitionReview#hasWork}. */
+  public boolean hasWork() {
+    return partitions.stream().anyMatch(PartitionReview::hasWork);
+  }
+
   public long records() {
     return partitions.stream().mapToLong(PartitionReview::records).sum();
   }

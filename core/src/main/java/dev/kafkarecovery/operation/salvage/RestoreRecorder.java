@@ -6,6 +6,7 @@ import dev.kafkarecovery.common.Ticker;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.StatusRange;
+import dev.kafkarecovery.salvage.UnverifiedWrite;
 import dev.kafkarecovery.salvage.restore.PartitionRestorer;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker;
 import dev.kafkarecovery.salvage.restore.RestoreTask;
@@ -71,6 +72,26 @@ final class RestoreRecorder implements PartitionRestorer.Listener {
       unwritten.keySet().retainAll(Set.of(last.partition()));
       due = due.ticker().after(INTERVAL);
     }
+  }
+
+  @Override
+  public void unverified(UnverifiedWrite write) {
+    journal.accept(List.of(new IncidentEvent.KeysUnverified(write)));
+  }
+
+  @Override
+  public void verified() {
+    journal.accept(List.of(new IncidentEvent.KeysVerified(task.target())));
+  }
+
+  @Override
+  public void rewritten(int records) {
+    progress.addRewritten(records);
+  }
+
+  @Override
+  public void keysLeft(List<String> keys) {
+    journal.accept(List.of(new IncidentEvent.KeysLeft(task.target(), keys)));
   }
 
   void ended(Optional<RestoreBlocker> blocker) {

@@ -16,7 +16,7 @@ final class RestoreTally {
   private final Map<TopicPartition, RestoreBlocker> blockers = new ConcurrentSkipListMap<>();
   private RestoreProgress now =
       new RestoreProgress(
-          0, Optional.empty(), /* throttled= */ false, Collections.unmodifiableMap(blockers));
+          0, 0, Optional.empty(), /* throttled= */ false, Collections.unmodifiableMap(blockers));
 
   RestoreTally(Consumer<RestoreProgress> listener) {
     this.listener = listener;
@@ -26,8 +26,20 @@ final class RestoreTally {
     now =
         new RestoreProgress(
             now.acknowledged() + records,
+            now.rewritten(),
             Optional.of(last),
             now.throttled() || !throttle.isZero(),
+            now.blockers());
+    listener.accept(now);
+  }
+
+  synchronized void addRewritten(int records) {
+    now =
+        new RestoreProgress(
+            now.acknowledged(),
+            now.rewritten() + records,
+            now.last(),
+            now.throttled(),
             now.blockers());
     listener.accept(now);
   }

@@ -95,15 +95,7 @@ final class BatchEncoder {
    * compressed harder, and at last keeps only the headers that a restore depends on.
    */
   ByteBuffer encode(List<SalvagedRecord> records, long producerId, int sequence, long nowMs) {
-    String name =
-        codec.orElseGet(
-            () ->
-                records.stream()
-                    .map(SalvagedRecord::compression)
-                    .filter(codec -> !codec.equals("none"))
-                    .findFirst()
-                    .orElse("none"));
-    Compression usual = Compression.of(name).build();
+    Compression usual = usual(records);
     ByteBuffer best = build(records, usual, /* described= */ true, producerId, sequence, nowMs);
     for (boolean described : List.of(true, false)) {
       if (records.size() == 1 && !fits(best)) {
@@ -114,6 +106,51 @@ final class BatchEncoder {
       }
     }
     return best;
+  }
+
+  /** Encodes copies of records that the target has. */
+  ByteBuffer encodeRewrite(
+      List<SalvagedRecord> records, long producerId, int sequence, long nowMs) {
+    Compression usual = usual(records);
+    ByteBuffer batch = copies(records, nowMs).build(usual, producerId, sequence);
+    return fits(batch)
+        ? batch
+        : copies(records, nowMs).build(strongest(usual), producerId, sequence);
+  }
+
+  private BatchBuilder copies(List<SalvagedRecord> records, long nowMs) {
+    BatchBuilder batch = new BatchBuilder(records.stream().mapToInt(BatchEncoder::weight).sum());
+    for (SalvagedRecord record : records) {
+      List<byte[]> headers = new ArrayList<>();
+      addOwnHeaders(record, headers);
+      headers.add(OriginHeaders.of(OriginHeaders.REWRITE, record.position()));
+      boolean renewed = rules.unfit(record.timestampMs(), nowMs, Timestamps.RENEW).isPresent();
+      if (renewed || rules.stampsRecords()) {
+        headers.add(OriginHeaders.of(OriginHeaders.TIMESTAMP, record.timestampMs()));
+      }
+      batch.append(
+          record, renewed || record.timestampMs() < 0 ? nowMs : record.timestampMs(), headers);
+    }
+    return batch;
+  }
+
+  private static void addOwnHeaders(SalvagedRecord record, List<byte[]> headers) {
+    for (SalvagedRecord.Header own : record.headers()) {
+      headers.add(
+          BatchBuilder.header(Utils.utf8(own.key()), own.value().map(Utils::toArray).orElse(null)));
+    }
+  }
+
+  private Compression usual(List<SalvagedRecord> records) {
+    if (codec.isPresent()) {
+      return Compression.of(codec.get()).build();
+    }
+    for (SalvagedRecord record : records) {
+      if (!record.compression().equals("none")) {
+        return Compression.of(record.compression()).build();
+      }
+    }
+    return Compression.NONE;
   }
 
   private Compression strongest(Compression usual) {
@@ -136,11 +173,7 @@ final class BatchEncoder {
     List<byte[]> headers = new ArrayList<>();
     for (SalvagedRecord record : records) {
       headers.clear();
-      for (SalvagedRecord.Header own : record.headers()) {
-        headers.add(
-            BatchBuilder.header(
-                Utils.utf8(own.key()), own.value().map(Utils::toArray).orElse(null)));
-      }
+      addOwnHeaders(record, headers);
       if (!options.plain()) {
         origin = origin != null && origin.fits(record) ? origin : new OriginHeaders(record);
         origin.add(record, described, headers);

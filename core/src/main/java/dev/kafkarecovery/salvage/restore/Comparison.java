@@ -4,24 +4,31 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
+import dev.kafkarecovery.salvage.UnverifiedWrite;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /** A task's salvaged records beside the present log of their target. */
 final class Comparison implements AutoCloseable {
   final TopicRules rules;
   final BatchEncoder encoder;
   final TargetLog log;
+  final RestoreTask task;
 
-  private final RestoreTask task;
+  private final TargetScans scans;
   private final Map<TopicPartition, List<RangeOutline>> outlines = new HashMap<>();
+  private boolean kept;
 
   /** {@link TargetLog#scan} comes next. */
-  Comparison(RetryingClient client, RestoreTask task, OptionalLong producerId) {
+  Comparison(
+      RetryingClient client,
+      RestoreTask task,
+      TargetScans scans,
+      Optional<UnverifiedWrite> unverified) {
+    this.scans = scans;
     this.task = task;
     rules = new TopicRules(task.topic().orElseThrow());
     encoder = new BatchEncoder(task, rules);
@@ -32,13 +39,24 @@ final class Comparison implements AutoCloseable {
               .map(saved -> new RangeOutline(source.salvage().directory(), saved))
               .toList());
     }
-    log =
-        new TargetLog(
-            client,
-            task,
-            rules,
-            task.home().map(source -> outlines.get(source.id())).orElse(List.of()),
-            producerId);
+    List<RangeOutline> home =
+        task.home().map(source -> outlines.get(source.id())).orElse(List.of());
+    Optional<TargetLog> earlier = scans.take(task);
+    boolean resumed = false;
+    try {
+      resumed = earlier.isPresent() && earlier.get().resume(client, unverified);
+    } finally {
+      if (!resumed) {
+        earlier.ifPresent(TargetLog::close);
+      }
+    }
+    log = resumed ? earlier.orElseThrow() : new TargetLog(client, task, rules, home, unverified);
+  }
+
+  /** Ends this comparison, and leaves what it has read of the target to the next. */
+  void keepLog() {
+    scans.keep(task, log);
+    kept = true;
   }
 
   RecordClassifier judge(RestoreTask.Source source) {
@@ -62,12 +80,6 @@ final class Comparison implements AutoCloseable {
 
   /** Why a record that is to be sent stops its partition. */
   Optional<RestoreBlocker> blocker(SalvagedRecord record, long nowMs) {
-    if (guardsKeys() && log.keys.of(record) == KeyVersions.Version.UNDECIDED) {
-      return Optional.of(
-          new RestoreBlocker(
-              Cause.RUNNING_TRANSACTION,
-              "an open transaction has written the key of " + record.position()));
-    }
     if (record.kind() == Kind.OPEN && log.markers.running(record)) {
       return Optional.of(
           new RestoreBlocker(
@@ -79,6 +91,8 @@ final class Comparison implements AutoCloseable {
 
   @Override
   public void close() {
-    log.close();
+    if (!kept) {
+      log.close();
+    }
   }
 }

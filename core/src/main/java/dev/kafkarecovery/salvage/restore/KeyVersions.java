@@ -5,6 +5,7 @@ import dev.kafkarecovery.salvage.SpillMap;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.OptionalLong;
 
 /** The newest version of each key in a compacted partition, by leader epoch and offset. */
 final class KeyVersions implements AutoCloseable {
@@ -22,7 +23,11 @@ final class KeyVersions implements AutoCloseable {
 
   private final SpillMap epochs = new SpillMap();
   private final SpillMap offsets = new SpillMap();
+
+  /** One more than the number of each key's records in open transactions. */
   private final SpillMap undecided = new SpillMap();
+
+  private final SpillMap firstUndecided = new SpillMap();
   private final MessageDigest digest = sha256();
   private boolean empty = true;
 
@@ -43,10 +48,48 @@ final class KeyVersions implements AutoCloseable {
     }
   }
 
-  void addUndecided(ByteBuffer key) {
+  void addUndecided(ByteBuffer key, long offset) {
     empty = false;
     Fingerprint id = id(key);
-    undecided.put(id.high(), id.low(), 1);
+    long open = openRecords(id);
+    if (open == 0 || offset + BIAS < firstUndecided.get(id.high(), id.low())) {
+      firstUndecided.put(id.high(), id.low(), offset + BIAS);
+    }
+    setOpenRecords(id, open + 1);
+  }
+
+  void removeUndecided(ByteBuffer key) {
+    Fingerprint id = id(key);
+    setOpenRecords(id, openRecords(id) - 1);
+  }
+
+  private long openRecords(Fingerprint id) {
+    return Math.max(0, undecided.get(id.high(), id.low()) - 1);
+  }
+
+  private void setOpenRecords(Fingerprint id, long count) {
+    undecided.put(id.high(), id.low(), count + 1);
+  }
+
+  /** An offset that is not after any record of this key in an open transaction. */
+  OptionalLong undecidedSince(ByteBuffer key) {
+    if (empty) {
+      return OptionalLong.empty();
+    }
+    Fingerprint id = id(key);
+    return openRecords(id) == 0
+        ? OptionalLong.empty()
+        : OptionalLong.of(firstUndecided.get(id.high(), id.low()) - BIAS);
+  }
+
+  /** The offset of a key's newest version. */
+  OptionalLong offset(ByteBuffer key) {
+    if (empty) {
+      return OptionalLong.empty();
+    }
+    Fingerprint id = id(key);
+    long stored = offsets.get(id.high(), id.low());
+    return stored == 0 ? OptionalLong.empty() : OptionalLong.of(stored - BIAS);
   }
 
   Version of(SalvagedRecord record) {
@@ -57,7 +100,7 @@ final class KeyVersions implements AutoCloseable {
     if (newer(id, record.position().leaderEpoch(), record.position().offset())) {
       return Version.NEWER;
     }
-    if (undecided.get(id.high(), id.low()) != 0) {
+    if (openRecords(id) > 0) {
       return Version.UNDECIDED;
     }
     return epochs.get(id.high(), id.low()) == 0 ? Version.NONE : Version.OLDER;
@@ -74,10 +117,18 @@ final class KeyVersions implements AutoCloseable {
     return new Fingerprint(hash.getLong(), hash.getLong());
   }
 
+  void park() {
+    epochs.park();
+    offsets.park();
+    undecided.park();
+    firstUndecided.park();
+  }
+
   @Override
   public void close() {
     epochs.close();
     offsets.close();
     undecided.close();
+    firstUndecided.close();
   }
 }

@@ -4,8 +4,12 @@ import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicClient.Failure;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Activity;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -20,6 +24,9 @@ final class LeaderBatches extends AbstractIterator<RecordBatch> {
   private final Predicate<RecordBatch> mustBeCommitted;
   private long position;
   private long logStart;
+  private Optional<Activity> progress = Optional.empty();
+  private BooleanSupplier enough = () -> false;
+  private OptionalLong endedEarlyAt = OptionalLong.empty();
   private Iterator<? extends RecordBatch> batches = Collections.emptyIterator();
 
   /**
@@ -39,6 +46,22 @@ final class LeaderBatches extends AbstractIterator<RecordBatch> {
     this.mustBeCommitted = mustBeCommitted;
   }
 
+  /** Makes the offsets that are left to read a stage of this activity. */
+  void reportTo(Activity activity) {
+    activity.expect(end - position, "offsets");
+    progress = Optional.of(activity);
+  }
+
+  /** Makes the batches end before any fetch at which this condition holds. */
+  void endEarlyIf(BooleanSupplier condition) {
+    enough = condition;
+  }
+
+  /** The first offset that {@link #endEarlyIf} has left unread. */
+  OptionalLong endedEarlyAt() {
+    return endedEarlyAt;
+  }
+
   /** Where the log began if retention overtook the reading; otherwise 0. */
   long overtakenAt() {
     return logStart;
@@ -47,6 +70,10 @@ final class LeaderBatches extends AbstractIterator<RecordBatch> {
   @Override
   protected RecordBatch makeNext() {
     while (position < end && !batches.hasNext()) {
+      if (enough.getAsBoolean()) {
+        endedEarlyAt = OptionalLong.of(position);
+        return allDone();
+      }
       client.checkStop();
       TopicClient.Fetched fetched = client.call(this::fetch);
       batches = MemoryRecords.readableRecords(fetched.batches()).batches().iterator();
@@ -62,6 +89,7 @@ final class LeaderBatches extends AbstractIterator<RecordBatch> {
       return allDone();
     }
     RecordBatch batch = batches.next();
+    progress.ifPresent(activity -> activity.advance(batch.nextOffset() - position));
     position = batch.nextOffset();
     return batch.baseOffset() < end ? batch : allDone();
   }
@@ -73,7 +101,7 @@ final class LeaderBatches extends AbstractIterator<RecordBatch> {
         throw new Failure(
             Answer.Status.NOT_TAKEN,
             Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND.name(),
-            "restored records at offset %d are not replicated yet".formatted(batch.baseOffset()));
+            "the records at offset %d are not replicated yet".formatted(batch.baseOffset()));
       }
     }
     return fetched;

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -19,6 +20,9 @@ import org.apache.kafka.common.utils.Utils;
 final class OriginHeaders {
   static final String POSITION = "salvage.position";
   static final String TIMESTAMP = "salvage.timestamp";
+
+  /** Marks the copy of a value that a restore had replaced, with the position of its original. */
+  static final String REWRITE = "salvage.rewrite";
 
   private static final byte[] POSITION_KEY = Utils.utf8(POSITION);
   private static final byte[] OFFSET_KEY = Utils.utf8("salvage.offset");
@@ -94,6 +98,12 @@ final class OriginHeaders {
     return origins;
   }
 
+  /** The offset of the record that this one repeats. */
+  static OptionalLong rewriteOf(SalvagedRecord record) {
+    Optional<Position> original = last(record, REWRITE).flatMap(Position::tryParse);
+    return original.isPresent() ? OptionalLong.of(original.get().offset()) : OptionalLong.empty();
+  }
+
   private static Optional<String> last(SalvagedRecord record, String name) {
     Optional<ByteBuffer> value = Optional.empty();
     for (SalvagedRecord.Header header : record.headers()) {
@@ -107,7 +117,7 @@ final class OriginHeaders {
     List<Header> positions = new ArrayList<>();
     for (Record record : batch) {
       Arrays.stream(record.headers())
-          .filter(header -> header.key().equals(POSITION))
+          .filter(header -> header.key().equals(POSITION) || header.key().equals(REWRITE))
           .forEach(positions::add);
     }
     return positions;

@@ -8,6 +8,7 @@ import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.StatusRange;
 import dev.kafkarecovery.salvage.StatusRanges;
+import dev.kafkarecovery.salvage.UnverifiedWrite;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -16,17 +17,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 
 /** Writes the missing records of one target partition in order, and stops at the first failure. */
 public final class PartitionRestorer {
+  /** How often the target may change under a restore that is not seen to advance. */
   private static final int ATTEMPTS = 5;
 
-  /** What a new scan of the target may resolve. */
-  private static final Set<Cause> TRANSIENT = Set.of(Cause.LOG_CHANGED, Cause.RUNNING_TRANSACTION);
+  /** The keys of a batch have changed while its request was retried. */
+  private static final class OutdatedBatchException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
+  }
 
   /** Follows a restore. */
   public interface Listener {
@@ -35,13 +37,25 @@ public final class PartitionRestorer {
 
     /** All in-sync replicas have acknowledged a batch that ends with this record. */
     void acknowledged(int records, Position last, Duration throttle);
+
+    /** A batch is sent as soon as this has returned. It takes the place of the one before. */
+    void unverified(UnverifiedWrite write);
+
+    /** The last unverified write hides no newer value, except those of the keys that were left. */
+    void verified();
+
+    /** So many replaced values were written again. */
+    void rewritten(int records);
+
+    /** These keys may have an older value, and their newest cannot be written again. */
+    void keysLeft(List<String> keys);
   }
 
   private final RetryingClient client;
   private final Comparison comparison;
   private final SequencedWriter writer;
   private final SendSlot slot;
-  private final long producerId;
+  private final KeyGuard guard;
   private final Clock clock;
   private final Listener listener;
   private final List<SalvagedRecord> gathered = new ArrayList<>();
@@ -59,15 +73,14 @@ public final class PartitionRestorer {
       Comparison comparison,
       SequencedWriter writer,
       SendSlot slot,
-      long producerId,
+      KeyJournal keys,
       Clock clock,
       Listener listener) {
     this.client = client;
     this.comparison = comparison;
     this.writer = writer;
     this.slot = slot;
-    sequence = writer.sequence();
-    this.producerId = producerId;
+    guard = new KeyGuard(client, comparison, writer, keys, clock);
     this.clock = clock;
     this.listener = listener;
   }
@@ -75,51 +88,94 @@ public final class PartitionRestorer {
   /**
    * Compares the records with the target again, because it has moved on since the review.
    *
-   * @return why not everything was written
+   * @param scans what the review has read of the target
+   * @param interrupted what an earlier restore has left in the target
+   * @return why not everything was written, or that keys were left with an older value
    */
   public static Optional<RestoreBlocker> restore(
       RetryingClient client,
-      PartitionReview review,
+      RestoreTask task,
+      TargetScans scans,
+      Optional<UnverifiedWrite> interrupted,
       RestoreLock.Producer producer,
       Clock clock,
       Listener listener) {
-    RestoreTask task = review.task();
-    for (int attempt = 1; ; attempt++) {
-      try (Comparison comparison = new Comparison(client, task, OptionalLong.of(producer.id()));
-          SendSlot slot = new SendSlot()) {
-        // Before the scan: a sequence must never stand for records that the scan has not seen.
-        Optional<TopicClient.ProducerState> known =
-            client.call(
-                topics -> Optional.ofNullable(topics.producers(task.target()).get(producer.id())));
-        comparison.log.scan(clock.millis());
-        int lastSequence =
-            comparison
-                .log
-                .lastSequence()
-                .orElse(known.map(TopicClient.ProducerState::lastSequence).orElse(-1));
-        SequencedWriter writer =
-            new SequencedWriter(
-                client,
-                task.target(),
-                new RestoreLock.Producer(producer.id(), producer.reused() || attempt > 1),
-                lastSequence,
-                comparison.log.end());
-        task.sources()
-            .forEach(
-                new PartitionRestorer(
-                        client, comparison, writer, slot, producer.id(), clock, listener)
-                    ::restore);
-        return Optional.empty();
-      } catch (RestoreBlocker.BlockedException met) {
-        if (!TRANSIENT.contains(met.blocker().cause())
-            || attempt == ATTEMPTS
-            || task.options().plain()) {
-          return Optional.of(met.blocker());
-        }
-      } catch (SalvageException | KafkaException | UncheckedIOException e) {
-        return Optional.of(new RestoreBlocker(Cause.LOCAL_FAILURE, String.valueOf(e.getMessage())));
-      }
+    KeyJournal keys = new KeyJournal(listener, interrupted);
+    Optional<RestoreBlocker> blocker =
+        attempts(client, task, scans, keys, producer, clock, listener);
+    keys.finish();
+    if (blocker.isEmpty() && keys.anyLeft()) {
+      return Optional.of(
+          new RestoreBlocker(
+              Cause.OVERWROTE_NEWER_VALUE,
+              "restored records may have replaced newer values that cannot be written again"));
     }
+    return blocker;
+  }
+
+  private static Optional<RestoreBlocker> attempts(
+      RetryingClient client,
+      RestoreTask task,
+      TargetScans scans,
+      KeyJournal keys,
+      RestoreLock.Producer first,
+      Clock clock,
+      Listener listener) {
+    RestoreLock.Producer producer = first;
+    int fruitless = 0;
+    while (true) {
+      RestoreBlocker blocker;
+      try (Comparison comparison = new Comparison(client, task, scans, keys.unverified());
+          SendSlot slot = new SendSlot()) {
+        SequencedWriter writer = scan(client, comparison, producer, clock);
+        int firstSequence = writer.sequence();
+        try {
+          new PartitionRestorer(client, comparison, writer, slot, keys, clock, listener)
+              .restoreAll();
+          return Optional.empty();
+        } catch (OutdatedBatchException e) {
+          comparison.keepLog();
+          blocker =
+              new RestoreBlocker(
+                  Cause.LOG_CHANGED, "its keys keep changing while a batch is retried");
+          if (writer.sequence() != firstSequence) {
+            fruitless = 0;
+          }
+        }
+      } catch (RestoreBlocker.BlockedException met) {
+        blocker = met.blocker();
+      } catch (SalvageException | KafkaException | UncheckedIOException e) {
+        blocker = new RestoreBlocker(Cause.LOCAL_FAILURE, String.valueOf(e.getMessage()));
+      }
+      if (blocker.cause() != Cause.LOG_CHANGED
+          || ++fruitless == ATTEMPTS
+          || task.options().plain()) {
+        return Optional.of(blocker);
+      }
+      producer = new RestoreLock.Producer(first.id(), /* reused= */ true);
+    }
+  }
+
+  /** Reads the target to its end, and gives the writer that continues there. */
+  private static SequencedWriter scan(
+      RetryingClient client, Comparison comparison, RestoreLock.Producer producer, Clock clock) {
+    TopicPartition target = comparison.task.target();
+    // Before the scan: a sequence must never stand for records that the scan has not seen.
+    Optional<TopicClient.ProducerState> known =
+        client.call(topics -> Optional.ofNullable(topics.producers(target).get(producer.id())));
+    comparison.log.scan(clock.millis());
+    int lastSequence =
+        comparison
+            .log
+            .lastSequence(producer.id())
+            .orElse(known.map(TopicClient.ProducerState::lastSequence).orElse(-1));
+    return new SequencedWriter(client, target, producer, lastSequence, comparison.log.end());
+  }
+
+  private void restoreAll() {
+    guard.resume();
+    sequence = writer.sequence();
+    comparison.task.sources().forEach(this::restore);
   }
 
   private void restore(RestoreTask.Source source) {
@@ -163,7 +219,52 @@ public final class PartitionRestorer {
     weight = 0;
   }
 
+  /** Writes in parts where an open transaction has one of the keys, and awaits its end there. */
   private void write(List<RecordDecision> verdicts) {
+    int from = 0;
+    while (from < verdicts.size()) {
+      int to = from;
+      while (to < verdicts.size() && !undecided(verdicts.get(to))) {
+        to++;
+      }
+      if (to == from) {
+        awaitTransaction(verdicts.get(from));
+      } else {
+        writeBatch(verdicts.subList(from, to).stream().map(this::current).toList());
+        from = to;
+      }
+    }
+  }
+
+  private boolean undecided(RecordDecision verdict) {
+    return verdict.send() && keyIs(KeyVersions.Version.UNDECIDED, verdict.record());
+  }
+
+  private boolean keyIs(KeyVersions.Version version, SalvagedRecord record) {
+    return comparison.guardsKeys() && comparison.log.keys.of(record) == version;
+  }
+
+  private void awaitTransaction(RecordDecision verdict) {
+    if (!client.awaitTransaction(
+        comparison.task.target(), () -> !undecided(verdict), comparison.log::catchUp)) {
+      throw new RestoreBlocker.BlockedException(
+          Cause.RUNNING_TRANSACTION,
+          "an open transaction has written the key of " + verdict.record().position());
+    }
+  }
+
+  /** A verdict in the light of what was read of the target since it was made. */
+  private RecordDecision current(RecordDecision verdict) {
+    if (verdict.send() && comparison.outOfOrder()) {
+      return new RecordDecision(verdict.record(), RecordStatus.OUT_OF_ORDER, /* send= */ false);
+    }
+    if (verdict.send() && keyIs(KeyVersions.Version.NEWER, verdict.record())) {
+      return new RecordDecision(verdict.record(), RecordStatus.NEWER_VALUE, /* send= */ false);
+    }
+    return verdict;
+  }
+
+  private void writeBatch(List<RecordDecision> verdicts) {
     List<SalvagedRecord> records =
         verdicts.stream().filter(RecordDecision::send).map(RecordDecision::record).toList();
     if (records.isEmpty()) {
@@ -171,7 +272,8 @@ public final class PartitionRestorer {
       settle(verdicts);
       return;
     }
-    ByteBuffer batch = comparison.encoder.encode(records, producerId, sequence, clock.millis());
+    ByteBuffer batch =
+        comparison.encoder.encode(records, writer.producerId(), sequence, clock.millis());
     if (records.size() > 1 && !comparison.encoder.fits(batch)) {
       write(verdicts.subList(0, verdicts.size() / 2));
       write(verdicts.subList(verdicts.size() / 2, verdicts.size()));
@@ -187,6 +289,8 @@ public final class PartitionRestorer {
             .filter(split -> split.precedesSalvage(records.get(0)))
             .isPresent()) {
       slot.await();
+      // Rewritten values take sequences too.
+      sequence = writer.sequence();
     }
   }
 
@@ -197,53 +301,45 @@ public final class PartitionRestorer {
 
   private void send(ByteBuffer batch, List<SalvagedRecord> records, List<RecordDecision> verdicts) {
     awaitQuota();
+    if (comparison.guardsKeys()) {
+      guard.announce(records);
+    }
     TopicClient.Appended appended = writer.append(batch, () -> requireCurrent(records));
     throttle = appended.throttle();
     settle(verdicts);
     listener.acknowledged(records.size(), records.get(records.size() - 1).position(), throttle);
     if (comparison.watchesLog()) {
-      checkRace(records, appended.baseOffset());
+      client.finishing(() -> checkRace(records, batch, appended.baseOffset()));
     }
-  }
-
-  private long outdated(List<SalvagedRecord> records) {
-    return records.stream()
-        .map(comparison.log.keys::of)
-        .filter(
-            version ->
-                version == KeyVersions.Version.NEWER || version == KeyVersions.Version.UNDECIDED)
-        .count();
   }
 
   private void requireCurrent(List<SalvagedRecord> records) {
-    if (comparison.watchesLog()) {
-      comparison.log.catchUp();
-      if (comparison.outOfOrder() || (comparison.guardsKeys() && outdated(records) > 0)) {
-        throw new RestoreBlocker.BlockedException(
-            Cause.LOG_CHANGED, "its keys keep changing while a batch is retried");
+    if (!comparison.watchesLog()) {
+      return;
+    }
+    comparison.log.catchUp();
+    for (SalvagedRecord record : records) {
+      if (comparison.outOfOrder()
+          || keyIs(KeyVersions.Version.NEWER, record)
+          || keyIs(KeyVersions.Version.UNDECIDED, record)) {
+        throw new OutdatedBatchException();
       }
     }
   }
 
-  /** Kafka has no conditional write, so a value can slip in between the last scan and a batch. */
-  private void checkRace(List<SalvagedRecord> records, long baseOffset) {
+  /** Deals with the records that slipped in between the last scan and a batch. */
+  private void checkRace(List<SalvagedRecord> records, ByteBuffer batch, long baseOffset) {
     long scanned = comparison.log.end();
-    if (baseOffset >= scanned && !comparison.log.skip(baseOffset, records.size())) {
-      comparison.log.readUpTo(baseOffset);
-      if (comparison.outOfOrder()) {
-        throw new RestoreBlocker.BlockedException(
-            Cause.BROKE_ORDER,
-            "its application wrote offsets %d-%d just before older records were restored at offsets %d-%d"
-                .formatted(scanned, baseOffset - 1, baseOffset, baseOffset + records.size() - 1));
-      }
-      long hits = comparison.guardsKeys() ? outdated(records) : 0;
-      if (hits > 0) {
-        throw new RestoreBlocker.BlockedException(
-            Cause.OVERWROTE_NEWER_VALUE,
-            "%d of the records restored at offsets %d-%d replaced values written just before, at offsets %d-%d"
-                .formatted(
-                    hits, baseOffset, baseOffset + records.size() - 1, scanned, baseOffset - 1));
-      }
+    comparison.log.passRestored(records, batch, baseOffset);
+    boolean brokeOrder = comparison.outOfOrder();
+    if (comparison.guardsKeys()) {
+      guard.settle();
+    }
+    if (brokeOrder) {
+      throw new RestoreBlocker.BlockedException(
+          Cause.BROKE_ORDER,
+          "its application wrote offsets %d-%d just before older records were restored at offsets %d-%d"
+              .formatted(scanned, baseOffset - 1, baseOffset, baseOffset + records.size() - 1));
     }
   }
 

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
@@ -18,6 +19,7 @@ import java.util.OptionalLong;
  * @param blocked the records at and after the blocker; empty if the target could not be compared
  * @param renewed how many records get a new timestamp
  * @param exceedsRetention whether the saved files are larger than {@code retention.bytes}
+ * @param traffic what goes on in the target beside the restore
  * @param statuses for the journal, by source partition
  * @param samples the first records of each class
  */
@@ -29,8 +31,22 @@ public record PartitionReview(
     Optional<RestoreBlocker> blocker,
     long renewed,
     boolean exceedsRetention,
+    Traffic traffic,
     Map<TopicPartition, List<StatusRange>> statuses,
     List<Sample> samples) {
+  /**
+   * The writes of others to a target.
+   *
+   * @param live whether it grew during the review, or its last record is recent
+   * @param guarded whether the restore preserves newer values of its keys
+   * @param unsettledKeys present after an interrupted restore: how many keys may have an older
+   *     value
+   */
+  public record Traffic(boolean live, boolean guarded, OptionalInt unsettledKeys) {
+    static final Traffic NOT_SEEN =
+        new Traffic(/* live= */ false, /* guarded= */ false, OptionalInt.empty());
+  }
+
   /** A record, with only the beginning of its key and value. */
   public record Sample(
       Position position,
@@ -51,8 +67,14 @@ public record PartitionReview(
         Optional.of(blocker),
         0,
         /* exceedsRetention= */ false,
+        Traffic.NOT_SEEN,
         Map.of(),
         List.of());
+  }
+
+  /** Whether there are records to restore, or keys of an interrupted restore to settle. */
+  public boolean hasWork() {
+    return records() > 0 || traffic.unsettledKeys().isPresent();
   }
 
   public long records() {

@@ -1,12 +1,14 @@
 package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.StatusRange;
 import dev.kafkarecovery.salvage.StatusRanges;
+import dev.kafkarecovery.salvage.UnverifiedWrite;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import dev.kafkarecovery.salvage.topics.TopicKind;
 import dev.kafkarecovery.salvage.topics.TopicRecord;
@@ -17,6 +19,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.apache.kafka.common.KafkaException;
@@ -43,7 +46,17 @@ public final class PartitionReviewer {
     this.nowMs = nowMs;
   }
 
-  public static PartitionReview review(RetryingClient client, RestoreTask unverified, Clock clock) {
+  /**
+   * Reviews a task, and leaves what it read of the target in {@code scans}.
+   *
+   * @param interrupted what an earlier restore has left in the target
+   */
+  public static PartitionReview review(
+      RetryingClient client,
+      RestoreTask unverified,
+      TargetScans scans,
+      Optional<UnverifiedWrite> interrupted,
+      Clock clock) {
     TopicPartition target = unverified.target();
     if (unverified.topic().isEmpty()) {
       return PartitionReview.closed(
@@ -63,9 +76,13 @@ public final class PartitionReviewer {
       return PartitionReview.closed(
           unverified, new RestoreBlocker(Cause.DAMAGED_FILE, String.valueOf(e.getMessage())));
     }
-    try (Comparison comparison = new Comparison(client, task, OptionalLong.empty())) {
+    try (Comparison comparison = new Comparison(client, task, scans, interrupted)) {
+      long endBefore = client.call(topics -> topics.logEnd(target));
       comparison.log.scan(clock.millis());
-      return new PartitionReviewer(task, comparison, clock.millis()).review(client);
+      PartitionReview review =
+          new PartitionReviewer(task, comparison, clock.millis()).review(client, endBefore);
+      comparison.keepLog();
+      return review;
     } catch (RestoreBlocker.BlockedException met) {
       return PartitionReview.closed(task, met.blocker());
     } catch (SalvageException | KafkaException e) {
@@ -74,16 +91,21 @@ public final class PartitionReviewer {
     }
   }
 
-  private PartitionReview review(RetryingClient client) {
+  private PartitionReview review(RetryingClient client, long endBefore) {
     Map<TopicPartition, List<StatusRange>> statuses = new TreeMap<>();
     long bytes = 0;
     for (RestoreTask.Source source : task.sources()) {
       StatusRanges ranges = new StatusRanges();
-      try (RecordClassifier judge = comparison.judge(source)) {
+      try (RecordClassifier judge = comparison.judge(source);
+          Activity judging = Activity.begin("Comparing the saved records of " + source.id())) {
+        judging.expect(
+            source.salvage().ranges().stream().mapToLong(SavedRange::records).max().orElse(0),
+            "records");
         long copies =
             judge.forEachRecord(
                 record -> {
                   client.checkStop();
+                  judging.advance(1);
                   RecordDecision verdict = judge.judge(record);
                   verdict.addTo(ranges, verdict.send() ? RecordStatus.PENDING : verdict.status());
                   if (task.selects(record.broker())) {
@@ -105,8 +127,17 @@ public final class PartitionReviewer {
         blocker,
         renewed,
         !sending.isEmpty() && bytes > comparison.rules.retentionBytes(),
+        traffic(endBefore),
         statuses,
         samples);
+  }
+
+  private PartitionReview.Traffic traffic(long endBefore) {
+    Optional<KeyRace> race = comparison.log.race();
+    return new PartitionReview.Traffic(
+        comparison.log.beingWritten(endBefore, nowMs),
+        comparison.guardsKeys(),
+        race.isPresent() ? OptionalInt.of(race.get().unsettled().size()) : OptionalInt.empty());
   }
 
   private void count(RecordDecision verdict) {

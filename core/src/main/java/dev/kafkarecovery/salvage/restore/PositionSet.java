@@ -35,6 +35,10 @@ final class PositionSet implements AutoCloseable {
     return 1L << (position.offset() % Long.SIZE);
   }
 
+  void park() {
+    words.park();
+  }
+
   @Override
   public void close() {
     words.close();

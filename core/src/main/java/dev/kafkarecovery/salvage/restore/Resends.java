@@ -27,6 +27,9 @@ final class Resends implements AutoCloseable {
   /** The epoch that follows each producer's last one in the salvage. */
   private final SpillMap nextEpochs = new SpillMap();
 
+  /** How many equal salvaged records the present pass has judged. */
+  private SpillMap judged = new SpillMap();
+
   private boolean indexed;
   private boolean matched;
 
@@ -58,6 +61,11 @@ final class Resends implements AutoCloseable {
     }
   }
 
+  /** Whether a record of the leader has the content of a salvaged one. */
+  boolean matches(SalvagedRecord record) {
+    return tally(Fingerprint.of(record)) != 0;
+  }
+
   private void index() {
     indexed = true;
     try (SalvagedRecords records = SalvagedRecords.ofVerified(salvage)) {
@@ -77,7 +85,7 @@ final class Resends implements AutoCloseable {
   }
 
   /**
-   * To be called once for each salvaged record, in order.
+   * To be called once in a pass for each salvaged record, in order.
    *
    * @return RESENT, POSSIBLY_RESENT, or PENDING for a record that the leader lacks
    */
@@ -102,9 +110,10 @@ final class Resends implements AutoCloseable {
 
   /** Counts a salvaged record off; true if the leader has as many as were left. */
   private boolean amongTheLast(Fingerprint print) {
-    long tally = tally(print);
+    long before = judged.get(print.high(), print.low());
+    long tally = tally(print) - before * SALVAGED;
     if (tally >= 2 * SALVAGED) {
-      count(print, -SALVAGED);
+      judged.put(print.high(), print.low(), before + 1);
     }
     return tally >= SALVAGED && tally / SALVAGED <= tally % SALVAGED;
   }
@@ -117,9 +126,19 @@ final class Resends implements AutoCloseable {
     tallies.put(print.high(), print.low(), tally(print) + more);
   }
 
+  /** Ends a pass over the salvaged records, and frees the heap until the next. */
+  void park() {
+    judged.close();
+    judged = new SpillMap();
+    tallies.park();
+    nextSequences.park();
+    nextEpochs.park();
+  }
+
   @Override
   public void close() {
     tallies.close();
+    judged.close();
     nextSequences.close();
     nextEpochs.close();
   }

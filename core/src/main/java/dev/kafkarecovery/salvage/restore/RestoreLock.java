@@ -58,6 +58,15 @@ public final class RestoreLock implements AutoCloseable {
     open(directories, spare, /* create= */ false).close();
   }
 
+  /** Whether this process is restoring a directory. Unlike {@link #check}, it takes no lock. */
+  public static boolean heldHere(Path directory) {
+    try {
+      return HELD.contains(directory.toRealPath());
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   private static RestoreLock open(Collection<Path> directories, Path spare, boolean create) {
     RestoreLock lock = new RestoreLock();
     for (Path directory : directories) {

@@ -6,6 +6,7 @@ import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.StatusRange;
+import dev.kafkarecovery.salvage.UnverifiedWrite;
 import dev.kafkarecovery.salvage.topics.Recognition;
 import dev.kafkarecovery.salvage.topics.TopicKind;
 import java.nio.file.Path;
@@ -95,6 +96,21 @@ public record RestoreTask(
   /** Whether its records must not follow newer ones. */
   public boolean ordered() {
     return purpose.kind().policy() == TopicKind.Policy.IN_ORDER;
+  }
+
+  /**
+   * Describes a batch that is about to be sent, and was compared with the log up to this offset.
+   */
+  UnverifiedWrite unverifiedFrom(long offset, long producerId, int tombstones) {
+    Source source = sources.get(0);
+    return new UnverifiedWrite(
+        target,
+        topic.orElseThrow().topicId(),
+        offset,
+        Set.of(producerId),
+        tombstones,
+        source.directories().get(0).toString(),
+        options.topic().map(other -> source.id().topic()));
   }
 
   boolean selects(int broker) {

@@ -2,6 +2,7 @@ package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.TopicClient;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import java.util.List;
 import java.util.Map;
@@ -69,9 +70,12 @@ public final class RestoreWorkers {
             }
           }
         };
+    Activity activity = Activity.current();
     CompletableFuture<Void> all =
         CompletableFuture.allOf(
-            Stream.generate(() -> CompletableFuture.runAsync(work, RestoreWorkers::start))
+            Stream.generate(
+                    () ->
+                        CompletableFuture.runAsync(() -> activity.run(work), RestoreWorkers::start))
                 .limit(Math.min(threads, items.size()))
                 .toArray(CompletableFuture<?>[]::new));
     try {

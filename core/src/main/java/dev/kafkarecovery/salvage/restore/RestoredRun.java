@@ -1,6 +1,7 @@
 package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.salvage.BatchRecords;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.StatusRange;
@@ -47,7 +48,9 @@ public final class RestoredRun {
             commit,
             client.call(topics -> topics.logEnd(id)),
             batch -> !OriginHeaders.positions(batch).isEmpty());
-    try (BatchRecords records = new BatchRecords(id, -1, commit)) {
+    try (BatchRecords records = new BatchRecords(id, -1, commit);
+        Activity reading = Activity.begin("Reading the restored records of " + id)) {
+      reading.expect(atMost, "records");
       while (batches.hasNext()) {
         RecordBatch batch = batches.next();
         records.open(batch, SalvagedRecord.Kind.PLAIN);
@@ -63,6 +66,7 @@ public final class RestoredRun {
             return allPassed ? OptionalLong.of(record.position().offset()) : OptionalLong.empty();
           }
           previous = origin;
+          reading.advance(1);
           if (++passed == atMost) {
             return OptionalLong.of(record.position().offset() + 1);
           }

@@ -3,12 +3,15 @@ package dev.kafkarecovery.salvage.restore;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicClient.Failure;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.common.Backoff;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.Ticker;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.producer.ProducerConfig;
 
@@ -18,6 +21,11 @@ import org.apache.kafka.clients.producer.ProducerConfig;
  */
 public final class RetryingClient {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+  /** Just over Kafka's default {@code transaction.max.timeout.ms}: a longer one probably hangs. */
+  private static final Duration LONGEST_TRANSACTION = Duration.ofMinutes(16);
+
+  private static final Duration GRACE = Duration.ofSeconds(5);
   private static final Backoff RETRIES = new Backoff(50, 1_000);
   private static final Duration SLICE = Duration.ofMillis(100);
 
@@ -29,27 +37,38 @@ public final class RetryingClient {
   private final TopicClient client;
   private final Ticker ticker;
   private final BooleanSupplier stop;
-  private final Duration patience;
+
+  /** The operator's limit for any wait. */
+  private final Optional<Duration> limit;
+
+  /** While this holds, a stop ends only a wait. */
+  private volatile BooleanSupplier readsOn = () -> false;
 
   public RetryingClient(TopicClient client, Ticker ticker, BooleanSupplier stop) {
     this.ticker = ticker;
     this.client = client;
     this.stop = stop;
     try {
-      patience =
+      limit =
           client
               .property(ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG)
               .map(Integer::parseUnsignedInt)
-              .map(Duration::ofMillis)
-              .orElse(PATIENCE);
+              .map(Duration::ofMillis);
     } catch (NumberFormatException e) {
       throw new SalvageException(
           "delivery.timeout.ms in the client properties must be a number of milliseconds", e);
     }
   }
 
+  /** A client that repeats no request after a deadline, but reads on while it gets answers. */
+  public static RetryingClient retryingUntil(TopicClient client, Deadline deadline) {
+    RetryingClient retrying = new RetryingClient(client, deadline.ticker(), deadline::passed);
+    retrying.readsOn = () -> true;
+    return retrying;
+  }
+
   public <T> T call(Attempt<T> attempt) {
-    Deadline deadline = ticker.after(patience);
+    Deadline deadline = ticker.after(limit.orElse(PATIENCE));
     for (int round = 0; ; round++) {
       try {
         return attempt.with(client);
@@ -64,21 +83,54 @@ public final class RetryingClient {
     }
   }
 
+  /** Refreshes until the end of a transaction makes a condition hold; false if it never does. */
+  boolean awaitTransaction(TopicPartition id, BooleanSupplier condition, Runnable refresh) {
+    Deadline deadline = ticker.after(limit.orElse(LONGEST_TRANSACTION));
+    try (Activity waiting = Activity.begin("Waiting for a transaction to end in " + id)) {
+      for (int round = 0; !condition.getAsBoolean(); round++) {
+        if (deadline.passed()) {
+          return false;
+        }
+        pause(RETRIES.after(round));
+        refresh.run();
+        waiting.alive();
+      }
+    }
+    return true;
+  }
+
+  /** Runs work that is given a few seconds to end by itself, even if the run is stopped. */
+  void finishing(Runnable work) {
+    Deadline grace = ticker.after(GRACE);
+    readsOn = () -> !grace.passed();
+    try {
+      work.run();
+    } finally {
+      readsOn = () -> false;
+    }
+  }
+
   /** Waits, unless the run is stopped. */
   void pause(Duration time) {
     Deadline end = ticker.after(time);
-    checkStop();
+    throwIfStopped();
     while (!end.passed()) {
       try {
         ticker.sleep(end.atMost(SLICE).remaining());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
-      checkStop();
+      throwIfStopped();
     }
   }
 
   void checkStop() {
+    if (!readsOn.getAsBoolean()) {
+      throwIfStopped();
+    }
+  }
+
+  private void throwIfStopped() {
     if (stop.getAsBoolean() || Thread.currentThread().isInterrupted()) {
       throw new RestoreBlocker.BlockedException(Cause.STOPPED, "it was interrupted");
     }

@@ -44,6 +44,15 @@ final class SequencedWriter {
     floor = logEnd;
   }
 
+  long producerId() {
+    return producerId;
+  }
+
+  /** Whether a request of an earlier run or attempt may still take the next sequence. */
+  boolean contested() {
+    return contested;
+  }
+
   int sequence() {
     return sequence;
   }

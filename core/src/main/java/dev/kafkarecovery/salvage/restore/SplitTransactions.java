@@ -25,7 +25,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * are restored from {@link TransactionHeads}, or else from the leader's own log.
  */
 final class SplitTransactions {
-  private final RetryingClient client;
+  private RetryingClient client;
   private final TruncatedRange range;
   private final Path salvage;
   private final SavedRange saved;
@@ -81,6 +81,10 @@ final class SplitTransactions {
               }
             });
     cleaned.forEach(hidden::putIfAbsent);
+  }
+
+  void continueWith(RetryingClient other) {
+    client = other;
   }
 
   /** Throws while such a transaction may hang, because its first records must come first. */

@@ -1,35 +1,35 @@
 package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.salvage.BatchRecords;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
+import dev.kafkarecovery.salvage.SpillMap;
 import dev.kafkarecovery.salvage.TransactionHeads;
-import dev.kafkarecovery.salvage.TransactionOutcomes;
 import dev.kafkarecovery.salvage.TruncatedRange;
+import dev.kafkarecovery.salvage.UnverifiedWrite;
 import dev.kafkarecovery.salvage.topics.TopicKind;
 import dev.kafkarecovery.salvage.topics.TopicRecord;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** What a target partition has received since the salvaged records were truncated from it. */
-final class TargetLog implements AutoCloseable {
-  /** Keys change while a compacted log is read, so it is read on until a pass is short. */
-  private static final int PASSES = 5;
-
-  private static final long SHORT_PASS_NANOS = Duration.ofMillis(50).toNanos();
+final class TargetLog implements TargetReader.Visitor, AutoCloseable {
+  /** An application's record of at most this age shows that the partition is being written. */
+  private static final long RECENT_MS = Duration.ofMinutes(5).toMillis();
 
   /** The origins of the restored records in it. */
   final PositionSet restored = new PositionSet();
@@ -45,13 +45,15 @@ final class TargetLog implements AutoCloseable {
   /** The offset after each leader epoch's last batch. */
   final TreeMap<Integer, Long> epochEnds = new TreeMap<>();
 
-  private final RetryingClient client;
+  private RetryingClient client;
   private final TopicPartition id;
   private final TopicRules rules;
   private final TopicKind kind;
   private final List<RangeOutline> home;
-  private final OptionalLong producerId;
-  private final TransactionOutcomes outcomes = new TransactionOutcomes();
+  private final TargetReader reader;
+
+  /** One more than the last sequence of each producer. */
+  private final SpillMap sequences = new SpillMap();
 
   /** Before this offset the leader has only what the saved logs had too. */
   private final long divergence;
@@ -62,33 +64,40 @@ final class TargetLog implements AutoCloseable {
   /** The end of each run of offsets that is missing although the topic is not compacted. */
   private final TreeMap<Long, Long> holes = new TreeMap<>();
 
+  /** Where the reading begins. */
+  private final long start;
+
   private long logStart;
   private long end;
   private boolean compactedSince;
   private boolean writtenSince;
   private boolean tombstonesMayBeGone;
-  private OptionalInt lastSequence = OptionalInt.empty();
+  private long lastWriteMs = -1;
+  private Optional<KeyRace> race = Optional.empty();
+
+  /** Whether a record that decided about salvaged ones was aborted after it had been read. */
+  private boolean misled;
 
   /**
    * @param home the ranges that were truncated from this very partition
-   * @param producerId with which records are about to be restored
+   * @param unverified what an earlier restore has left in this partition
    */
   TargetLog(
       RetryingClient client,
       RestoreTask task,
       TopicRules rules,
       List<RangeOutline> home,
-      OptionalLong producerId) {
+      Optional<UnverifiedWrite> unverified) {
     this.client = client;
     this.id = task.target();
     this.rules = rules;
     kind = task.purpose().kind();
     this.home = home;
-    this.producerId = producerId;
+    reader = new TargetReader(id, this);
     markers = new LateMarkers(home);
-    resends = task.home().map(source -> new Resends(source.salvage(), client::checkStop));
+    resends = task.home().map(source -> new Resends(source.salvage(), this::checkStop));
     logStart = client.call(topics -> topics.logStart(id));
-    divergence = home.stream().mapToLong(this::divergence).min().orElse(0);
+    divergence = divergence();
     elected =
         home.stream()
             .map(range -> range.saved)
@@ -113,6 +122,31 @@ final class TargetLog implements AutoCloseable {
                 range ->
                     new SplitTransactions(
                         client, task.home().orElseThrow().salvage().directory(), range.saved));
+    long first = Math.min(divergence, split.map(SplitTransactions::start).orElse(divergence));
+    start =
+        Math.max(logStart, Math.min(first, unverified.map(UnverifiedWrite::from).orElse(first)));
+    end = start;
+    follow(unverified);
+  }
+
+  private void checkStop() {
+    client.checkStop();
+  }
+
+  /** Reads on with another client; false if what was read before no longer holds. */
+  boolean resume(RetryingClient other, Optional<UnverifiedWrite> unverified) {
+    client = other;
+    split.ifPresent(transactions -> transactions.continueWith(other));
+    boolean sameLog = divergence() == divergence && logEnd() >= end && !truncatedSince(lastEpoch());
+    if (!sameLog || !race.map(KeyRace::write).equals(unverified)) {
+      return false;
+    }
+    catchUp();
+    return !misled;
+  }
+
+  private long divergence() {
+    return home.stream().mapToLong(this::divergence).min().orElse(0);
   }
 
   /** The elected log may have ended before the saved one began, or have been cut again since. */
@@ -127,98 +161,112 @@ final class TargetLog implements AutoCloseable {
     return byEpoch < recorded && byEpoch <= logStart ? 0 : Math.min(recorded, byEpoch);
   }
 
+  /** Reads all that is unread and that a decision about the salvaged records needs. */
   void scan(long nowMs) {
     split.ifPresent(SplitTransactions::requireEnded);
-    long start =
-        Math.max(
-            logStart, Math.min(divergence, split.map(SplitTransactions::start).orElse(divergence)));
-    end = start;
     catchUp();
     boolean expired =
         home.stream()
             .anyMatch(range -> nowMs - range.beforeElectionMs() >= rules.tombstoneRetentionMs());
-    tombstonesMayBeGone =
+    boolean cleaned =
         rules.compacted() && !home.isEmpty() && (deletedSince() || (compactedSince && expired));
-    if (tombstonesMayBeGone) {
+    if (cleaned && !tombstonesMayBeGone) {
+      tombstonesMayBeGone = true;
       // The cleaner removes a key's older records before its tombstone, so one that is left clears
       // it.
-      read(
-          logStart,
-          start,
-          batch -> !batch.isControlBatch(),
-          record -> record.key().ifPresent(key -> keys.add(key, -1, 0)));
+      forEachRecord(logStart, start, record -> record.key().ifPresent(key -> keys.add(key, -1, 0)));
     }
   }
 
-  /** Reads what was written since the last call. */
+  /**
+   * Reads what was written since the last call. Keys change while a compacted log is read, so it is
+   * read on while each pass halves the backlog, which ends beside any producer.
+   */
   void catchUp() {
-    for (int pass = 0; pass < PASSES; pass++) {
-      long begun = System.nanoTime();
-      readUpTo(client.call(topics -> topics.logEnd(id)));
-      if (!rules.compacted() || System.nanoTime() - begun < SHORT_PASS_NANOS) {
+    long previous = Long.MAX_VALUE;
+    while (true) {
+      long backlog = logEnd() - end;
+      readUpTo(end + backlog);
+      if (!rules.compacted() || backlog == 0 || backlog > previous / 2) {
         return;
       }
+      previous = backlog;
     }
   }
 
-  void readUpTo(long to) {
-    long from = end;
-    int lastEpoch = epochEnds.isEmpty() ? 0 : epochEnds.lastKey();
-    AtomicLong firstTransaction = new AtomicLong(to);
-    read(
-        from,
-        to,
-        batch -> {
-          addHeader(batch);
-          if (batch.isTransactional()) {
-            firstTransaction.accumulateAndGet(batch.baseOffset(), Math::min);
-          }
-          return !batch.isTransactional() && !batch.isControlBatch();
-        },
-        this::add);
-    // Their outcomes are known only now.
-    read(
-        firstTransaction.get(),
-        to,
-        batch ->
-            batch.isTransactional()
-                && !batch.isControlBatch()
-                && outcomes.kind(batch) != Kind.ABORTED,
-        this::add);
-    compactedSince |= Math.max(end, elected) < to;
-    end = to;
-    // A new leader may lack what was read above the high watermark.
-    epochEnds
-        .tailMap(Math.max(0, lastEpoch))
-        .forEach(
-            (epoch, seen) -> {
-              if (client.call(topics -> topics.epochEnd(id, epoch)).orElse(seen) < seen) {
-                throw new RestoreBlocker.BlockedException(
-                    RestoreBlocker.Cause.LOG_CHANGED,
-                    "its log was truncated before offset " + seen);
-              }
-            });
+  private long logEnd() {
+    return client.call(topics -> topics.logEnd(id));
   }
 
-  private void read(
-      long from, long to, Predicate<RecordBatch> wanted, Consumer<SalvagedRecord> visitor) {
+  private void readUpTo(long to) {
+    if (to < end) {
+      throw new RestoreBlocker.BlockedException(
+          RestoreBlocker.Cause.LOG_CHANGED, "its log was truncated to offset " + to);
+    }
+    int lastEpoch = lastEpoch();
+    // A record that a change of leader can remove must not stand in for a replaced value.
+    boolean settling = race.isPresent() && !race.get().unsettled().isEmpty();
     LeaderBatches batches =
-        new LeaderBatches(client, id, from, to, batch -> !OriginHeaders.positions(batch).isEmpty());
-    try (BatchRecords records = new BatchRecords(id, -1, 0)) {
+        new LeaderBatches(
+            client, id, end, to, batch -> settling || !OriginHeaders.positions(batch).isEmpty());
+    reader.read(client, batches);
+    logStart = Math.max(logStart, batches.overtakenAt());
+    compactedSince |= Math.max(end, elected) < to;
+    end = to;
+    race.ifPresent(followed -> followed.reached(to));
+    if (truncatedSince(lastEpoch)) {
+      throw new RestoreBlocker.BlockedException(
+          RestoreBlocker.Cause.LOG_CHANGED, "its log was truncated before offset " + to);
+    }
+  }
+
+  private int lastEpoch() {
+    return epochEnds.isEmpty() ? 0 : Math.max(0, epochEnds.lastKey());
+  }
+
+  /** A new leader may lack what was read above the high watermark, in this epoch or a later one. */
+  private boolean truncatedSince(int epoch) {
+    for (var read : epochEnds.tailMap(epoch).entrySet()) {
+      long seen = read.getValue();
+      if (client.call(topics -> topics.epochEnd(id, read.getKey())).orElse(seen) < seen) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The record at an offset; empty if it has been removed. */
+  Optional<SalvagedRecord> fetch(long offset) {
+    List<SalvagedRecord> found = new ArrayList<>(1);
+    forEachRecord(
+        offset,
+        offset + 1,
+        record -> {
+          if (record.position().offset() == offset) {
+            found.add(record);
+          }
+        });
+    return found.stream().findFirst();
+  }
+
+  private void forEachRecord(long from, long to, Consumer<SalvagedRecord> visitor) {
+    LeaderBatches batches = new LeaderBatches(client, id, from, to, batch -> false);
+    try (BatchRecords records = new BatchRecords(id, -1, 0);
+        Activity reading = Activity.begin("Reading the earlier records of " + id)) {
+      batches.reportTo(reading);
       while (batches.hasNext()) {
         RecordBatch batch = batches.next();
-        if (wanted.test(batch)) {
-          records.open(batch, outcomes.kind(batch));
-          while (records.hasNext()) {
-            visitor.accept(records.next());
-          }
+        if (!batch.isControlBatch()) {
+          TargetReader.visit(records, batch, Kind.PLAIN, visitor);
         }
       }
     }
     logStart = Math.max(logStart, batches.overtakenAt());
   }
 
-  private void addHeader(RecordBatch batch) {
+  @Override
+  public void header(RecordBatch batch) {
+    race.ifPresent(followed -> followed.header(batch));
     Integer count = batch.countOrNull();
     compactedSince |=
         batch.baseOffset() > Math.max(end, elected)
@@ -229,47 +277,121 @@ final class TargetLog implements AutoCloseable {
     }
     end = batch.nextOffset();
     epochEnds.put(batch.partitionLeaderEpoch(), end);
-    outcomes.add(batch);
     markers.add(batch);
-    if (producerId.equals(OptionalLong.of(batch.producerId()))) {
-      lastSequence = OptionalInt.of(batch.lastSequence());
-    }
+    noteSequence(batch);
   }
 
-  private void add(SalvagedRecord record) {
+  @Override
+  public void add(SalvagedRecord record) {
+    race.ifPresent(followed -> followed.add(record));
     Position at = record.position();
-    Position origin = null;
-    for (Position position : OriginHeaders.read(record)) {
-      restored.add(position);
-      // An application may pass on the headers of a record that was restored elsewhere.
-      origin = home.isEmpty() || position.partition().equals(id) ? position : origin;
-    }
-    if (origin == null && at.offset() >= divergence && resends.isPresent()) {
+    List<Position> origins = OriginHeaders.read(record);
+    origins.forEach(restored::add);
+    Optional<Position> origin = origin(origins);
+    boolean byApplication = origin.isEmpty() && OriginHeaders.rewriteOf(record).isEmpty();
+    if (byApplication && at.offset() >= divergence && resends.isPresent()) {
       resends.get().add(record);
     }
-    if (origin == null && at.offset() >= elected && kind.policy() == TopicKind.Policy.IN_ORDER) {
-      writtenSince |= kind.fixesOrder(TopicRecord.of(record.key(), Optional.empty()));
+    if (byApplication && at.offset() >= elected) {
+      lastWriteMs = record.timestampMs();
     }
-    if (rules.compacted() && record.key().isPresent()) {
-      ByteBuffer key = record.key().get();
-      if (record.kind() == Kind.OPEN) {
-        keys.addUndecided(key);
-      } else if (origin != null) {
-        keys.add(key, origin.leaderEpoch(), origin.offset());
-      } else {
-        keys.add(
-            key,
-            home.isEmpty() || at.leaderEpoch() < 0 ? Integer.MAX_VALUE : at.leaderEpoch(),
-            at.offset());
-      }
+    writtenSince |= origin.isEmpty() && fixesOrder(record);
+    addKey(record, origin);
+  }
+
+  @Override
+  public void decided(SalvagedRecord record) {
+    race.ifPresent(followed -> followed.decided(record));
+    if (rules.compacted()) {
+      record.key().ifPresent(keys::removeUndecided);
+    }
+    if (record.kind() == Kind.COMMITTED) {
+      addKey(record, origin(OriginHeaders.read(record)));
+    } else {
+      misled |= fixesOrder(record) || (resends.isPresent() && resends.get().matches(record));
     }
   }
 
-  /** Passes over a batch that was just restored; false if something else was written before it. */
-  boolean skip(long baseOffset, int records) {
-    boolean next = baseOffset == end;
-    end += next ? records : 0;
-    return next;
+  /** An application may pass on the headers of a record that was restored elsewhere. */
+  private Optional<Position> origin(List<Position> origins) {
+    Optional<Position> last = Optional.empty();
+    for (Position position : origins) {
+      if (home.isEmpty() || position.partition().equals(id)) {
+        last = Optional.of(position);
+      }
+    }
+    return last;
+  }
+
+  private boolean fixesOrder(SalvagedRecord record) {
+    return kind.policy() == TopicKind.Policy.IN_ORDER
+        && record.position().offset() >= elected
+        && kind.fixesOrder(TopicRecord.of(record.key(), Optional.empty()));
+  }
+
+  private void addKey(SalvagedRecord record, Optional<Position> origin) {
+    if (!rules.compacted() || record.key().isEmpty()) {
+      return;
+    }
+    ByteBuffer key = record.key().get();
+    Position at = record.position();
+    if (record.kind() == Kind.OPEN) {
+      keys.addUndecided(key, at.offset());
+    } else if (origin.isPresent()) {
+      keys.add(key, origin.get().leaderEpoch(), origin.get().offset());
+    } else {
+      keys.add(
+          key,
+          home.isEmpty() || at.leaderEpoch() < 0 ? Integer.MAX_VALUE : at.leaderEpoch(),
+          at.offset());
+    }
+  }
+
+  /** Reads up to a batch of salvaged records that was just written, and passes over it. */
+  void passRestored(List<SalvagedRecord> records, ByteBuffer batch, long baseOffset) {
+    pass(records, batch, baseOffset, record -> -1);
+    records.forEach(record -> restored.add(record.position()));
+  }
+
+  /** The same for copies of this log's own records. */
+  void passRewritten(List<SalvagedRecord> records, ByteBuffer batch, long baseOffset) {
+    pass(records, batch, baseOffset, record -> record.position().offset());
+  }
+
+  private void pass(
+      List<SalvagedRecord> records,
+      ByteBuffer batch,
+      long baseOffset,
+      ToLongFunction<SalvagedRecord> copyOf) {
+    if (baseOffset < end) {
+      // The batch was read while its request was retried.
+      return;
+    }
+    if (baseOffset > end) {
+      readUpTo(baseOffset);
+    }
+    noteSequence(MemoryRecords.readableRecords(batch).firstBatch());
+    for (SalvagedRecord record : records) {
+      if (race.isPresent()) {
+        race.get().addWritten(record, end, copyOf.applyAsLong(record));
+      }
+      end++;
+    }
+  }
+
+  /** Follows the keys of this write, in place of those of the one before. */
+  void follow(Optional<UnverifiedWrite> write) {
+    race.ifPresent(KeyRace::close);
+    race = write.map(KeyRace::new);
+  }
+
+  Optional<KeyRace> race() {
+    return race;
+  }
+
+  /** Whether the log has grown since it ended at this offset, or its last record is recent. */
+  boolean beingWritten(long earlierEnd, long nowMs) {
+    return Math.abs(nowMs - lastWriteMs) <= RECENT_MS || logEnd() > earlierEnd;
   }
 
   /** Whether the leader has a record where it was first written. */
@@ -308,16 +430,34 @@ final class TargetLog implements AutoCloseable {
     return tombstonesMayBeGone;
   }
 
-  /** The last sequence of the restoring producer that the scan met. */
-  OptionalInt lastSequence() {
-    return lastSequence;
+  /** A producer's last sequence in what was read or passed over. */
+  OptionalInt lastSequence(long producerId) {
+    long stored = sequences.get(producerId, 0);
+    return stored == 0 ? OptionalInt.empty() : OptionalInt.of((int) (stored - 1));
+  }
+
+  private void noteSequence(RecordBatch batch) {
+    if (!batch.isTransactional() && batch.lastSequence() >= 0) {
+      sequences.put(batch.producerId(), 0, batch.lastSequence() + 1L);
+    }
+  }
+
+  /** Frees the heap until {@link #resume}. */
+  void park() {
+    restored.park();
+    keys.park();
+    sequences.park();
+    reader.park();
+    race.ifPresent(KeyRace::park);
+    resends.ifPresent(Resends::park);
   }
 
   @Override
   public void close() {
     restored.close();
     keys.close();
-    outcomes.close();
+    sequences.close();
+    race.ifPresent(KeyRace::close);
     resends.ifPresent(Resends::close);
   }
 }
