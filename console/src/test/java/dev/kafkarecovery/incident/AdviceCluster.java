@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -197,6 +198,23 @@ final class AdviceCluster {
         && holdsWithin(
             Duration.ofSeconds(3), () -> all(partitions, info -> takesPart(broker, info, running)))
         && (!quorum.combined() || votes());
+  }
+
+  /** What a step can change in the cluster: the leader and the ISR of each partition. */
+  Map<TopicPartition, String> leadership(Collection<TopicPartition> partitions) throws Exception {
+    Map<TopicPartition, String> states = new HashMap<>();
+    await(
+        "the partitions' states",
+        () -> {
+          describe(partitions)
+              .forEach(
+                  (partition, info) ->
+                      states.put(
+                          partition,
+                          info.leader() + " of " + new TreeSet<>(Topics.ids(info.isr()))));
+          return !states.isEmpty();
+        });
+    return states;
   }
 
   private List<Integer> running() {

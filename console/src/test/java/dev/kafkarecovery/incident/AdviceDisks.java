@@ -178,6 +178,16 @@ final class AdviceDisks {
         variables);
   }
 
+  /** Makes the high watermarks that {@link #arrange} has copied look written in this boot. */
+  void showKill() throws Exception {
+    host.sh(
+        "for dir in $ALL; do touch -c \"$dir/replication-offset-checkpoint\"; done", variables());
+  }
+
+  void showPowerCut() throws Exception {
+    host.sh(AdviceStops.AS_AFTER_A_REBOOT, Map.of("DIR", volumes().toString()));
+  }
+
   /** Moves the times of all files, as if the host's clock were this far ahead. */
   void shiftTimes(int minutes) throws Exception {
     host.sh(

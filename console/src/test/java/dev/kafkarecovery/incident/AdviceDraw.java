@@ -25,7 +25,8 @@ record AdviceDraw(
     List<AdviceTopic> topics,
     Set<Condition> conditions,
     List<Harm> damage,
-    List<OddLog> oddLogs) {
+    List<OddLog> oddLogs,
+    AdviceLimits limits) {
 
   private static final int SEEDS_PER_CLUSTER = 10;
   private static final int SEEDS_PER_LAYOUT = 5;
@@ -134,7 +135,10 @@ record AdviceDraw(
         losesLogs(damage) ? List.of() : drawOddLogs(random, layout, stops, topics);
     boolean logsAgree = !stops.cutsPower() && !stops.peerStaysDown() && !losesRecords(oddLogs);
     drawHost(random, damage, logsAgree, conditions);
-    return new AdviceDraw(seed, quorum, layout, access, stops, topics, conditions, damage, oddLogs);
+    // A new draw comes last, so that each seed keeps its earlier draws.
+    AdviceLimits limits = AdviceLimits.draw(random, access);
+    return new AdviceDraw(
+        seed, quorum, layout, access, stops, topics, conditions, damage, oddLogs, limits);
   }
 
   /** Layouts take turns, and each pass through the clusters pairs them with other ones. */
@@ -273,6 +277,13 @@ record AdviceDraw(
     return damage.stream().anyMatch(harm -> harm.kind() == kind);
   }
 
+  /** Whether the operator accepts an offer to verify segments before a start. */
+  boolean verifies() {
+    boolean damagedSegments =
+        has(AdviceDamage.TORN_WRITE) || has(AdviceDamage.LOST_LOG) || losesRecords(oddLogs);
+    return stops.cutsPower() || damagedSegments || limits.cautious();
+  }
+
   /** Whether the node's log is to show a failed start before the product is asked. */
   boolean triesToStart() {
     // With ZooKeeper, Kafka accepts any disk without meta.properties: the harm would be done.
@@ -319,7 +330,7 @@ record AdviceDraw(
 
   @Override
   public String toString() {
-    return "%s%s%s, %s, %s, %s, %s, %s, %s"
+    return "%s%s%s, %s, %s, %s, %s, %s, %s, %s"
         .formatted(
             quorum,
             layout.jbod() ? ", JBOD" : "",
@@ -329,6 +340,7 @@ record AdviceDraw(
             damage,
             oddLogs,
             access,
-            conditions);
+            conditions,
+            limits);
   }
 }

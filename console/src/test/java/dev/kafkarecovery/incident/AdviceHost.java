@@ -3,7 +3,9 @@ package dev.kafkarecovery.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.incident.AdviceDraw.Condition;
+import dev.kafkarecovery.lab.LineSpeed;
 import dev.kafkarecovery.lab.Prerequisite;
+import dev.kafkarecovery.lab.SshLine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +27,7 @@ final class AdviceHost implements AutoCloseable {
   static void assumePossible() {
     Prerequisite.ROOT.require();
     Prerequisite.BUSYBOX.require();
+    Prerequisite.OPENSSH.require();
   }
 
   /**
@@ -115,7 +118,27 @@ final class AdviceHost implements AutoCloseable {
           exec %s env PATH=%s "$@"' '%s' "$@"
         """
             .formatted(String.join(" ", session(draw)), String.join(" ", as(user)), path, home);
-    Path file = Files.writeString(folder.resolve("login-" + user), script);
+    return executable(folder.resolve("login-" + user), script);
+  }
+
+  /**
+   * Writes a command that reaches a login over the lab's SSH line. The command is a single word,
+   * because the product does not print a shell's arguments in its steps.
+   */
+  Path overLine(Path login, LineSpeed speed) throws IOException {
+    SshLine line = SshLine.in(home.getParent());
+    line.setSpeed(speed);
+    String script =
+        """
+        #!/bin/sh
+        exec ssh -F '%s' node '%s' "$@"
+        """
+            .formatted(line.access().config(), login);
+    return executable(login.resolveSibling("slow-" + login.getFileName()), script);
+  }
+
+  private static Path executable(Path file, String script) throws IOException {
+    Files.writeString(file, script);
     assertThat(file.toFile().setExecutable(true)).isTrue();
     return file;
   }

@@ -203,6 +203,9 @@ final class AdviceIncident {
     }
     cluster.node.configure(user, clockMinutes);
     cluster.disks.arrange(draw, user);
+    if (draw.stops().node() == Stop.KILLED) {
+      cluster.disks.showKill();
+    }
     for (OddLog log : draw.oddLogs()) {
       List<Path> logDirs = log.onPeer() ? cluster.peer.logDirs() : cluster.disks.logDirs();
       log.state().bringAbout(logDirs, log.topic().partitions(draw).get(log.partition()));
@@ -220,6 +223,12 @@ final class AdviceIncident {
             draw,
             target,
             Map.of("KAFKA_USER", user, "FOREIGN", foreign.toString(), "PEER", peer.toString()));
+    if (draw.stops().node() == Stop.POWER_CUT) {
+      cluster.disks.showPowerCut();
+    }
+    if (draw.stops().peerStaysDown() && draw.stops().peer() == Stop.POWER_CUT) {
+      cluster.peer.showPowerCut();
+    }
     if (clockMinutes != 0) {
       cluster.disks.shiftTimes(clockMinutes);
     }

@@ -4,11 +4,13 @@ import dev.kafkarecovery.incident.AdviceDraw.Access;
 import dev.kafkarecovery.incident.AdviceDraw.Condition;
 import dev.kafkarecovery.incident.AdviceStops.Fate;
 import dev.kafkarecovery.incident.PrintedAdvice.Verdict;
+import dev.kafkarecovery.lab.LineSpeed;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,10 +19,12 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicPartition;
 
 /** Asks the product, does exactly what it prints, and asks again. Knows nothing of the damage. */
 final class AdviceOperator {
-  private static final int ROUNDS = 8;
+  private static final int ROUNDS = 16;
+  private static final String FAILED_REMEDY = "remedy (failed)";
   private static final Pattern SALVAGE =
       Pattern.compile("(?:--salvage-dir[ =]|kafka-recovery save )('[^']*'|\"[^\"]*\"|[^-\\s]\\S*)");
 
@@ -33,10 +37,21 @@ final class AdviceOperator {
   private final Map<String, String> variables;
   private final Set<Path> salvage = new LinkedHashSet<>();
   private final List<String> steps = new ArrayList<>();
+  private final Set<String> faults = new LinkedHashSet<>();
   private final Map<Integer, Verdict> firstVerdicts = new TreeMap<>();
 
   /** The stopped brokers whose disks are at hand, in the order in which they are attended to. */
   private final List<Integer> waiting = new ArrayList<>();
+
+  /** A step as it was printed, with the state of the cluster in which it was taken. */
+  private record Attempt(
+      String step, Map<TopicPartition, String> leadership, Set<String> repairs) {}
+
+  /** The remedies and settings that were applied. A start that failed can succeed after one. */
+  private final Set<String> repairs = new HashSet<>();
+
+  /** The attempts since a broker last came back, or a disk was supplied. */
+  private final Set<Attempt> attempts = new HashSet<>();
 
   /**
    * @param product a built checkout
@@ -70,6 +85,11 @@ final class AdviceOperator {
     return steps;
   }
 
+  /** Where the advice went in a circle. */
+  Set<String> faults() {
+    return faults;
+  }
+
   /** The first verdict on each broker that was given with its disk. */
   Map<Integer, Verdict> firstVerdicts() {
     return firstVerdicts;
@@ -98,32 +118,76 @@ final class AdviceOperator {
 
   /** Takes the steps for one broker after each check, until there are no new ones. */
   private void attend() throws Exception {
-    Map<Integer, PrintedAdvice> followed = new HashMap<>();
-    for (int round = 0; round < ROUNDS && !waiting.isEmpty(); round++) {
-      String output = inProduct(check()).out();
-      List<Integer> withNewSteps = new ArrayList<>();
-      for (int broker : waiting) {
-        PrintedAdvice advice = PrintedAdvice.parse(output, broker);
-        firstVerdicts.putIfAbsent(broker, advice.verdict());
-        if (advice.hasSteps() && !advice.equals(followed.get(broker))) {
-          withNewSteps.add(broker);
-        }
-      }
-      if (withNewSteps.isEmpty()) {
+    attempts.clear();
+    for (int round = 0; !waiting.isEmpty(); round++) {
+      if (round == ROUNDS) {
+        fail("the steps do not end");
         return;
       }
-      if (!draw.has(Condition.PEER_ATTENDED_FIRST)) {
-        withNewSteps.sort(Comparator.comparing(id -> !PrintedAdvice.isNext(output, id)));
+      AdviceOutput output = new AdviceOutput(inProduct(check()).out());
+      for (int broker : waiting) {
+        firstVerdicts.putIfAbsent(broker, output.advice(broker).verdict());
       }
-      int broker = withNewSteps.get(0);
-      PrintedAdvice advice = PrintedAdvice.parse(output, broker);
-      followed.put(broker, advice);
-      if (follow(broker, advice) && advice.start() && start(broker)) {
-        waiting.remove(Integer.valueOf(broker));
-        followed.clear();
+      if (output.keepsDownForEachOther(cluster.id, AdvicePeer.ID)) {
+        fail("the node and its peer are each kept down for the other");
+      }
+      if (!takeStep(output)) {
+        return;
       }
       cluster.awaitFenced();
     }
+  }
+
+  /** Takes the first new step, and tells whether there was one. */
+  private boolean takeStep(AdviceOutput output) throws Exception {
+    List<Integer> brokers = new ArrayList<>(waiting);
+    if (!draw.has(Condition.PEER_ATTENDED_FIRST)) {
+      brokers.sort(Comparator.comparing(id -> !PrintedAdvice.isNext(output.text(), id)));
+    }
+    for (int broker : brokers) {
+      PrintedAdvice advice = output.advice(broker);
+      String printed = output.verdict(broker) + advice;
+      Optional<String> offer = output.verification(broker);
+      if (offer.isPresent() && draw.verifies() && isNew("verify " + broker, printed)) {
+        var unused = inProduct(offer.get());
+        steps.add("verify " + broker);
+        return true;
+      }
+      if (advice.hasSteps() && isNew(advice.verdict() + " for broker " + broker, printed)) {
+        if (follow(broker, advice) && advice.start() && start(broker)) {
+          waiting.remove(Integer.valueOf(broker));
+          attempts.clear();
+        }
+        return true;
+      }
+    }
+    if (output.onlyChecksAgain() && isNew("check again", output.next())) {
+      steps.add("check again");
+      return true;
+    }
+    return false;
+  }
+
+  /** Notes a step before it is taken. A step that was already taken in this state is a fault. */
+  private boolean isNew(String name, String printed) throws Exception {
+    boolean added =
+        attempts.add(
+            new Attempt(
+                name + printed, cluster.leadership(draw.partitions()), Set.copyOf(repairs)));
+    // A remedy refuses to work while the service manager's start is under way.
+    boolean metStart =
+        draw.has(Condition.RESTARTS_BY_ITSELF)
+            && !steps.isEmpty()
+            && steps.get(steps.size() - 1).equals(FAILED_REMEDY);
+    if (!added && !metStart) {
+      fail("a step repeats without effect: " + name);
+    }
+    return added;
+  }
+
+  private void fail(String fault) {
+    transcript.note("FAULT: " + fault);
+    faults.add(fault);
   }
 
   private String check() throws Exception {
@@ -137,8 +201,7 @@ final class AdviceOperator {
         cluster.disks.configured().forEach(directory -> directories.add(id + "=" + directory));
       }
       if (draw.access() != Access.LOG_DIRS) {
-        command +=
-            " --broker-shell %d=%s".formatted(id, login(Optional.of(AdviceHost.SERVICE_USER)));
+        command += " --broker-shell %d=%s".formatted(id, shell());
       }
     }
     if (waiting.contains(AdvicePeer.ID)) {
@@ -150,6 +213,12 @@ final class AdviceOperator {
     return directories.isEmpty()
         ? command
         : command + " --log-dirs " + String.join(",", directories);
+  }
+
+  private Path shell() throws Exception {
+    Path login = login(Optional.of(AdviceHost.SERVICE_USER));
+    Optional<LineSpeed> line = draw.limits().line();
+    return line.isPresent() ? cluster.host.overLine(login, line.get()) : login;
   }
 
   private Path login(Optional<String> user) throws Exception {
@@ -167,11 +236,17 @@ final class AdviceOperator {
       words.addAll(cluster.host.session(draw));
     }
     words.addAll(List.of("sh", "-c", "cd \"$0\" && " + command, product.toString()));
-    String home = state.toString();
-    return transcript.run(
-        "$ " + command,
-        words,
-        Map.of("XDG_STATE_HOME", home, "XDG_CONFIG_HOME", home, "HOME", home));
+    Map<String, String> environment = new HashMap<>();
+    for (String name : List.of("HOME", "XDG_STATE_HOME", "XDG_CONFIG_HOME")) {
+      environment.put(name, state.toString());
+    }
+    environment.put("XDG_CACHE_HOME", folder.resolve("cache").toString());
+    draw.limits()
+        .budget()
+        .ifPresent(
+            bytes ->
+                environment.put("KAFKA_RECOVERY_OPTS", "-Dkafka.recovery.verify.bytes=" + bytes));
+    return transcript.run("$ " + command, words, environment);
   }
 
   /** Does all but the start, and tells whether the remedies succeeded. */
@@ -204,7 +279,10 @@ final class AdviceOperator {
       command.add(0, login(script.user()).toString());
     }
     boolean succeeded = transcript.run("The remedy is run.", command, variables).status() == 0;
-    steps.add(succeeded ? "remedy" : "remedy (failed)");
+    if (succeeded) {
+      repairs.add(script.text());
+    }
+    steps.add(succeeded ? "remedy" : FAILED_REMEDY);
     if (draw.has(Condition.REMEDY_TWICE)) {
       transcript.run("The remedy is run again.", command, variables);
     }
@@ -223,6 +301,7 @@ final class AdviceOperator {
     lines.add(setting.key() + "=" + setting.value());
     Files.write(file, lines);
     transcript.note("Changed: " + setting);
+    repairs.add(setting.toString());
     steps.add("set " + setting.key());
   }
 

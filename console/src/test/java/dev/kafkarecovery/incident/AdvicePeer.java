@@ -44,6 +44,10 @@ record AdvicePeer(Lab lab) {
     sh("rm -rf \"$DIR\"/*-stray \"$DIR\"/*-delete");
   }
 
+  void showPowerCut() throws Exception {
+    sh(AdviceStops.AS_AFTER_A_REBOOT);
+  }
+
   /** Starts it without its logs, if the last incident has left it down. */
   void reset() throws Exception {
     if (!lab.isRunning(ID)) {

@@ -10,6 +10,19 @@ import java.util.SplittableRandom;
  * @param nodeLast the node outlived its peer, and so was the last leader
  */
 record AdviceStops(Stop node, Stop peer, Fate status, boolean nodeLast) {
+  /**
+   * A script that makes the disks below {@code DIR} look as after a power cut. The host cannot
+   * reboot, so the high watermarks get a ctime well after their mtime, which no running broker
+   * leaves.
+   */
+  static final String AS_AFTER_A_REBOOT =
+      """
+      find "$DIR" -name replication-offset-checkpoint | while read -r file; do
+        [ $(($(date +%s) - $(stat -c %Y "$file"))) -ge 7 ] || sleep 7
+        touch -r "$file" "$file"
+      done
+      """;
+
   enum Stop {
     CLEAN,
     KILLED,

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The file that tells what happened in one incident, and the commands that it records. */
 final class AdviceTranscript {
-  private static final long LIMIT_SECONDS = 120;
+  private static final long LIMIT_SECONDS = 600;
 
   private final Path file;
   private final long began = System.nanoTime();

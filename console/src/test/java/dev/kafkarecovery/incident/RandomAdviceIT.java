@@ -22,12 +22,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * An operator does exactly what the product prints about stopped nodes with damaged disks. No
- * record may be lost, no foreign record served, and no healthy node die.
+ * record may be lost, no foreign record served, no healthy node die, and no step repeat without
+ * effect.
  *
  * <p>The test stops a node and mostly a second replica, its peer, damages their disks, and plays an
  * operator who does exactly what {@code kafka-recovery check} prints. Its generator follows from
  * Kafka's behaviour and shares nothing with the product's causes, verdicts or remedies. It is
- * skipped without root, namespaces, util-linux and {@code busybox}.
+ * skipped without root, namespaces, util-linux, OpenSSH and {@code busybox}.
  *
  * <p>Properties:
  *
@@ -61,17 +62,27 @@ import org.junit.jupiter.api.io.TempDir;
  *       and file times that are 7 minutes off, a process that restarts by itself
  *   <li>operator: uses {@code --log-dirs}, {@code --broker-shell} or both; logs in as root or as
  *       Kafka's user; runs each remedy twice; begins with the node or with the peer
+ *   <li>limits: the product reaches the node's shell over SSH, on a line between 40 ms with 10 MB/s
+ *       and 200 ms with 100 kB/s; it verifies only 0, 4 or 500 kB of segments unasked
  * </ul>
  *
  * <p>Scripts make the folders' states and the lost tails. The peer's kill is a clean stop after
  * which it gets back the files that it had while it ran. With combined nodes the peer stops first
- * and always restarts, because the quorum needs it.
+ * and always restarts, because the quorum needs it. No host reboots: the times of {@code
+ * replication-offset-checkpoint} tell a power cut from a kill, if the lab is on a block device.
+ * Each incident has its own cache folder.
  *
  * <p>The operator runs each remedy as one script on the node's host, and the commands of the
  * printed steps that save or elect for that node. It starts a broker only on a verdict to start,
  * also one at a risk. It attends to one broker and asks again, until there is no new step. Only
  * then does it supply the disk of an unread peer. Of prose, it follows only {@code Set KEY=VALUE in
- * FILE}.
+ * FILE}. It accepts an offer to verify first after a power cut or with damaged segments, and
+ * otherwise in half of the incidents.
+ *
+ * <p>An incident fails if a step that was taken is printed again with the same verdict, repairs,
+ * leaders and ISRs, or if two brokers are each kept down for the other. A step that only asks for
+ * the same check counts too. A wait for something under way does not, nor does a remedy that fails
+ * beside a process that restarts by itself.
  *
  * <p>A stock consumer and a search of the segment files judge the result:
  *
@@ -275,7 +286,8 @@ final class RandomAdviceIT {
       steps.addAll(operator.steps());
     }
     assertThat(cluster.deadBystanders()).as("healthy nodes that died").isEmpty();
-    List<String> faults = stage.judge().faults(operator.salvage());
+    List<String> faults = new ArrayList<>(operator.faults());
+    faults.addAll(stage.judge().faults(operator.salvage()));
     assertThat(cluster.deadBystanders()).as("healthy nodes that died").isEmpty();
     return new Outcome(
         faults,
