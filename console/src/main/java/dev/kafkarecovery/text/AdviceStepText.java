@@ -261,10 +261,7 @@ public record AdviceStepText(Advice advice, Step step) {
       case RESTORE_HOLD -> PodText.whyNotInForce(podList());
       case AWAIT_VOTER ->
           "a hold would end the controller quorum, and a start after this election truncates records that were not saved";
-      case STOP_STARTING ->
-          advice.onlyElectedUnread(step.nodes())
-              ? "it may truncate unsaved records"
-              : "this start would lose records";
+      case STOP_STARTING -> whyStop();
       case STOP_EMPTY_LEADER ->
           "it lost the records of %s, and the other replicas would truncate to its log"
               .formatted(Words.count(step.partitionCount(), "partition"));
@@ -307,6 +304,19 @@ public record AdviceStepText(Advice advice, Step step) {
       case RESUME_OPERATOR -> "it is still paused";
       case DECLARE_LOST, AWAIT_ELECTIONS, CHECK -> "";
     };
+  }
+
+  private String whyStop() {
+    if (advice.onlyElectedUnread(step.nodes())) {
+      return "it may truncate unsaved records";
+    }
+    boolean onlyStuck =
+        step.nodes().stream()
+            .map(id -> Objects.requireNonNull(advice.nodes().get(id)))
+            .allMatch(node -> node.outcome().has(StartRisk.Kind.STUCK) && !node.warns());
+    return onlyStuck
+        ? "its start is stuck on a fault that needs a repair"
+        : "this start would lose records";
   }
 
   private String repair(FindingStep next) {

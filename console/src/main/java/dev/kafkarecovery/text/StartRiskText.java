@@ -98,6 +98,7 @@ public final class StartRiskText {
           risk.detail().isEmpty()
               ? "its disk was not compared with the cluster. " + (noBlindStart ? COST : SUPPLY_DISK)
               : "its disk was not read in full (%s). %s".formatted(risk.detail(), COST);
+      case STUCK -> "it cannot serve before its disk is repaired.";
       case RUNNING -> "a process already runs on its disk.";
       case DIRECTORIES_UNCONFIRMED ->
           "the directories that were read may not be those that it uses: %s. Name exactly its log.dirs and metadata.log.dir, as in --log-dirs ID=DIR,ID=DIR."

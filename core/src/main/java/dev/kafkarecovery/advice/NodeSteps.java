@@ -77,7 +77,10 @@ record NodeSteps(
     boolean starting = evidence.starting(node.node());
     if (start.pod().isEmpty()) {
       boolean mayLose = node.warns() || node.outcome().has(StartRisk.Kind.ELECTED_UNREAD);
-      return mayLose && (starting || start.running()) ? List.of(Action.STOP_STARTING) : List.of();
+      boolean stuck = node.outcome().has(StartRisk.Kind.STUCK);
+      return (mayLose || stuck) && (starting || start.running())
+          ? List.of(Action.STOP_STARTING)
+          : List.of();
     }
     StartVerdict outcome = node.outcome();
     boolean harmful =

@@ -57,6 +57,8 @@ public record StartRisk(
     DISK_NOT_READ(StartVerdict.Kind.UNKNOWN),
     /** A process holds its lock. */
     RUNNING(StartVerdict.Kind.UNKNOWN),
+    /** That process retries a start which a fault of its disk keeps from succeeding. */
+    STUCK(StartVerdict.Kind.UNKNOWN),
     /** The directories that were read may not be those that it uses. */
     DIRECTORIES_UNCONFIRMED(StartVerdict.Kind.UNKNOWN),
     /** Logs that may begin in tiered storage have no epochs, so as leader it would delete those. */

@@ -61,7 +61,9 @@ public record Diagnosis(
         logged,
         faults,
         List.of("Its start is stuck on this. Stop it, and run this again."),
-        Optional.of(StartVerdict.of(StartRisk.Kind.RUNNING, "")),
+        Optional.of(
+            StartVerdict.of(StartRisk.Kind.RUNNING, "")
+                .with(List.of(StartRisk.of(StartRisk.Kind.STUCK, "")))),
         Optional.empty());
   }
 

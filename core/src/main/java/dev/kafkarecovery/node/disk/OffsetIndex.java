@@ -56,7 +56,7 @@ final class OffsetIndex {
     Entry found = segmentStart;
     try (Host.Reader entries = file.open()) {
       long high = Math.min(used, entries.size() / ENTRY_BYTES);
-      long usualEnd = segmentBytes / INTERVAL + 1;
+      long usualEnd = segmentBytes / INTERVAL + 1L;
       for (int probe = 0; found.count() < high; probe++) {
         int count = probe == 0 || offset == Long.MAX_VALUE ? FEW_ENTRIES : MANY_ENTRIES;
         long end = (found.count() + high + count) / 2;

@@ -12,6 +12,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -109,15 +110,16 @@ final class SegmentCache {
   }
 
   static String identity(String name, Host.Stat stat) {
+    Instant modified = stat.modified();
     return name
         + " "
         + stat.inode()
         + " "
         + stat.size()
         + " "
-        + stat.modified().getEpochSecond()
+        + modified.getEpochSecond()
         + "."
-        + stat.modified().getNano()
+        + modified.getNano()
         + "/";
   }
 
