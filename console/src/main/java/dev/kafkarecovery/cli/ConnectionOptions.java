@@ -84,7 +84,7 @@ final class ConnectionOptions {
   private List<String> logDirs = List.of();
 
   @Option(
-      names = "--verify",
+      names = "--verify-disks",
       paramLabel = "<id,...>",
       split = ",",
       converter = LostBrokers.BrokerId.class,
@@ -226,7 +226,7 @@ final class ConnectionOptions {
             ? ""
             : verified.stream()
                 .map(String::valueOf)
-                .collect(Collectors.joining(",", " --verify ", ""));
+                .collect(Collectors.joining(",", " --verify-disks ", ""));
     List<String> place = new ArrayList<>(kubernetes.asTyped());
     if (bootstrapServer != null || place.isEmpty()) {
       place.add(

@@ -32,7 +32,7 @@ record AdviceOutput(String text) {
 
   /** The command that is offered to verify the broker's segments before its start. */
   Optional<String> verification(int broker) {
-    return Pattern.compile("To verify first: (.* --verify " + broker + "\\b.*)")
+    return Pattern.compile("To verify first: (.* --verify-disks " + broker + "\\b.*)")
         .matcher(text)
         .results()
         .map(offer -> offer.group(1))

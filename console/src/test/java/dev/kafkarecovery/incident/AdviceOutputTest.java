@@ -44,7 +44,7 @@ final class AdviceOutputTest {
 
   @Test
   void an_offer_to_verify_is_for_one_broker() {
-    String command = "bin/kafka-recovery check --verify 41 --log-dirs 41=logs";
+    String command = "bin/kafka-recovery check --verify-disks 41 --log-dirs 41=logs";
     AdviceOutput output = new AdviceOutput("  To verify first: " + command + "\n");
     assertThat(output.verification(41)).contains(command);
     assertThat(output.verification(4)).isEmpty();

@@ -78,7 +78,7 @@ final class VerbOperator {
     List<String> commands = step.get("instructions").findValuesAsText("command");
     // The offer depends on the machine: a container cannot rule out a power cut.
     Optional<String> verify =
-        commands.stream().filter(command -> command.contains(" check --verify ")).findFirst();
+        commands.stream().filter(command -> command.contains(" check --verify-disks ")).findFirst();
     if (verify.isPresent() && verified.add(verify.get())) {
       return take(next(run(verify.get() + " --output json")));
     }
