@@ -29,6 +29,7 @@ import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.plan.UnsavedRecords;
+import dev.kafkarecovery.plan.UnverifiedLogs;
 import dev.kafkarecovery.store.SnapshotFile;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -96,6 +97,51 @@ final class AdvisorTest {
     assertThat(named(advise().steps())).startsWith("START [3]", "ELECT");
     assertThat(advise().steps().get(0).returnWhole()).isEqualTo(2);
     assertThat(named(advise().upcoming())).doesNotContain("ELECT");
+  }
+
+  @Test
+  void safe_start_that_kafka_waits_for_spares_a_lossless_election() {
+    cluster.put(partition("idle", 0).alive(1, "0:10").onDisk(3, "0:10").isr(3));
+    readDisk(3);
+    assertThat(named(advise().steps())).startsWith("START [3]", "ELECT");
+
+    readDisk(3, UnverifiedLogs.notVerified(List.of(new TopicPartition("idle", 0)), 1));
+    assertThat(named(advise().steps())).startsWith("ELECT");
+  }
+
+  @Test
+  void start_that_is_stuck_is_stopped_and_not_awaited() {
+    cluster.put(partition("orders", 0).dead(3).isr(3));
+    put(
+        3,
+        BrokerRecovery.State.STARTING,
+        StartVerdict.of(StartRisk.Kind.RUNNING, "")
+            .with(List.of(StartRisk.of(StartRisk.Kind.STUCK, ""))));
+    assertThat(named(advise().steps())).startsWith("STOP_STARTING [3]");
+  }
+
+  @Test
+  void unverified_log_is_a_risk_only_where_no_copy_outlasts_its_start() {
+    cluster.put(
+        partition("alone", 0).onDisk(3, "0:10").isr(3),
+        partition("ahead", 0).onDisk(2, "0:5").onDisk(3, "0:10").isr(3),
+        partition("followed", 0).alive(1, "0:10").onDisk(3, "0:10").isr(3),
+        partition("copied", 0).onDisk(2, "0:10").onDisk(3, "0:10").isr(3),
+        partition("saved", 0).onDisk(2, "0:5").onDisk(3, "0:10").isr(3),
+        partition("stale", 0).alive(1, "0:10").onDisk(3, "0:5").dead(4).isr(4));
+    List<LogTail> saved = List.of(new LogTail(new TopicPartition("saved", 0), "id", 3, 5, 10));
+    List<StartRisk> risks = UnverifiedLogs.risks(3, snapshot().partitions(), saved, 7);
+    assertThat(risks)
+        .extracting(StartRisk::kind)
+        .containsExactly(
+            StartRisk.Kind.SEGMENTS_NOT_VERIFIED, StartRisk.Kind.UNVERIFIED_BESIDE_COPIES);
+    assertThat(risks.get(0).partitions())
+        .extracting(TopicPartition::topic)
+        .containsExactlyInAnyOrder("alone", "ahead", "followed");
+    assertThat(risks.get(1).partitions())
+        .extracting(TopicPartition::topic)
+        .containsExactlyInAnyOrder("copied", "saved");
+    assertThat(risks.get(1).brokers()).containsExactly(2);
   }
 
   @Test

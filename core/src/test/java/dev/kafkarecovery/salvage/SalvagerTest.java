@@ -104,6 +104,22 @@ final class SalvagerTest {
   }
 
   @Test
+  void directory_is_offered_again_only_while_its_save_can_be_continued() throws Exception {
+    logs.log(P, 2).fill(1, 200);
+    stop.set(true);
+    save(100);
+    assertThat(UnfinishedSave.in(temp)).contains(temp.resolve("saved"));
+    stop.set(false);
+    save(100);
+    assertThat(UnfinishedSave.in(temp)).isEmpty();
+
+    flip(files().get(0), 3);
+    reopen();
+    assertThat(save(50).failed()).containsOnlyKeys(P);
+    assertThat(UnfinishedSave.in(temp)).isEmpty();
+  }
+
+  @Test
   void what_is_saved_is_not_written_again_and_what_came_since_is_added() throws Exception {
     FakeLogs.Log log = logs.log(P, 2).fill(1, 200);
     save(100);

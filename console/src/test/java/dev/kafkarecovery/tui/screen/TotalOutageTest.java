@@ -3,6 +3,10 @@ package dev.kafkarecovery.tui.screen;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Advisor;
+import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.advice.OperatorChoices;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerRecovery.State;
@@ -17,10 +21,13 @@ import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.journal.IncidentReport;
+import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.node.DiskDifferences;
 import dev.kafkarecovery.node.StoppedCluster;
+import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.progress.LoadingRate;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +51,7 @@ final class TotalOutageTest {
   private final Map<Integer, Integer> behind = new TreeMap<>();
   private Set<Integer> controllers = Set.of();
   private List<LogTail> unsaved = List.of();
-  private Set<Integer> beingRead = Set.of();
+
   private List<String> notes = List.of();
 
   @BeforeEach
@@ -91,7 +98,7 @@ final class TotalOutageTest {
             controllers,
             List.of(),
             DiskDifferences.NONE.withTails(unsaved),
-            beingRead);
+            Set.of());
     console.cluster.before(
         FakeCluster.Call.SNAPSHOT,
         () -> {
@@ -237,6 +244,33 @@ final class TotalOutageTest {
 
     assertThat(console.row("│ 1")).contains("read f");
     assertThat(console.row("│ 2")).doesNotContain("read f");
+  }
+
+  @Test
+  void no_start_is_advised_while_a_disk_is_missing_from_the_comparison() {
+    down(1, 0, StartRisk.Kind.SEGMENTS_NOT_VERIFIED);
+    down(2, 3);
+    look();
+    Collector collector = new Collector(BrokerDisks.none());
+    var unused = collector.takeNodes(console.recovery);
+    List<Action> first = new ArrayList<>();
+    for (Set<Integer> beingRead : List.of(Set.of(2), Set.<Integer>of())) {
+      collector.readJournals(
+          new StoppedCluster(
+              console.stopped.brokers(),
+              behind,
+              controllers,
+              List.of(),
+              DiskDifferences.NONE,
+              beingRead),
+          new JournalStore(Optional.empty(), folder, folder, Clock.systemUTC()));
+      first.add(
+          Advisor.advise(collector.evidence(), OperatorChoices.ofLost(Set.of()))
+              .steps()
+              .get(0)
+              .action());
+    }
+    assertThat(first).containsExactly(Action.AWAIT_VERDICT, Action.START_UNCOMPARED);
   }
 
   @Test
