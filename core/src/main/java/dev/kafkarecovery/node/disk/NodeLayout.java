@@ -40,11 +40,16 @@ public record NodeLayout(
    * @param logged the log directories that the node's log last named; may be empty
    */
   public static NodeLayout of(BrokerSite site, int node, List<Path> logged) throws IOException {
-    Located given = Located.of(site.host(), site.directories());
-    Located loaded = Located.of(site.host(), logged);
-    Optional<NodeConfig> config = config(site, node, given);
+    return of(site, node, logged, new Locator(site.host()));
+  }
+
+  private static NodeLayout of(BrokerSite site, int node, List<Path> logged, Locator locator)
+      throws IOException {
+    Located given = locator.locate(site.directories());
+    Located loaded = locator.locate(logged);
+    Optional<NodeConfig> config = config(site, node, given, locator);
     if (config.isPresent()) {
-      Located used = Located.of(site.host(), config.get().directories());
+      Located used = locator.locate(config.get().directories());
       String uncertainty = "";
       if (site.named() && !used.missing().containsAll(given.missing())) {
         uncertainty = "%s was named, and does not exist".formatted(given.missing().get(0));
@@ -94,9 +99,10 @@ public record NodeLayout(
   /** The log directories that the node's configuration has beside those that were named. Blocks. */
   public static List<Path> unnamedLogDirs(BrokerSite site, int node) throws IOException {
     List<Path> unnamed = new ArrayList<>();
-    NodeLayout layout = of(site, node, List.of());
+    Locator locator = new Locator(site.host());
+    NodeLayout layout = of(site, node, List.of(), locator);
     if (site.named() && layout.configured()) {
-      List<Path> named = Located.of(site.host(), site.directories()).paths();
+      List<Path> named = locator.locate(site.directories()).paths();
       for (Path directory : layout.directories()) {
         if (!named.contains(directory)
             && site.host().stat(directory.resolve(KafkaFiles.RECOVERY_POINTS)).isPresent()) {
@@ -109,7 +115,7 @@ public record NodeLayout(
 
   /** The directories that this configuration names. Blocks. */
   public static NodeLayout of(Host host, NodeConfig config) throws IOException {
-    Located used = Located.of(host, config.directories());
+    Located used = new Locator(host).locate(config.directories());
     return new NodeLayout(
         used.paths(),
         used.missing(),
@@ -121,8 +127,8 @@ public record NodeLayout(
   }
 
   /** The one configuration that names a directory of the node, or else the node and a directory. */
-  private static Optional<NodeConfig> config(BrokerSite site, int node, Located given)
-      throws IOException {
+  private static Optional<NodeConfig> config(
+      BrokerSite site, int node, Located given, Locator locator) throws IOException {
     if (site.hints().overridden()) {
       return Optional.empty();
     }
@@ -138,7 +144,7 @@ public record NodeLayout(
       if (config.isEmpty()) {
         continue;
       }
-      Located used = Located.of(site.host(), config.get().directories());
+      Located used = locator.locate(config.get().directories());
       if (config.get().nodeId().equals(Optional.of(node)) && !used.paths().isEmpty()) {
         ofNode.putIfAbsent(used.byIdentity().keySet(), config.get());
       } else if (!used.disjoint(given)) {
@@ -152,11 +158,20 @@ public record NodeLayout(
     return candidates.size() == 1 ? candidates.values().stream().findFirst() : Optional.empty();
   }
 
-  private record Located(Map<String, Path> byIdentity, List<Path> missing) {
-    static Located of(Host host, List<Path> directories) throws IOException {
+  /** Asks the host once for each directory, since behind a shell each question is a round trip. */
+  private record Locator(Host host, Map<Path, Optional<Host.Location>> known) {
+    Locator(Host host) {
+      this(host, new HashMap<>());
+    }
+
+    Located locate(List<Path> directories) throws IOException {
       Located located = new Located(new LinkedHashMap<>(), new ArrayList<>());
       for (Path directory : directories) {
-        Optional<Host.Location> found = host.locate(directory);
+        Optional<Host.Location> found = known.get(directory);
+        if (found == null) {
+          found = host.locate(directory);
+          known.put(directory, found);
+        }
         if (found.isPresent()) {
           located.byIdentity.putIfAbsent(found.get().identity(), found.get().path());
         } else {
@@ -165,6 +180,9 @@ public record NodeLayout(
       }
       return located;
     }
+  }
+
+  private record Located(Map<String, Path> byIdentity, List<Path> missing) {
 
     List<Path> paths() {
       return List.copyOf(byIdentity.values());
