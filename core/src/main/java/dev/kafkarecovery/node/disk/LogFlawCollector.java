@@ -9,6 +9,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -125,9 +126,12 @@ final class LogFlawCollector {
 
   /** Whether a power cut or a disk error may have taken pages from within this segment. */
   boolean mayLackWrites(DiskFile segment) throws IOException {
-    boolean servedUntilLastWrite =
-        checkpoints.highWatermarks().writtenAfter(segment.stat().modified().minus(CHECKPOINT_LAG));
-    return cache.diskFailed() || !servedUntilLastWrite || !(cache.sameBoot() || closedCleanly());
+    Instant written = segment.stat().modified();
+    Checkpoint served = checkpoints.highWatermarks();
+    boolean killed = cache.sameBoot() && served.writtenAfter(written.minus(CHECKPOINT_LAG));
+    // A start that fails after a power cut writes the marker too, but no high watermarks.
+    boolean flushed = closedCleanly() && served.writtenAfter(written);
+    return cache.diskFailed() || !(killed || flushed);
   }
 
   /** Checks what the listing and the checkpoints show. */
