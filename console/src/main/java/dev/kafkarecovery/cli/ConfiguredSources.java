@@ -14,7 +14,7 @@ import dev.kafkarecovery.node.progress.RecoverySource;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
 import dev.kafkarecovery.node.progress.SourceAddresses;
 import dev.kafkarecovery.node.progress.SourceTrial;
-import dev.kafkarecovery.operation.UnsavedCheck;
+import dev.kafkarecovery.operation.SalvageTarget;
 import dev.kafkarecovery.tui.screen.ProgressSources;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -59,7 +59,7 @@ record ConfiguredSources(
         .map(
             root ->
                 new DifferencesOperation(
-                    log.journals(), disks, stopped, UnsavedCheck.runFolder(root, log)));
+                    log.journals(), disks, stopped, SalvageTarget.runFolder(root, log)));
   }
 
   @Override

@@ -13,6 +13,7 @@ import dev.kafkarecovery.text.Words;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -66,10 +67,9 @@ record WholeLogsRun(Environment environment, ConnectionOptions connection, Outpu
     BrokerDisks disks = connection.disksOfAnyNode(environment);
     DifferencesOperation operation =
         new DifferencesOperation(journals, disks, connection.stopped(disks), directory);
+    OperationRunner runner = new OperationRunner(environment, output, /* yes= */ true, dryRun);
     DifferencesOperation.Saved saved =
-        dryRun
-            ? operation.dryRun()
-            : operation.applyAndLog(any -> {}, environment.stop()::requested);
+        runner.run(operation, DifferencesText.STEP, any -> Optional.empty()).orElseThrow();
     saved.problems().forEach(output::error);
     WholeLogs.Result result = saved.result();
     if (result.logs().isEmpty()) {
@@ -79,7 +79,7 @@ record WholeLogsRun(Environment environment, ConnectionOptions connection, Outpu
           "Once the cluster serves, %s leads to restoring what the leaders lack."
               .formatted(Verb.CHECK.command()));
     }
-    return saved.complete() ? ExitStatus.FINE : ExitStatus.FAILED;
+    return runner.status();
   }
 
   /** Gives how many are saved. */

@@ -10,6 +10,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.kafkarecovery.check.Repair;
+import dev.kafkarecovery.check.quorum.DifferencesOperation;
 import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.DebugContainerOperation;
@@ -216,6 +217,8 @@ final class ParityTest {
                     .stream()
                     // It changes pods, which the fake cluster lacks. KubernetesIT runs it.
                     .filter(type -> !type.isEquivalentTo(DebugContainerOperation.class))
+                    // It needs real disks and no cluster. BusyIT runs it in both front ends.
+                    .filter(type -> !type.isEquivalentTo(DifferencesOperation.class))
                     .filter(
                         type ->
                             type.isAssignableTo(Operation.class)

@@ -124,7 +124,7 @@ public final class RecoveryContext {
    * election.
    */
   public Optional<Path> collectFolder() {
-    return salvageDirectory().map(root -> UnsavedCheck.runFolder(root, log));
+    return salvageDirectory().map(root -> SalvageTarget.runFolder(root, log));
   }
 
   /** The same cluster, appending to this journal unless the user named another. */

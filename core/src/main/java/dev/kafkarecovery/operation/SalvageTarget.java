@@ -1,5 +1,8 @@
 package dev.kafkarecovery.operation;
 
+import dev.kafkarecovery.journal.IncidentLog;
+import dev.kafkarecovery.journal.file.JournalFolder;
+import dev.kafkarecovery.salvage.UnfinishedSave;
 import java.nio.file.Path;
 
 /**
@@ -9,4 +12,10 @@ import java.nio.file.Path;
  *     once
  * @param bestEffort whether a change goes ahead although its records could not be saved
  */
-public record SalvageTarget(Path directory, boolean folderPerRun, boolean bestEffort) {}
+public record SalvageTarget(Path directory, boolean folderPerRun, boolean bestEffort) {
+  /** The folder of an unfinished save in a salvage directory, or else a new one. */
+  public static Path runFolder(Path root, IncidentLog log) {
+    return UnfinishedSave.in(root)
+        .orElseGet(() -> root.resolve(JournalFolder.stamp(log.now()) + "-0"));
+  }
+}

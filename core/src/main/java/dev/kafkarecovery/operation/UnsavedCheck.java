@@ -16,11 +16,9 @@ import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.journal.SavedRanges;
 import dev.kafkarecovery.journal.UnsavedLedger;
-import dev.kafkarecovery.journal.file.JournalFolder;
 import dev.kafkarecovery.plan.ExternalElection;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.Salvager;
-import dev.kafkarecovery.salvage.UnfinishedSave;
 import dev.kafkarecovery.store.FileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -237,12 +235,7 @@ public record UnsavedCheck(
 
   /** The salvage directory for the next save, beside the journals. */
   public Path inStateFolder() {
-    return runFolder(log.journals().folder().resolve("salvage").resolve(log.clusterId()), log);
-  }
-
-  /** The folder of an unfinished save in a salvage directory, or else a new one. */
-  public static Path runFolder(Path root, IncidentLog log) {
-    return UnfinishedSave.in(root)
-        .orElseGet(() -> root.resolve(JournalFolder.stamp(log.now()) + "-0"));
+    return SalvageTarget.runFolder(
+        log.journals().folder().resolve("salvage").resolve(log.clusterId()), log);
   }
 }
