@@ -18,6 +18,7 @@ import dev.kafkarecovery.text.AdviceStepText;
 import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.Verb;
+import dev.kafkarecovery.text.VerdictText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -244,6 +245,7 @@ final class CommandAdvice {
     Advice advice = advice();
     List<String> lines =
         new ArrayList<>(AdviceLine.plain(new StartText(advice, options()).withoutCluster()));
+    lines.addAll(VerdictText.verified(advice, connection.verified()));
     lines.add("");
     lines.addAll(next(advice));
     return print(lines);
@@ -253,6 +255,7 @@ final class CommandAdvice {
   List<String> verdicts(Advice advice) {
     List<String> lines = new ArrayList<>(AdviceLine.plain(new StartText(advice, options()).all()));
     lines.addAll(LostBrokerText.declared(advice));
+    lines.addAll(VerdictText.verified(advice, connection.verified()));
     return print(lines);
   }
 

@@ -44,6 +44,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -127,6 +128,7 @@ final class ConnectionOptions {
   private final Map<Path, Properties> files = new HashMap<>();
 
   private Set<String> inUse = Set.of();
+  private Predicate<Integer> isStopped = broker -> true;
 
   /** The name of the cluster in the configuration file or on Kubernetes; empty if it has none. */
   String clusterName() {
@@ -222,9 +224,10 @@ final class ConnectionOptions {
     String disks = stopped.isEmpty() ? "" : " --log-dirs " + Words.shell(String.join(",", stopped));
     // The next command must know of the damage, also where the cache cannot be written.
     String verification =
-        verified.isEmpty()
+        verified.stream().noneMatch(isStopped)
             ? ""
             : verified.stream()
+                .filter(isStopped)
                 .map(String::valueOf)
                 .collect(Collectors.joining(",", " --verify-disks ", ""));
     List<String> place = new ArrayList<>(kubernetes.asTyped());
@@ -534,8 +537,12 @@ final class ConnectionOptions {
 
   /** Printed commands ask to verify only those brokers that are among these. */
   void stillStopped(Set<Integer> brokers) {
-    verified =
-        verified.stream().filter(brokers::contains).collect(Collectors.toCollection(TreeSet::new));
+    isStopped = brokers::contains;
+  }
+
+  /** The brokers of {@code --verify-disks}. */
+  Set<Integer> verified() {
+    return verified;
   }
 
   private static String absolute(String named) {

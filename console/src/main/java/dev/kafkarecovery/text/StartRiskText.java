@@ -146,7 +146,7 @@ public final class StartRiskText {
                           .formatted(costOfVerifying(risk.bytes().getAsLong()))
                       : "");
       case UNVERIFIED_BESIDE_COPIES ->
-          "its logs of %s were not verified, and a power cut may have damaged them. Keep %s down until a new verdict: those disks have the same records."
+          "its logs of %s were not verified, and a power cut may have damaged them. The same records are on %s. If you start this broker first, keep that copy down until you have checked again."
               .formatted(partitions, brokers);
     };
   }

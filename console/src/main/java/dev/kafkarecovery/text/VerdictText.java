@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
@@ -66,6 +67,28 @@ public final class VerdictText {
               ? "unknown if safe to start"
               : "unknown if safe: read f";
     };
+  }
+
+  /** Says of each broker that the operator asked to verify whether that was done. */
+  public static List<String> verified(Advice advice, Set<Integer> brokers) {
+    List<String> lines = new ArrayList<>();
+    for (int broker : brokers) {
+      StartAdvice node = advice.nodes().get(broker);
+      if (node == null || !advice.start(broker).diskChecked()) {
+        lines.add(
+            "Broker %d was not verified: that needs the disk of a stopped broker."
+                .formatted(broker));
+      } else if (node.verdict().has(StartRisk.Kind.NOT_COMPARED)) {
+        lines.add(
+            "Broker %d may not be verified in full: its verdict names what was not read."
+                .formatted(broker));
+      } else {
+        lines.add(
+            "Broker %d: what it will recover of offline partitions is verified. Its verdict names any damage."
+                .formatted(broker));
+      }
+    }
+    return lines;
   }
 
   /** One line for all brokers of which nothing is known. */

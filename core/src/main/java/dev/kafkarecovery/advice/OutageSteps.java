@@ -39,6 +39,7 @@ record OutageSteps(Evidence evidence, Map<Integer, StartAdvice> nodes, Set<Integ
     List<Integer> order = startOrder(disks);
     List<Integer> running = order.stream().filter(id -> !warns(id) && runs(id)).toList();
     order.removeAll(running);
+    dropStartsBehindPending(order, disks);
     List<Step> reading = takeUnread(order);
     if (!controllersRan(evidence)) {
       List<Integer> gaveUp = failedBy(Causes::needsController);
@@ -56,6 +57,17 @@ record OutageSteps(Evidence evidence, Map<Integer, StartAdvice> nodes, Set<Integ
     steps.addAll(reading);
     order.forEach(id -> steps.add(Step.of(Stage.AWAITED_BROKERS, action(id), List.of(id))));
     return steps;
+  }
+
+  /** A broker with older logs is not offered in place of one whose verdict is about to come. */
+  private void dropStartsBehindPending(List<Integer> order, StoppedCluster disks) {
+    for (int i = 0; i < order.size(); i++) {
+      if (action(order.get(i)) == Action.AWAIT_VERDICT
+          && disks.behind().containsKey(order.get(i))) {
+        order.subList(i, order.size()).removeIf(id -> action(id).starts());
+        return;
+      }
+    }
   }
 
   /** Any of these may have the newest logs, so they are read before another is started. */

@@ -196,7 +196,7 @@ record DownBrokersPane(App app, Session session) {
   }
 
   /** The main screen before any broker has answered. */
-  void drawWithoutCluster(Canvas canvas, StepsPane steps) {
+  void drawWithoutCluster(Canvas canvas, StepsPane steps, int stepLines) {
     StoppedCluster stopped = session.progress().stopped();
     OutageText outage = new OutageText(advice());
     int width = canvas.width() - 2;
@@ -228,7 +228,9 @@ record DownBrokersPane(App app, Session session) {
       brokers.draw(canvas.part(0, y, canvas.width(), rows), /* withCursor= */ false);
     }
     y += rows;
-    y += steps.draw(canvas.part(0, y, canvas.width(), canvas.height() - y), 2, /* focused= */ true);
+    y +=
+        steps.draw(
+            canvas.part(0, y, canvas.width(), canvas.height() - y), stepLines, /* focused= */ true);
     var unused = put(canvas, y, below);
   }
 

@@ -381,7 +381,7 @@ final class MainScreen extends Screen {
     Optional<ClusterSnapshot> snapshot = state.snapshot();
     int stepLines = canvas.height() < 27 ? 2 : canvas.height() < 42 ? 4 : canvas.height() / 6;
     if (snapshot.isEmpty()) {
-      down.drawWithoutCluster(canvas, steps);
+      down.drawWithoutCluster(canvas, steps, stepLines);
       return;
     }
     BrokersPane brokers =

@@ -68,7 +68,7 @@ record DuplicatePartition(LogFolder first, LogFolder second) implements DiskFaul
   public Fix fix(ProbeInput evidence) {
     if (!evidence.disk().layout().configured() && !evidence.logged().contains(CAUSE)) {
       return Fix.unclear(
-          "One of the two directories may be a backup that the broker does not use. Name only those in its log.dirs, and add --broker-log.");
+          "One of the two directories may be a backup that the broker does not use. Name only those in its log.dirs, and add a --broker-log with its failed start. If it uses both and has not been started, compare the copies with kafka-dump-log.sh, and move the older out of its log directory.");
     }
     Optional<LogFolder> older = older(evidence);
     if (older.isEmpty()) {

@@ -46,6 +46,10 @@ final class SegmentCache {
   private final StringBuilder unwritten = new StringBuilder();
   private final Turns verification = new Turns(1);
   private boolean loaded;
+
+  /** The size that the file has unless another process has appended to it. */
+  private long knownBytes;
+
   private volatile boolean diskFailed;
 
   SegmentCache(Boot boot, Supplier<Optional<Path>> file) {
@@ -129,6 +133,15 @@ final class SegmentCache {
     return Long.toHexString(sum.getValue());
   }
 
+  /** Takes in what other processes have read since, such as a verification beside the console. */
+  synchronized void refresh() {
+    if (loaded
+        && !diskFailed
+        && file.get().filter(stored -> stored.toFile().length() > knownBytes).isPresent()) {
+      loaded = false;
+    }
+  }
+
   private void load() {
     if (loaded) {
       return;
@@ -138,6 +151,7 @@ final class SegmentCache {
     if (stored.isEmpty()) {
       return;
     }
+    knownBytes = stored.get().toFile().length();
     try (BufferedReader lines =
         Files.newBufferedReader(stored.get(), StandardCharsets.ISO_8859_1)) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
@@ -159,6 +173,7 @@ final class SegmentCache {
     if (stored.isPresent()) {
       try (OutputStream out = new FileOutputStream(stored.get().toFile(), /* append= */ true)) {
         out.write(unwritten.toString().getBytes(StandardCharsets.ISO_8859_1));
+        knownBytes += unwritten.length();
       } catch (IOException e) {
         DebugLog.failure("writing the segment cache", e);
       }

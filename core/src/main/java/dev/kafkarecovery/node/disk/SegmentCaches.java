@@ -53,8 +53,12 @@ final class SegmentCaches {
       host.stat(directory.path().resolve(name))
           .ifPresent(stat -> state.append(SegmentCache.identity(name, stat)));
     }
-    return named(
-        UUID.nameUUIDFromBytes(state.toString().getBytes(StandardCharsets.UTF_8)) + SUFFIX, boot);
+    SegmentCache cache =
+        named(
+            UUID.nameUUIDFromBytes(state.toString().getBytes(StandardCharsets.UTF_8)) + SUFFIX,
+            boot);
+    cache.refresh();
+    return cache;
   }
 
   private synchronized SegmentCache named(String name, Boot boot) {

@@ -244,8 +244,12 @@ final class LargeDiskTest {
     assertThat(disk().recoveryDamage(List.of(ID)).unverifiedBytes())
         .as("from the recovery point")
         .isEqualTo(10L * log.batchBytes());
+    NodeDisk inConsole = disk();
+    assertThat(inConsole.recoveryDamage(List.of(ID)).unverified()).containsOnlyKeys(ID);
     verified = List.of(3);
     assertThat(risks()).isEmpty();
+    inConsole.stopped().current(List.of(ID)).get(0).cache().refresh();
+    assertThat(inConsole.recoveryDamage(List.of(ID)).unverified()).isEmpty();
     verified = List.of();
     assertThat(risks()).isEmpty();
   }
