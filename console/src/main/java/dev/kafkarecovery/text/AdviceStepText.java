@@ -19,7 +19,6 @@ import dev.kafkarecovery.plan.OfflineCase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -161,15 +160,18 @@ public record AdviceStepText(Advice advice, Step step) {
     if (!unread.isEmpty() && (step.action().starts() || step.action() == Action.FIX)) {
       sentences.add("If you can, first add the disk of %s.".formatted(Words.brokers(unread)));
     }
-    verification()
-        .ifPresent(
-            cost ->
-                sentences.add(
-                    "After a power cut or a disk error, verify first (%s).".formatted(cost)));
-    for (StartRisk risk :
-        advice.risksOfStart(step, StartRisk.Kind.UNVERIFIED_BESIDE_COPIES).values()) {
-      sentences.add(
-          "Keep %s down until you have checked again.".formatted(Words.brokers(risk.brokers())));
+    for (StartRisk risk : advice.unverified(step).values()) {
+      risk.bytes()
+          .ifPresent(
+              bytes ->
+                  sentences.add(
+                      "After a power cut or a disk error, verify first (%s)."
+                          .formatted(StartRiskText.costOfVerifying(bytes))));
+      if (!risk.brokers().isEmpty()) {
+        sentences.add(
+            "If you do not, keep %s down until you have checked again."
+                .formatted(Words.brokers(risk.brokers())));
+      }
     }
     if (step.action() == Action.SAVE && step.returnWhole() > 0 && !advice.onlyJournalled(step)) {
       sentences.add("Afterwards a start may make elections needless.");
@@ -183,16 +185,6 @@ public record AdviceStepText(Advice advice, Step step) {
     }
     sentences.removeIf(String::isEmpty);
     return String.join(" ", sentences);
-  }
-
-  /** The cost of the verification that is offered beside a start; empty if none is. */
-  public Optional<String> verification() {
-    long bytes = 0;
-    for (StartRisk risk :
-        advice.risksOfStart(step, StartRisk.Kind.SEGMENTS_NOT_VERIFIED).values()) {
-      bytes += risk.bytes().orElse(0);
-    }
-    return bytes == 0 ? Optional.empty() : Optional.of(StartRiskText.costOfVerifying(bytes));
   }
 
   public String what() {

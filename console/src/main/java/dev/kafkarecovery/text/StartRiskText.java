@@ -145,9 +145,6 @@ public final class StartRiskText {
                       ? " To verify them takes %s."
                           .formatted(costOfVerifying(risk.bytes().getAsLong()))
                       : "");
-      case UNVERIFIED_BESIDE_COPIES ->
-          "its logs of %s were not verified, and a power cut may have damaged them. The same records are on %s. If you start this broker first, keep that copy down until you have checked again."
-              .formatted(partitions, brokers);
     };
   }
 }

@@ -64,7 +64,7 @@ public record StepCommands(Advice advice, Step step, String connection) {
 
   public List<Instruction> instructions() {
     List<Instruction> all = new ArrayList<>();
-    for (int node : advice.risksOfStart(step, StartRisk.Kind.SEGMENTS_NOT_VERIFIED).keySet()) {
+    for (int node : advice.unverified(step).keySet()) {
       all.add(line("To verify first", checkAgain() + " --verify-disks " + node));
     }
     all.addAll(ofAction());

@@ -2,6 +2,7 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.host.Host;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.LineSpeed;
@@ -91,8 +92,14 @@ final class BusyIT {
   }
 
   private static String disks(Lab lab) {
-    return "--broker-shell '%1$s' --log-dirs '%2$s/logs-1,%2$s/metadata' --broker-log '%2$s/server.log'"
-        .formatted(lab.line().access().brokerShell(), lab.dir().resolve("broker-{id}"));
+    // A container, or a machine that has just booted, cannot rule out a power cut.
+    boolean killed =
+        lab.brokerIds().stream()
+            .map(id -> lab.logDirs(id).get(0).resolve("replication-offset-checkpoint"))
+            .allMatch(file -> Host.local().boot(file).wroteFile());
+    return (killed ? "" : "--verify-disks 1,2,3 ")
+        + "--broker-shell '%1$s' --log-dirs '%2$s/logs-1,%2$s/metadata' --broker-log '%2$s/server.log'"
+            .formatted(lab.line().access().brokerShell(), lab.dir().resolve("broker-{id}"));
   }
 
   /** The product elects only in a step, so these steps also show that it sent no election. */

@@ -11,9 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -28,7 +26,6 @@ final class VerbOperator {
   private final SshLine line;
   private final Set<Integer> lost;
   private final TakenSteps taken;
-  private final Set<String> verified = new HashSet<>();
 
   VerbOperator(Path folder, Lab lab, Set<Integer> lost) {
     this.folder = folder;
@@ -76,12 +73,7 @@ final class VerbOperator {
       return false;
     }
     List<String> commands = step.get("instructions").findValuesAsText("command");
-    // The offer depends on the machine: a container cannot rule out a power cut.
-    Optional<String> verify =
-        commands.stream().filter(command -> command.contains(" check --verify-disks ")).findFirst();
-    if (verify.isPresent() && verified.add(verify.get())) {
-      return take(next(run(verify.get() + " --output json")));
-    }
+
     taken.add(step.path("finding").asText(action(step)), text);
     if (starts(step)) {
       List<Integer> brokers = nodes(step).stream().filter(id -> !lost.contains(id)).toList();

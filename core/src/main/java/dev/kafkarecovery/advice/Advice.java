@@ -277,13 +277,15 @@ public final class Advice {
     return peers;
   }
 
-  /** The risks of this kind in the verdicts on the nodes that a step starts or repairs, by node. */
-  public Map<Integer, StartRisk> risksOfStart(Step step, StartRisk.Kind kind) {
+  /** The risk of unverified segments for the nodes that a step starts or repairs, by node. */
+  public Map<Integer, StartRisk> unverified(Step step) {
     Map<Integer, StartRisk> risks = new TreeMap<>();
     for (StartAdvice node : nodes.values()) {
       if (step.nodes().contains(node.node())
           && (step.action().starts() || step.action() == Action.FIX)) {
-        node.outcome().risk(kind).ifPresent(risk -> risks.put(node.node(), risk));
+        node.outcome()
+            .risk(StartRisk.Kind.SEGMENTS_NOT_VERIFIED)
+            .ifPresent(risk -> risks.put(node.node(), risk));
       }
     }
     return risks;

@@ -85,8 +85,7 @@ public record StartRisk(
     UNUSUAL_LOG(StartVerdict.Kind.UNKNOWN),
     /** Segments that Kafka will recover may be damaged, which would cost records. */
     SEGMENTS_NOT_VERIFIED(StartVerdict.Kind.UNKNOWN),
-    /** Segments may be damaged, which costs no record while the named brokers stay down. */
-    UNVERIFIED_BESIDE_COPIES(StartVerdict.Kind.SAFE),
+
     /** The last leader is stopped and has all records, so it had better be started first. */
     OTHERS_ARE_NEWER(StartVerdict.Kind.SAFE),
 

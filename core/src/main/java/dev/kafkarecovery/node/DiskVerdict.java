@@ -181,7 +181,7 @@ final class DiskVerdict {
     if (mayBeDamaged(damage)) {
       risks.add(
           UnverifiedLogs.notVerified(
-              List.copyOf(damage.unverified().keySet()), damage.unverifiedBytes()));
+              List.copyOf(damage.unverified().keySet()), List.of(), damage.unverifiedBytes()));
     }
   }
 
@@ -225,8 +225,8 @@ final class DiskVerdict {
           verified.stream()
               .filter(partition -> damage.unverified().containsKey(partition.id()))
               .toList();
-      risks.addAll(
-          UnverifiedLogs.risks(disk.node(), inDoubt, verdict.unsaved(), damage.unverifiedBytes()));
+      UnverifiedLogs.risk(disk.node(), inDoubt, verdict.unsaved(), damage.unverifiedBytes())
+          .ifPresent(risks::add);
     }
     return verdict;
   }

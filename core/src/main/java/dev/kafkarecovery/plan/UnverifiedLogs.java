@@ -7,7 +7,6 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,18 +18,21 @@ import java.util.TreeSet;
 /**
  * Decides whether damage in segments that were not verified would cost records. Kafka's recovery
  * deletes everything after a bad batch, and the other replicas truncate to a leader that lost it.
+ *
+ * <p>A copy on another stopped disk lessens the risk, and does not end it: the same power cut may
+ * have damaged that copy in a batch which this recovery deletes.
  */
 public final class UnverifiedLogs {
   private UnverifiedLogs() {}
 
   /**
-   * The risks of a node's start.
+   * The risk of a node's start, which names the stopped brokers that have copies.
    *
    * @param partitions the offline ones in which its log may be damaged
    * @param toSave what its verdict has saved before the start
    * @param bytes what a verification would read
    */
-  public static List<StartRisk> risks(
+  public static Optional<StartRisk> risk(
       int node, List<PartitionState> partitions, List<LogTail> toSave, long bytes) {
     Map<TopicPartition, Long> savedFrom = new HashMap<>();
     for (LogTail tail : toSave) {
@@ -39,51 +41,37 @@ public final class UnverifiedLogs {
       }
     }
     List<TopicPartition> endangered = new ArrayList<>();
-    List<TopicPartition> copied = new ArrayList<>();
-    Set<Integer> keptDown = new TreeSet<>();
+    Set<Integer> copies = new TreeSet<>();
     for (PartitionState partition : partitions) {
-      List<Integer> copies =
-          copies(node, partition, savedFrom.getOrDefault(partition.id(), Long.MAX_VALUE));
-      if (copies.isEmpty()) {
+      if (!keptByLiveReplica(
+          node, partition, savedFrom.getOrDefault(partition.id(), Long.MAX_VALUE))) {
         endangered.add(partition.id());
-      } else if (Collections.disjoint(copies, partition.brokers(Replica::online))) {
-        copied.add(partition.id());
-        keptDown.addAll(copies);
+        copies.addAll(partition.brokers(other -> other.onDisk() && other.broker() != node));
       }
     }
-    List<StartRisk> risks = new ArrayList<>();
-    if (!endangered.isEmpty()) {
-      risks.add(notVerified(endangered, bytes));
-    }
-    if (!copied.isEmpty()) {
-      risks.add(
-          new StartRisk(
-              StartRisk.Kind.UNVERIFIED_BESIDE_COPIES, copied, List.copyOf(keptDown), ""));
-    }
-    return risks;
+    return endangered.isEmpty()
+        ? Optional.empty()
+        : Optional.of(notVerified(endangered, List.copyOf(copies), bytes));
   }
 
-  public static StartRisk notVerified(List<TopicPartition> partitions, long bytes) {
+  public static StartRisk notVerified(
+      List<TopicPartition> partitions, List<Integer> copies, long bytes) {
     return new StartRisk(
-        StartRisk.Kind.SEGMENTS_NOT_VERIFIED, partitions, List.of(), "", OptionalLong.of(bytes));
+        StartRisk.Kind.SEGMENTS_NOT_VERIFIED, partitions, copies, "", OptionalLong.of(bytes));
   }
 
-  /**
-   * The brokers that have all of the node's log that is not saved, and keep it if the node leads.
-   */
-  private static List<Integer> copies(int node, PartitionState partition, long savedFrom) {
+  /** Whether the node cannot become the leader, and a live replica has all that is not saved. */
+  private static boolean keptByLiveReplica(int node, PartitionState partition, long savedFrom) {
     Optional<ReplicaLog> log = partition.log(node);
-    if (log.isEmpty()) {
-      return List.of();
+    if (log.isEmpty() || partition.wasInSync(node)) {
+      return false;
     }
     Replica own = partition.replica(node).orElseThrow();
     long needed = Math.min(savedFrom, log.get().endOffset());
-    return partition.brokers(
-        other -> {
-          boolean keepsItsLog = other.onDisk() || (other.online() && !partition.wasInSync(node));
-          return other.broker() != node
-              && keepsItsLog
-              && ReplicaDifferences.firstLacking(other, own, Expiry.UNKNOWN) >= needed;
-        });
+    return partition.replicas().stream()
+        .anyMatch(
+            other ->
+                other.online()
+                    && ReplicaDifferences.firstLacking(other, own, Expiry.UNKNOWN) >= needed);
   }
 }

@@ -105,7 +105,7 @@ final class AdvisorTest {
     readDisk(3);
     assertThat(named(advise().steps())).startsWith("START [3]", "ELECT");
 
-    readDisk(3, UnverifiedLogs.notVerified(List.of(new TopicPartition("idle", 0)), 1));
+    readDisk(3, UnverifiedLogs.notVerified(List.of(new TopicPartition("idle", 0)), List.of(), 1));
     assertThat(named(advise().steps())).startsWith("ELECT");
   }
 
@@ -121,27 +121,20 @@ final class AdvisorTest {
   }
 
   @Test
-  void unverified_log_is_a_risk_only_where_no_copy_outlasts_its_start() {
+  void unverified_log_is_a_risk_unless_a_live_copy_outlasts_its_start() {
     cluster.put(
         partition("alone", 0).onDisk(3, "0:10").isr(3),
-        partition("ahead", 0).onDisk(2, "0:5").onDisk(3, "0:10").isr(3),
+        partition("ahead", 0).alive(1, "0:5").onDisk(3, "0:10").dead(4).isr(4),
         partition("followed", 0).alive(1, "0:10").onDisk(3, "0:10").isr(3),
         partition("copied", 0).onDisk(2, "0:10").onDisk(3, "0:10").isr(3),
-        partition("saved", 0).onDisk(2, "0:5").onDisk(3, "0:10").isr(3),
+        partition("saved", 0).alive(1, "0:5").onDisk(3, "0:10").dead(4).isr(4),
         partition("stale", 0).alive(1, "0:10").onDisk(3, "0:5").dead(4).isr(4));
     List<LogTail> saved = List.of(new LogTail(new TopicPartition("saved", 0), "id", 3, 5, 10));
-    List<StartRisk> risks = UnverifiedLogs.risks(3, snapshot().partitions(), saved, 7);
-    assertThat(risks)
-        .extracting(StartRisk::kind)
-        .containsExactly(
-            StartRisk.Kind.SEGMENTS_NOT_VERIFIED, StartRisk.Kind.UNVERIFIED_BESIDE_COPIES);
-    assertThat(risks.get(0).partitions())
+    StartRisk risk = UnverifiedLogs.risk(3, snapshot().partitions(), saved, 7).orElseThrow();
+    assertThat(risk.partitions())
         .extracting(TopicPartition::topic)
-        .containsExactlyInAnyOrder("alone", "ahead", "followed");
-    assertThat(risks.get(1).partitions())
-        .extracting(TopicPartition::topic)
-        .containsExactlyInAnyOrder("copied", "saved");
-    assertThat(risks.get(1).brokers()).containsExactly(2);
+        .containsExactlyInAnyOrder("alone", "ahead", "followed", "copied");
+    assertThat(risk.brokers()).containsExactly(2);
   }
 
   @Test

@@ -81,9 +81,7 @@ public final class VerifyPresenter {
   private Optional<Map.Entry<Integer, StartRisk>> offer() {
     Advice advice = console.state().advice();
     return advice.steps().stream()
-        .flatMap(
-            step ->
-                advice.risksOfStart(step, StartRisk.Kind.SEGMENTS_NOT_VERIFIED).entrySet().stream())
+        .flatMap(step -> advice.unverified(step).entrySet().stream())
         .filter(risk -> risk.getValue().bytes().isPresent())
         .findFirst();
   }
