@@ -158,7 +158,7 @@ final class SaveCommand extends VerbCommand {
             .run(
                 new SaveOperation(context, proposal, directory),
                 review.title(),
-                progress -> gauge(progress.bytes()))
+                any -> Optional.empty())
             .ifPresent(collected -> print(collected, context.log(), disks, directory, output));
         status = runner.status();
         tiered |= proposal.offloaded();
@@ -179,15 +179,11 @@ final class SaveCommand extends VerbCommand {
         runner.show(SegmentText.review(survey, directory));
       }
       runner
-          .run(operation, SegmentText.TITLE, SaveCommand::gauge)
+          .run(operation, SegmentText.TITLE, any -> Optional.empty())
           .ifPresent(collected -> print(collected, context.log(), directory, output));
       advice.printNext();
       return segments == null ? status : Math.max(status, runner.status());
     }
-  }
-
-  private static Optional<String> gauge(long bytes) {
-    return Optional.of("Saved %s so far ...".formatted(Words.size(bytes)));
   }
 
   private void print(

@@ -33,7 +33,13 @@ final class Tool {
             "still running: %s%n%s%s"
                 .formatted(command, Files.readString(out), Files.readString(err)));
       }
-      return new Run(process.exitValue(), Files.readString(out), Files.readString(err));
+      // Whether a command shows progress depends on the speed of the machine.
+      String messages =
+          Files.readString(err)
+              .replaceAll(
+                  "(?m)^(Reading|Saving|Searching|Verifying|Checking the|Comparing the) .* \\.\\.\\.\n",
+                  "");
+      return new Run(process.exitValue(), Files.readString(out), messages);
     }
 
     /** Waits until something holds; false if the tool ended before. */

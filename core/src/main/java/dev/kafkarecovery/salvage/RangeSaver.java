@@ -30,7 +30,7 @@ final class RangeSaver {
 
   private static final int CHUNK_BYTES = 8 * 1024 * 1024;
   static final long RESERVE_BYTES = 256 * 1024 * 1024;
-  private static final int FIRST_CHUNK_BYTES = CHUNK_BYTES / 4;
+  private static final int FIRST_CHUNK_BYTES = CHUNK_BYTES / 8;
   private static final int SMALLEST_CHUNK_BYTES = CHUNK_BYTES / 32;
 
   /**

@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.plan.RecordSaver;
 import dev.kafkarecovery.plan.RecordSaver.Removal;
@@ -287,6 +288,12 @@ public final class Salvager implements RecordSaver, AutoCloseable {
    * @param notes takes a line for each part that is deleted or damaged, from several threads
    */
   public Map<TruncatedRange, String> save(
+      List<TruncatedRange> ranges, BooleanSupplier stop, Queue<String> notes)
+      throws InterruptedException {
+    return Activity.during("Saving records", () -> saveAll(ranges, stop, notes));
+  }
+
+  private Map<TruncatedRange, String> saveAll(
       List<TruncatedRange> ranges, BooleanSupplier stop, Queue<String> notes)
       throws InterruptedException {
     Map<TruncatedRange, String> unsaved = new ConcurrentHashMap<>();

@@ -99,7 +99,6 @@ public final class WholeLogs {
     }
   }
 
-  @SuppressWarnings("try") // The activity shows the progress of what runs within it.
   public static Result copy(
       List<LogTail> logs, Salvager salvager, boolean write, BooleanSupplier stop)
       throws InterruptedException {
@@ -123,12 +122,11 @@ public final class WholeLogs {
         ranges.put(range, log);
       }
     }
-    try (Activity shown = Activity.begin("Saving records")) {
-      Map<TruncatedRange, String> unsaved = salvager.save(List.copyOf(ranges.keySet()), stop, gaps);
-      ranges.forEach(
-          (range, log) ->
-              Optional.ofNullable(unsaved.get(range)).ifPresent(why -> failed.put(log, why)));
-    }
+
+    Map<TruncatedRange, String> unsaved = salvager.save(List.copyOf(ranges.keySet()), stop, gaps);
+    ranges.forEach(
+        (range, log) ->
+            Optional.ofNullable(unsaved.get(range)).ifPresent(why -> failed.put(log, why)));
     return new Result(logs, failed, List.of(), gaps.stream().sorted().toList());
   }
 
