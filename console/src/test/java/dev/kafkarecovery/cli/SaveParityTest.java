@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.journal.IncidentLog;
@@ -59,6 +60,7 @@ final class SaveParityTest {
     assertBothSave(
         (rig, disk) -> {
           put(rig, disk, partition("alone", 0).onDisk(3, "0:20").isr(3));
+          rig.cluster.damage(new TopicPartition("alone", 0), 3, 5);
           rig.cluster.logs(
               (id, broker, offset, bytes) -> {
                 long intact = offset == 5 ? 6 : offset;

@@ -210,7 +210,8 @@ record NodeSteps(
     // Kafka elects by itself once the brokers that were in sync are back, which no unclean election
     // beats.
     boolean sparesElections =
-        action == Action.START && groups.stream().anyMatch(group -> group.endsWithReturnOf(id));
+        (action == Action.START || action == Action.AWAIT_VERDICT)
+            && groups.stream().anyMatch(group -> group.endsWithReturnOf(id));
     if (!isNeeded(id) && !sparesElections) {
       return inPlaceOfMove(node);
     }

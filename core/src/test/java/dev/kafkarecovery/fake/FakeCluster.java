@@ -89,6 +89,7 @@ public final class FakeCluster implements Cluster {
   private final List<Map<TopicPartition, List<Integer>>> orders = new ArrayList<>();
   private final List<Set<TopicPartition>> elections = new ArrayList<>();
   private AffectedClients dependents = AffectedClients.NONE;
+  private UnaryOperator<PartitionState> verification = UnaryOperator.identity();
   private LogReader logs = (id, broker, offset, size) -> Observed.unknown(Reason.NO_REPLICA, "");
   private long controllerBack;
   private boolean denied;
@@ -236,6 +237,10 @@ public final class FakeCluster implements Cluster {
                   state ->
                       targets.listed().map(ids -> ids.contains(state.id())).orElse(state.offline()))
               .map(this::seen)
+              .map(
+                  targets.disks() == Targets.Disks.VERIFIED
+                      ? verification
+                      : UnaryOperator.identity())
               .toList();
       List<MissingEvidence> gaps = new ArrayList<>();
       frozen.forEach(
@@ -249,6 +254,11 @@ public final class FakeCluster implements Cluster {
       return Snapshots.of(clusterId, clock.instant(), brokers(), partitions.size(), seen, gaps)
           .withControllers(lostVoter >= 0 ? Optional.empty() : Optional.of(controllers));
     }
+  }
+
+  /** A log on a disk has damage that only a snapshot with a verification shows. */
+  public synchronized void damage(TopicPartition id, int broker, long offset) {
+    verification = state -> state.id().equals(id) ? state.damagedAt(broker, offset) : state;
   }
 
   /** The broker stays live in the metadata, and refuses connections. */

@@ -3,6 +3,7 @@ package dev.kafkarecovery.tui.screen;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.progress.InvalidOptionException;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
@@ -116,6 +117,14 @@ final class ProgressMonitor {
     if (!selected) {
       selected = true;
       sources.editor().ifPresent(editor -> select(editor, snapshot.clusterId()));
+      if (searched) {
+        // Verdicts from before any broker answered would stand until their next reading.
+        restart();
+        earlier
+            .values()
+            .removeIf(
+                node -> node.start().verdict().filter(StartVerdict::onlyUncompared).isPresent());
+      }
     }
     watch.ifPresent(current -> current.watch(absent));
   }
