@@ -84,7 +84,7 @@ public final class VerdictText {
                 .formatted(broker));
       } else {
         lines.add(
-            "Broker %d: what it will recover of offline partitions is verified. Its verdict names any damage."
+            "Broker %d: what it will recover of offline partitions was verified, in this run or an earlier one since it stopped. Its verdict names any damage."
                 .formatted(broker));
       }
     }

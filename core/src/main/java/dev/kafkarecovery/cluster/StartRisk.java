@@ -86,6 +86,8 @@ public record StartRisk(
     /** Segments that Kafka will recover may be damaged, which would cost records. */
     SEGMENTS_NOT_VERIFIED(StartVerdict.Kind.UNKNOWN),
 
+    /** Its host kept running, but only its log could show that no disk error has stopped it. */
+    DISK_ERROR_UNKNOWN(StartVerdict.Kind.SAFE),
     /** The last leader is stopped and has all records, so it had better be started first. */
     OTHERS_ARE_NEWER(StartVerdict.Kind.SAFE),
 

@@ -79,6 +79,7 @@ final class BrokerInspection implements AutoCloseable {
   private Optional<LogFeed> feed = Optional.empty();
   private List<String> loggedDirectories = List.of();
   private boolean lockSeen;
+  private boolean ownLogRead;
   private boolean endsAtFormat;
   private Set<Cause> stuckOn = Set.of();
   private OptionalLong logOwner = OptionalLong.empty();
@@ -290,6 +291,7 @@ final class BrokerInspection implements AutoCloseable {
                 .of(broker.id())
                 .asOptional()
                 .filter(log -> log.namesOnly(broker.id()));
+        ownLogRead = own.isPresent();
         endsAtFormat = own.filter(ServerLog::endsAtFormat).isPresent();
         loggedDirectories = own.map(ServerLog::directories).orElse(List.of());
         List<BrokerRun> runs = own.map(ServerLog::runs).orElse(List.of());
@@ -317,7 +319,10 @@ final class BrokerInspection implements AutoCloseable {
     List<StartFault> logged = byLog.start().faults();
     // What was decided before the log changed is no longer known to hold.
     Optional<Diagnosis> current = diagnosis.filter(diagnosis -> diagnosis.logged().equals(logged));
-    Diagnosis known = current.orElse(Diagnosis.ofLog(logged, List.of()));
+    Diagnosis known =
+        current
+            .map(found -> ownLogRead ? found.withLogRead() : found)
+            .orElse(Diagnosis.ofLog(logged, List.of()));
     List<StartFault> faults = known.faults();
     List<String> notes = new ArrayList<>(byLog.start().notes());
     known.notes().stream()

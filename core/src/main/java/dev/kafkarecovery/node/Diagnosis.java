@@ -83,6 +83,17 @@ public record Diagnosis(
     return new Diagnosis(logged, left, allNotes, verdict, remedy);
   }
 
+  /** This diagnosis for a node whose log was read, and would have told of a disk error. */
+  Diagnosis withLogRead() {
+    StartRisk.Kind settled = StartRisk.Kind.DISK_ERROR_UNKNOWN;
+    return new Diagnosis(
+        logged,
+        faults,
+        notes,
+        verdict.map(known -> known.without(settled)),
+        remedy.map(known -> known.withAfter(known.after().without(settled))));
+  }
+
   Diagnosis with(StartVerdict warnings) {
     return new Diagnosis(
         logged, faults, notes, verdict.map(verdict -> warnings.with(verdict.risks())), remedy);

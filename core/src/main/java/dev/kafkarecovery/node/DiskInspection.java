@@ -158,6 +158,9 @@ final class DiskInspection {
 
   /** Compares the disk with the cluster, and rehearses the remedies. */
   Diagnosis diagnose(NodeDisk disk, FromLog log) throws IOException, InterruptedException {
+    if (log.faults().stream().map(Causes::of).anyMatch(Causes.IO_ERROR::equals)) {
+      disk.forgetSegments();
+    }
     Optional<Cluster> cluster = open(() -> disks.with(List.of(disk)));
     try {
       Optional<ClusterView> view =

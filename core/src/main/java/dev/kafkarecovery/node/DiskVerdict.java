@@ -10,7 +10,6 @@ import dev.kafkarecovery.cluster.StartRisk.Kind;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.host.Host;
-import dev.kafkarecovery.node.causes.Causes;
 import dev.kafkarecovery.node.causes.ClusterView;
 import dev.kafkarecovery.node.causes.ProbeInput;
 import dev.kafkarecovery.node.disk.LogFolder;
@@ -178,8 +177,9 @@ final class DiskVerdict {
               List.of(),
               "Kafka will truncate them at a damaged batch"));
     }
-    if (mayBeDamaged(damage)) {
-      risks.add(
+    if (!damage.unverified().isEmpty()) {
+      addUnverified(
+          damage,
           UnverifiedLogs.notVerified(
               List.copyOf(damage.unverified().keySet()), List.of(), damage.unverifiedBytes()));
     }
@@ -220,13 +220,13 @@ final class DiskVerdict {
     List<PartitionState> verified =
         described.stream().map(partition -> damage.mark(disk.node(), partition)).toList();
     StartVerdict verdict = StartRisks.of(disk.node(), seen.with(verified), cluster.topicPolicies());
-    if (mayBeDamaged(damage) && !seen.has(MissingEvidence.Kind.CONTROLLER)) {
+    if (!seen.has(MissingEvidence.Kind.CONTROLLER)) {
       List<PartitionState> inDoubt =
           verified.stream()
               .filter(partition -> damage.unverified().containsKey(partition.id()))
               .toList();
       UnverifiedLogs.risk(disk.node(), inDoubt, verdict.unsaved(), damage.unverifiedBytes())
-          .ifPresent(risks::add);
+          .ifPresent(risk -> addUnverified(damage, risk));
     }
     return verdict;
   }
@@ -317,8 +317,11 @@ final class DiskVerdict {
     return damage;
   }
 
-  private boolean mayBeDamaged(RecoveryDamage damage) {
-    return !damage.unverified().isEmpty()
-        && (damage.possible() || evidence.logged().contains(Causes.IO_ERROR));
+  private void addUnverified(RecoveryDamage damage, StartRisk risk) {
+    risks.add(
+        damage.possible()
+            ? risk
+            : new StartRisk(
+                Kind.DISK_ERROR_UNKNOWN, risk.partitions(), List.of(), "", risk.bytes()));
   }
 }

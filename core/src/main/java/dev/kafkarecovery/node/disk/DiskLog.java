@@ -261,6 +261,9 @@ final class DiskLog {
         if (segment.damaged()) {
           skipped = true;
           damage.add("damaged: " + file.getValue());
+          if (!segment.onlyTorn()) {
+            RecoveredSegments.sawDamage(file.getValue(), cache);
+          }
         }
         if (first != null) {
           ByteBuffer batches = segment.read(first, maxBytes);

@@ -131,7 +131,7 @@ final class LogFlawCollector {
     boolean killed = cache.sameBoot() && served.writtenAfter(written.minus(CHECKPOINT_LAG));
     // A start that fails after a power cut writes the marker too, but no high watermarks.
     boolean flushed = closedCleanly() && served.writtenAfter(written);
-    return cache.diskFailed() || !(killed || flushed);
+    return cache.diskFailed() || cache.damageSeen() || !(killed || flushed);
   }
 
   /** Checks what the listing and the checkpoints show. */

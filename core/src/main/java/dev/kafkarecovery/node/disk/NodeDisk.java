@@ -191,6 +191,11 @@ public record NodeDisk(
     return new DiskCheck(running, unflushed);
   }
 
+  /** Drops what earlier runs have read of its segments, since its log tells of a disk error. */
+  public void forgetSegments() {
+    stopped().logs().map(DiskLog::cache).distinct().forEach(SegmentCache::forget);
+  }
+
   /** Verifies the segments of these partitions that a start would recover. Blocks. */
   public RecoveryDamage recoveryDamage(Collection<TopicPartition> partitions) {
     List<DiskLog> logs = stopped().current(partitions);

@@ -34,6 +34,19 @@ record RecoveredSegments(NavigableMap<Long, DiskFile> files, long bytes, Segment
     return new RecoveredSegments(new TreeMap<>(files), bytes, cache);
   }
 
+  /**
+   * Takes damage that a save has met, which withdraws an earlier finding that the file is intact.
+   */
+  static void sawDamage(DiskFile file, SegmentCache cache) throws IOException {
+    if (cache
+        .get(SegmentCache.Fact.VERIFIED, file)
+        .filter(numbers -> numbers.length > 0 && numbers[0] == INTACT)
+        .isPresent()) {
+      cache.put(SegmentCache.Fact.VERIFIED, file);
+    }
+    cache.sawDamage();
+  }
+
   /** How much {@link #firstDamage} has yet to read at most. */
   long unverifiedBytes() throws IOException {
     long left = 0;
@@ -75,6 +88,7 @@ record RecoveredSegments(NavigableMap<Long, DiskFile> files, long bytes, Segment
   private Optional<Verified> cached(DiskFile file) throws IOException {
     return cache
         .get(SegmentCache.Fact.VERIFIED, file)
+        .filter(numbers -> numbers.length > 0)
         .map(numbers -> new Verified(numbers[0], numbers[1] == 1, numbers[2] == 1));
   }
 

@@ -30,6 +30,9 @@ import java.util.zip.CRC32C;
 final class SegmentCache {
   private static final int WRITTEN_AT_CHARS = 64 << 10;
 
+  /** The key of the one fact about the whole directory. */
+  private static final long DAMAGE_SEEN = 0;
+
   /** What is known of a file. A change of its numbers needs a new name. */
   enum Fact {
     FIRST_BATCH,
@@ -85,20 +88,32 @@ final class SegmentCache {
   }
 
   void put(Fact fact, DiskFile subject, long... numbers) throws IOException {
-    long key = key(fact, subject);
-    synchronized (this) {
-      if (Arrays.equals(facts.put(key, numbers), numbers)) {
-        return;
-      }
-      StringBuilder line = new StringBuilder().append(key);
-      for (long number : numbers) {
-        line.append(' ').append(number);
-      }
-      unwritten.append('\n').append(line).append(' ').append(checksum(line.toString()));
-      if (unwritten.length() >= WRITTEN_AT_CHARS) {
-        write();
-      }
+    put(key(fact, subject), numbers);
+  }
+
+  private synchronized void put(long key, long... numbers) {
+    if (Arrays.equals(facts.put(key, numbers), numbers)) {
+      return;
     }
+    StringBuilder line = new StringBuilder().append(key);
+    for (long number : numbers) {
+      line.append(' ').append(number);
+    }
+    unwritten.append('\n').append(line).append(' ').append(checksum(line.toString()));
+    if (unwritten.length() >= WRITTEN_AT_CHARS) {
+      write();
+    }
+  }
+
+  /** Notes damage that no kill leaves behind. Any other segment of the directory may have more. */
+  void sawDamage() {
+    put(DAMAGE_SEEN);
+    write();
+  }
+
+  synchronized boolean damageSeen() {
+    load();
+    return facts.containsKey(DAMAGE_SEEN);
   }
 
   /** Kafka replaces files in a folder when it loads the log, so the folder's time shows a start. */
@@ -183,7 +198,14 @@ final class SegmentCache {
 
   /** Takes a failed read. After an error of the device, nothing that was read before counts. */
   synchronized void failed(Exception failure) {
-    if (diskFailed || !DiskFile.deviceFailed(failure)) {
+    if (DiskFile.deviceFailed(failure)) {
+      forget();
+    }
+  }
+
+  /** Drops what was read before a disk error, and keeps nothing for later runs. */
+  synchronized void forget() {
+    if (diskFailed) {
       return;
     }
     diskFailed = true;

@@ -237,7 +237,7 @@ final class LargeDiskTest {
   @Test
   void verification_is_offered_after_a_reboot_and_holds_for_later_runs() throws IOException {
     LargeLog log = log(MEGABYTE, 2, 10);
-    assertThat(risks()).as("after a kill").isEmpty();
+    assertThat(risks()).as("after a kill").containsExactly(StartRisk.Kind.DISK_ERROR_UNKNOWN);
 
     boot = new Boot("second", /* wroteFile= */ false);
     assertThat(risks()).containsExactly(StartRisk.Kind.SEGMENTS_NOT_VERIFIED);
@@ -252,6 +252,16 @@ final class LargeDiskTest {
     assertThat(inConsole.recoveryDamage(List.of(ID)).unverified()).isEmpty();
     verified = List.of();
     assertThat(risks()).isEmpty();
+  }
+
+  @Test
+  void damage_that_a_save_meets_has_later_runs_offer_the_verification() throws IOException {
+    flip(log(MEGABYTE, 2, 10).file(10, "log"), 4_500_000);
+    assertThat(risks()).containsExactly(StartRisk.Kind.DISK_ERROR_UNKNOWN);
+    LogFolder read = disk().logs(ID).get(0);
+    assertThat(read.diskLog().orElseThrow().chunk(read.log().orElseThrow(), 14, 1).startOffset())
+        .isEqualTo(15);
+    assertThat(risks()).containsExactly(StartRisk.Kind.SEGMENTS_NOT_VERIFIED);
   }
 
   @Test
