@@ -33,6 +33,9 @@ final class Output {
   Output(Environment environment, Format format) {
     this.environment = environment;
     this.format = format;
+    if (format == Format.json) {
+      ProgressNotice.outputIsData();
+    }
   }
 
   Environment environment() {
