@@ -21,13 +21,14 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Recovers the scenario {@code busy} under its traffic, with the disks behind SSH at 40 ms and 10
  * MB/s. {@code -Dbusy.megabytes=5000} sets the size of a broker, and {@code busy.delay} and {@code
- * busy.rate} another line. By default only the verbs bring back killed brokers; {@code
- * -Drecovery.long=true} adds the lost leader and the console.
+ * busy.rate} another line. By default only the verbs recover the lost leader; {@code
+ * -Drecovery.long=true} adds the killed brokers and the console.
  */
 final class BusyIT {
   @TempDir private Path folder;
 
   @Test
+  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
   void verbs_bring_back_killed_brokers_by_one_save_and_their_starts() throws Exception {
     try (Lab lab = start()) {
       Outage.ALL_KILLED.strike(lab, System.out::println);
@@ -40,7 +41,6 @@ final class BusyIT {
   }
 
   @Test
-  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
   void verbs_bring_back_the_records_of_a_lost_leader() throws Exception {
     try (Lab lab = start()) {
       Outage.LEADER_LOST.strike(lab, System.out::println);
