@@ -5,6 +5,7 @@ import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.Consent;
+import dev.kafkarecovery.operation.NotStartedException;
 import dev.kafkarecovery.operation.Operation;
 import dev.kafkarecovery.operation.Outcome;
 import dev.kafkarecovery.operation.salvage.WholeLogs;
@@ -43,7 +44,13 @@ public record DifferencesOperation(
 
   @Override
   public Saved apply(Consumer<Void> progress, BooleanSupplier stop) throws InterruptedException {
-    return run(/* write= */ true, stop);
+    try {
+      return run(/* write= */ true, stop);
+    } catch (SalvageException e) {
+      // A range that fails is part of the result, so this is a refusal of the disks or the
+      // directory.
+      throw new NotStartedException(e);
+    }
   }
 
   private Saved run(boolean write, BooleanSupplier stop) throws InterruptedException {
