@@ -105,7 +105,7 @@ public record AdviceStepText(Advice advice, Step step) {
         sentences.addAll(new StepCommands(advice, step, "").lines());
       }
       String gain =
-          step.returnWhole() > 0 && step.action() != Action.KEEP_DOWN
+          advice.returnWhole(step) > 0 && step.action() != Action.KEEP_DOWN
               ? ": it may avoid a loss"
               : "";
       notices.add(new Notice("First " + text.what() + gain, sentences, step.partitions()));
@@ -161,19 +161,25 @@ public record AdviceStepText(Advice advice, Step step) {
       sentences.add("If you can, first add the disk of %s.".formatted(Words.brokers(unread)));
     }
     for (StartRisk risk : advice.unverified(step).values()) {
+      String when =
+          risk.kind() == StartRisk.Kind.DISK_ERROR_UNKNOWN
+              ? "If a disk error may have stopped it"
+              : "After a power cut or a disk error";
       risk.bytes()
           .ifPresent(
               bytes ->
                   sentences.add(
-                      "After a power cut or a disk error, verify first (%s)."
-                          .formatted(StartRiskText.costOfVerifying(bytes))));
+                      "%s, verify first (%s)."
+                          .formatted(when, StartRiskText.costOfVerifying(bytes))));
       if (!risk.brokers().isEmpty()) {
         sentences.add(
             "If you do not, keep %s down until you have checked again."
                 .formatted(Words.brokers(risk.brokers())));
       }
     }
-    if (step.action() == Action.SAVE && step.returnWhole() > 0 && !advice.onlyJournalled(step)) {
+    if (step.action() == Action.SAVE
+        && advice.returnWhole(step) > 0
+        && !advice.onlyJournalled(step)) {
       sentences.add("Afterwards a start may make elections needless.");
     }
     boolean truncates =
@@ -331,18 +337,19 @@ public record AdviceStepText(Advice advice, Step step) {
       return "it is a controller, and no broker serves without a majority of them";
     }
     if (step.action() == Action.START_UNCOMPARED) {
-      String first = advice.controllersRan() ? "" : CONTROLLERS + ", has to run too, and ";
-      return first + "a broker whose disk was not read comes first if it stopped later";
+      String first = advice.controllersRan() ? "" : "the controllers have to run too; ";
+      return first + "an unread broker comes first if it stopped later";
     }
     if (advice.onlyElectedUnread(step.nodes())) {
       return "it must not start before its disk is compared";
     }
-    int whole = step.returnWhole();
+    int whole = advice.returnWhole(step);
     int others = step.partitionCount() - whole;
     List<String> gains = new ArrayList<>();
     if (whole > 0) {
       Set<Integer> awaited = step.alsoAwaited();
-      String intact = step.action() == Action.START ? "" : " if %s data is intact".formatted(its());
+      boolean shownIntact = step.action() == Action.START && advice.unverified(step).isEmpty();
+      String intact = shownIntact ? "" : " if %s data is intact".formatted(its());
       gains.add(
           "no loss in "
               + Words.count(whole, "partition")

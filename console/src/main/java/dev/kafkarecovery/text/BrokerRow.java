@@ -2,6 +2,7 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.StartBenefit;
@@ -53,10 +54,13 @@ public record BrokerRow(
     int better = gain.map(StartBenefit::better).orElse(0);
     boolean startNow = advice.filter(node -> node.step() == StartAdvice.Need.START).isPresent();
     if (bringsBack > 0) {
+      boolean flawed =
+          advice.filter(node -> node.outcome().has(StartRisk.Kind.UNUSUAL_LOG)).isPresent();
+      String doubt = flawed ? ", but may lack records" : " if its data is intact";
       return (startNow ? "safe to start: " : "")
           + "brings back "
           + Words.count(bringsBack, "partition")
-          + (safe || starting ? "" : " if its data is intact");
+          + (safe || starting ? "" : doubt);
     }
     if (better > 0) {
       return "may have more in " + Words.count(better, "partition");

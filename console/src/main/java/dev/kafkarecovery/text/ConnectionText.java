@@ -50,11 +50,13 @@ public final class ConnectionText {
   /**
    * The first reason that the summary does not give. It may be a mistake in the options.
    *
-   * @param recovering whether a broker is known to load its logs, which explains closed ports
+   * @param closedPortsExplained whether the brokers are known to be stopped, or one to load its
+   *     logs
    */
-  public static Optional<String> firstReason(ClusterException failure, boolean recovering) {
+  public static Optional<String> firstReason(
+      ClusterException failure, boolean closedPortsExplained) {
     return failure.attempts().stream()
-        .filter(attempt -> !recovering || attempt.result() != Result.NO_CONNECTION)
+        .filter(attempt -> !closedPortsExplained || attempt.result() != Result.NO_CONNECTION)
         .filter(
             attempt -> attempt.result() != Result.REFUSED && attempt.result() != Result.NO_RESPONSE)
         .findFirst()

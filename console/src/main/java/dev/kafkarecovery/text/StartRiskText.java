@@ -99,7 +99,7 @@ public final class StartRiskText {
               ? "its disk was not compared with the cluster. " + (noBlindStart ? COST : SUPPLY_DISK)
               : "its disk was not read in full (%s). %s".formatted(risk.detail(), COST);
       case DISK_ERROR_UNKNOWN ->
-          "this assumes that no disk error stopped it, which only its log would show. Add --broker-log, or verify its logs of %s with --verify-disks (%s): Kafka deletes all records after a damaged batch."
+          "this assumes that no disk error stopped it, which no log confirms. Give its current --broker-log, or verify its logs of %s with --verify-disks (%s): Kafka deletes all records after a damaged batch."
               .formatted(partitions, costOfVerifying(risk.bytes().orElse(0)));
       case STUCK -> "it cannot serve before its disk is repaired.";
       case RUNNING -> "a process already runs on its disk.";

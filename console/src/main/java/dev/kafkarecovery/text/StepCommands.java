@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.StartAdvice;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -106,10 +107,7 @@ public record StepCommands(Advice advice, Step step, String connection) {
           AWAIT_ELECTIONS,
           SAVE_LATER ->
           run("Afterwards", checkAgain());
-      case FIX ->
-          hasDisks()
-              ? run("A check begins with the fault and its fix. Repeat it afterwards", checkAgain())
-              : List.of(withDisks(checkAgain()));
+      case FIX -> fix();
       case SETTLE_VERDICT -> settle();
       case START_AT_RISK, START_UNCOMPARED, CHECK_PROCESS, KEEP_DOWN ->
           run("A check shows the verdict on its start. Repeat it afterwards", checkAgain());
@@ -154,6 +152,23 @@ public record StepCommands(Advice advice, Step step, String connection) {
         partitions(List.of()) + separator + "\"${LOST:?}\"");
   }
 
+  private List<Instruction> fix() {
+    if (!hasDisks()) {
+      return List.of(withDisks(checkAgain()));
+    }
+    boolean remedyWithheld =
+        step.nodes().stream()
+            .map(id -> Objects.requireNonNull(advice.nodes().get(id)))
+            .allMatch(
+                node ->
+                    node.step() == StartAdvice.Need.REPAIR
+                        && node.rehearsed().isPresent()
+                        && node.remedy().isEmpty());
+    return remedyWithheld
+        ? settle()
+        : run("A check begins with the fault and its fix. Repeat it afterwards", checkAgain());
+  }
+
   /** The same check would give the same verdict, so the step says what has to change first. */
   private List<Instruction> settle() {
     List<Instruction> lines = new ArrayList<>();
@@ -183,7 +198,7 @@ public record StepCommands(Advice advice, Step step, String connection) {
           withDisks(checkAgain()),
           Instruction.remark("If a disk cannot be read, begin with the broker that stopped last."));
     }
-    return step.returnWhole() > 0
+    return advice.returnWhole(step) > 0
         ? List.of(withDisks(checkAgain()), Instruction.remark(StartRiskText.WITHOUT_DISKS))
         : List.of(withDisks(checkAgain()));
   }

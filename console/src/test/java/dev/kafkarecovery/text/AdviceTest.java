@@ -186,6 +186,7 @@ final class AdviceTest {
             Optional.empty(),
             Optional.empty(),
             OptionalLong.empty(),
+            Optional.empty(),
             Optional.empty());
     assertThat(
             everything(

@@ -277,6 +277,22 @@ public final class Advice {
     return peers;
   }
 
+  /**
+   * How many of a step's partitions lose nothing once the brokers that they await are back. A
+   * verdict can know of damage that the snapshot does not show.
+   */
+  public int returnWhole(Step step) {
+    Set<TopicPartition> flawed = new HashSet<>();
+    for (StartAdvice node : nodes.values()) {
+      if (step.nodes().contains(node.node())) {
+        node.outcome()
+            .risk(StartRisk.Kind.UNUSUAL_LOG)
+            .ifPresent(risk -> flawed.addAll(risk.partitions()));
+      }
+    }
+    return step.returnWhole(flawed);
+  }
+
   /** The risk of unverified segments for the nodes that a step starts or repairs, by node. */
   public Map<Integer, StartRisk> unverified(Step step) {
     Map<Integer, StartRisk> risks = new TreeMap<>();
@@ -285,6 +301,7 @@ public final class Advice {
           && (step.action().starts() || step.action() == Action.FIX)) {
         node.outcome()
             .risk(StartRisk.Kind.SEGMENTS_NOT_VERIFIED)
+            .or(() -> node.outcome().risk(StartRisk.Kind.DISK_ERROR_UNKNOWN))
             .ifPresent(risk -> risks.put(node.node(), risk));
       }
     }

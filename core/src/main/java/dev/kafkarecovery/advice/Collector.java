@@ -152,6 +152,7 @@ public final class Collector {
     disks.pods().ifPresent(pods -> pods.serving(Optional.empty()));
     cluster = Observed.unknown(Reason.UNREACHABLE, "");
     findings = Observed.unknown(Reason.UNREACHABLE, "");
+    stopped = notRead();
     nodes = Map.of();
   }
 
@@ -225,7 +226,7 @@ public final class Collector {
   public synchronized void readJournals(StoppedCluster found, JournalStore store) {
     String clusterId = found.differences().clusterId();
     IncidentLog log = new IncidentLog(store, clusterId);
-    if (!clusterId.isEmpty() && context == null) {
+    if (!clusterId.isEmpty() && (context == null || cluster.isUnknown(Reason.UNREACHABLE))) {
       IncidentHistory history = log.history();
       UnsavedRecords unsaved =
           new UnsavedCheck(log, /* journalled= */ false, Optional.empty(), Optional.empty())

@@ -54,14 +54,16 @@ public record Step(
     return groups.stream().flatMap(group -> group.decisions().stream()).map(Decision::id).toList();
   }
 
-  /** How many of its partitions lose nothing once the brokers that they await are back. */
-  public int returnWhole() {
+  /** See {@link Advice#returnWhole}. */
+  int returnWhole(Set<TopicPartition> flawed) {
     int count = 0;
     for (OfflineGroup group : groups) {
       boolean returns =
           group.offlineCase().returnsWhole() && nodes.stream().anyMatch(group::awaits);
       if (returns || group.lossless()) {
-        count += group.decisions().size();
+        for (Decision decision : group.decisions()) {
+          count += flawed.contains(decision.id()) ? 0 : 1;
+        }
       }
     }
     return count;

@@ -35,6 +35,7 @@ public record Replica(
    * @param deletedTimestampMs the newest that was read among its records before a live replica's
    *     log start
    * @param closedCleanly present if its disk shows a clean shutdown after its last write
+   * @param keptWrites present if its disk shows that no power cut has taken what was written
    */
   public record Storage(
       String logDir,
@@ -43,9 +44,10 @@ public record Replica(
       Optional<List<LogFlaw>> flaws,
       Optional<Boolean> guessed,
       OptionalLong deletedTimestampMs,
-      Optional<Boolean> closedCleanly) {
+      Optional<Boolean> closedCleanly,
+      Optional<Boolean> keptWrites) {
 
-    public Storage onDisk(OptionalLong deletedMs, boolean clean) {
+    public Storage onDisk(OptionalLong deletedMs, boolean clean, boolean kept) {
       return new Storage(
           logDir,
           sizeBytes,
@@ -53,7 +55,8 @@ public record Replica(
           flaws,
           guessed,
           deletedMs,
-          clean ? Optional.of(true) : Optional.empty());
+          clean ? Optional.of(true) : Optional.empty(),
+          kept ? Optional.of(true) : Optional.empty());
     }
 
     public Storage(String logDir, long sizeBytes) {
@@ -64,6 +67,7 @@ public record Replica(
           Optional.empty(),
           Optional.empty(),
           OptionalLong.empty(),
+          Optional.empty(),
           Optional.empty());
     }
   }
@@ -143,7 +147,8 @@ public record Replica(
                 Optional.of(List.copyOf(all)),
                 place.guessed,
                 place.deletedTimestampMs,
-                place.closedCleanly)));
+                place.closedCleanly,
+                place.keptWrites)));
   }
 
   /** Whether its log was read from a directory that may be an old copy. */
@@ -162,7 +167,8 @@ public record Replica(
                     place.flaws(),
                     Optional.of(true),
                     place.deletedTimestampMs(),
-                    place.closedCleanly())));
+                    place.closedCleanly(),
+                    place.keptWrites())));
   }
 
   public Replica withRestriction(Optional<Restriction> newRestriction) {

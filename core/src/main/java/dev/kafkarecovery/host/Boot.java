@@ -3,7 +3,8 @@ package dev.kafkarecovery.host;
 /**
  * The present run of a host's kernel, as it concerns one file.
  *
- * @param id changes with each boot; empty if it is not known
+ * @param id changes with each boot, and with each mount of an ext4 or XFS volume; empty if it is
+ *     not known
  * @param wroteFile the file is shown to have been written in this run, on a volume that has been
  *     attached ever since. No power cut can then have taken unflushed writes
  */
@@ -12,6 +13,12 @@ public record Boot(String id, boolean wroteFile) {
 
   static final String ID_FILE = "/proc/sys/kernel/random/boot_id";
   static final String UPTIME_FILE = "/proc/uptime";
+
+  /**
+   * Has a folder for each type of file system, and in that a new one for each device that is
+   * mounted.
+   */
+  static final String MOUNTS = "/sys/fs";
 
   /** By how much the clock of a host that has rebooted may be behind its earlier self. */
   private static final long CLOCK_ERROR_SECONDS = 600;

@@ -129,8 +129,13 @@ final class LocalHost implements Host {
     try {
       id = Files.readAllLines(Path.of(Boot.ID_FILE)).get(0);
       String uptime = Files.readAllLines(Path.of(Boot.UPTIME_FILE)).get(0);
-      Path device = Path.of(Files.getFileStore(file).name());
+      FileStore store = Files.getFileStore(file);
+      Path device = Path.of(store.name());
       if (device.startsWith("/dev")) {
+        Path mount = Path.of(Boot.MOUNTS, store.type()).resolve(device.toRealPath().getFileName());
+        if (Files.exists(mount)) {
+          id += " " + Files.getAttribute(mount, "unix:ino");
+        }
         return Boot.of(
             id,
             now().getEpochSecond(),

@@ -20,6 +20,7 @@ import dev.kafkarecovery.node.disk.BrokerSite;
 import dev.kafkarecovery.node.disk.DiskCheck;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import dev.kafkarecovery.node.log.BrokerRun;
+import dev.kafkarecovery.node.log.LogCoverage;
 import dev.kafkarecovery.node.log.LogFeed;
 import dev.kafkarecovery.node.log.LogVerdict;
 import dev.kafkarecovery.node.log.ServerLog;
@@ -27,6 +28,7 @@ import dev.kafkarecovery.node.log.ServerLogSources;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -79,7 +81,7 @@ final class BrokerInspection implements AutoCloseable {
   private Optional<LogFeed> feed = Optional.empty();
   private List<String> loggedDirectories = List.of();
   private boolean lockSeen;
-  private boolean ownLogRead;
+  private Optional<LogCoverage> coverage = Optional.empty();
   private boolean endsAtFormat;
   private Set<Cause> stuckOn = Set.of();
   private OptionalLong logOwner = OptionalLong.empty();
@@ -131,7 +133,11 @@ final class BrokerInspection implements AutoCloseable {
       while (true) {
         long began = System.nanoTime();
         logChanged.drainPermits();
-        diagnosis = Optional.of(diagnosed() ? diagnose(fromLog) : diagnoseWithProgress());
+        diagnosis =
+            Optional.of(
+                diagnosed()
+                    ? diagnose(fromLog)
+                    : Activity.during(BrokerDisks.reading(broker.id()), () -> diagnose(fromLog)));
         diskChanged.release();
         long pause =
             Math.max(
@@ -141,13 +147,6 @@ final class BrokerInspection implements AutoCloseable {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  @SuppressWarnings("try") // The activity shows the progress of what runs within it.
-  private Diagnosis diagnoseWithProgress() throws InterruptedException {
-    try (Activity shown = BrokerDisks.showReading(broker.id())) {
-      return diagnose(fromLog);
     }
   }
 
@@ -263,6 +262,7 @@ final class BrokerInspection implements AutoCloseable {
   }
 
   private Optional<BrokerRecovery> byLog(Optional<DiskCheck> checked) throws InterruptedException {
+    coverage = Optional.empty();
     try {
       feed = feed.isPresent() ? feed : logs.command(broker, disks);
       if (feed.isEmpty()) {
@@ -291,7 +291,7 @@ final class BrokerInspection implements AutoCloseable {
                 .of(broker.id())
                 .asOptional()
                 .filter(log -> log.namesOnly(broker.id()));
-        ownLogRead = own.isPresent();
+        coverage = own.flatMap(log -> LogCoverage.of(read.get(), log, Instant.now()));
         endsAtFormat = own.filter(ServerLog::endsAtFormat).isPresent();
         loggedDirectories = own.map(ServerLog::directories).orElse(List.of());
         List<BrokerRun> runs = own.map(ServerLog::runs).orElse(List.of());
@@ -319,9 +319,11 @@ final class BrokerInspection implements AutoCloseable {
     List<StartFault> logged = byLog.start().faults();
     // What was decided before the log changed is no longer known to hold.
     Optional<Diagnosis> current = diagnosis.filter(diagnosis -> diagnosis.logged().equals(logged));
+    boolean noDiskError =
+        coverage.flatMap(log -> disk.map(DiskCheck::lastServed).filter(log::covers)).isPresent();
     Diagnosis known =
         current
-            .map(found -> ownLogRead ? found.withLogRead() : found)
+            .map(found -> noDiskError ? found.withLogRead() : found)
             .orElse(Diagnosis.ofLog(logged, List.of()));
     List<StartFault> faults = known.faults();
     List<String> notes = new ArrayList<>(byLog.start().notes());

@@ -20,11 +20,16 @@ record Expiry(Optional<TopicPolicy> retention, Instant now) {
 
   /** Whether a log that ends before the later one begins would be deleted by now. */
   boolean proven(Replica older, Replica later) {
+    return tooOld(older) || (retention.isPresent() && bySize(later));
+  }
+
+  /** Whether even the newest record that was read of a log is past its retention time. */
+  boolean tooOld(Replica replica) {
     long newest =
         Math.max(
-            older.log().asOptional().orElseThrow().lastTimestampMs().orElse(-1),
-            deletedTimestamp(older).orElse(-1));
-    return retention.isPresent() && ((newest >= 0 && byAge(newest)) || bySize(later));
+            replica.log().asOptional().orElseThrow().lastTimestampMs().orElse(-1),
+            deletedTimestamp(replica).orElse(-1));
+    return retention.isPresent() && newest >= 0 && byAge(newest);
   }
 
   /** Whether a disk has records that a live replica has deleted before their time. */

@@ -104,7 +104,10 @@ public final class KeepDown {
         stopped.flaws().stream()
             .anyMatch(flaw -> flaw.kind() != LogFlaw.Kind.FOLDER && flaw.overlaps(theirs.get()));
     // Below the minimum ISR, the last leader is ahead of every ELR member without any fault.
-    return (newer && other.online() && !partition.ledLastBy(other.broker())) || fillsFlaw;
+    boolean explained =
+        partition.ledLastBy(other.broker())
+            || UncertainReplicas.onlyLagged(partition, stopped, theirs.get());
+    return (newer && other.online() && !explained) || fillsFlaw;
   }
 
   /** Whether a replica that was in sync lost records, or has a log that Kafka would set aside. */

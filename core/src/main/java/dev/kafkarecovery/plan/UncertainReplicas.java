@@ -89,12 +89,27 @@ final class UncertainReplicas {
     }
     ReplicaLog log = replica.log().asOptional().orElse(null);
     ReplicaLog elected = partition.log(broker).orElse(null);
-    if (log == null || elected == null) {
+    if (log == null || elected == null || onlyLagged(partition, replica, elected)) {
       return false;
     }
     return log.empty()
         ? log.endOffset() < elected.endOffset()
         : log.endsBefore(elected.lastEpoch(), elected.endOffset());
+  }
+
+  /**
+   * Whether a stopped in-sync replica never had what a newer log has more, which was then never
+   * committed. When all brokers are killed, the controller passes the leadership among them, so
+   * even the last leader may only have followed.
+   */
+  static boolean onlyLagged(PartitionState partition, Replica stopped, ReplicaLog newer) {
+    // Losing the leader begins one epoch.
+    boolean wroteThem =
+        partition.ledLastBy(stopped.broker()) && partition.leaderEpoch() <= newer.lastEpoch() + 1;
+    return !wroteThem
+        && stopped.state() == Replica.State.ON_DISK
+        && stopped.flaws().isEmpty()
+        && stopped.storage().flatMap(Replica.Storage::keptWrites).isPresent();
   }
 
   /**

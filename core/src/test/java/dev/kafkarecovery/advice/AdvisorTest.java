@@ -95,8 +95,49 @@ final class AdvisorTest {
 
     readDisk(3);
     assertThat(named(advise().steps())).startsWith("START [3]", "ELECT");
-    assertThat(advise().steps().get(0).returnWhole()).isEqualTo(2);
+    assertThat(advise().returnWhole(advise().steps().get(0))).isEqualTo(2);
     assertThat(named(advise().upcoming())).doesNotContain("ELECT");
+  }
+
+  @Test
+  void damage_that_only_the_verdict_knows_does_not_return_whole() {
+    cluster.put(
+        partition("a", 0).onDisk(3, "0:10").isr(3), partition("b", 0).onDisk(3, "0:10").isr(3));
+    readDisk(
+        3,
+        new StartRisk(
+            StartRisk.Kind.UNUSUAL_LOG, List.of(new TopicPartition("a", 0)), List.of(), ""));
+    assertThat(advise().returnWhole(advise().steps().get(0))).isEqualTo(1);
+  }
+
+  @Test
+  void start_without_the_log_offers_the_verification() {
+    cluster.put(partition("a", 0).onDisk(3, "0:10").isr(3));
+    readDisk(3, StartRisk.of(StartRisk.Kind.DISK_ERROR_UNKNOWN, ""));
+    assertThat(advise().unverified(advise().steps().get(0))).containsOnlyKeys(3);
+  }
+
+  @Test
+  void killed_follower_needs_only_a_save_of_the_tail_that_it_never_had() {
+    cluster.put(
+        partition("followed", 0).alive(1, "0:12").killed(3, "0:10").isr(3).passedOn(1),
+        partition("led", 0).alive(1, "0:12").killed(3, "0:10").isr(3),
+        partition("power-cut", 0).alive(1, "0:12").onDisk(3, "0:10").isr(3).passedOn(1),
+        partition("committed", 0)
+            .alive(1, "0:12")
+            .highWatermark(1, 11)
+            .killed(3, "0:10")
+            .isr(3)
+            .passedOn(1));
+
+    StartVerdict verdict = StartRisks.of(3, snapshot(), Map.of());
+
+    assertThat(verdict.risk(StartRisk.Kind.TRUNCATES_OTHERS).orElseThrow().partitions())
+        .extracting(TopicPartition::topic)
+        .containsExactlyInAnyOrder("led", "power-cut", "committed");
+    assertThat(verdict.unsaved())
+        .extracting(tail -> List.of(tail.id().topic(), tail.broker(), tail.from(), tail.to()))
+        .containsExactly(List.of("followed", 1, 10L, 12L));
   }
 
   @Test
@@ -312,6 +353,7 @@ final class AdvisorTest {
                 Optional.empty(),
                 Optional.empty(),
                 OptionalLong.empty(),
+                Optional.empty(),
                 Optional.empty()));
     cluster.put(
         partition("a", 0)

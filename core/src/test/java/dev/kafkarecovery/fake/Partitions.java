@@ -38,6 +38,7 @@ public final class Partitions {
   private String topicId;
   private OptionalInt leader = OptionalInt.empty();
   private boolean leaderHidden;
+  private int idleEpochs;
   private List<Integer> isr = List.of();
   private Observed<List<Integer>> elr = Observed.known(List.of());
   private List<Integer> lastKnownElr = List.of();
@@ -70,6 +71,26 @@ public final class Partitions {
   /** A replica whose broker is stopped, and whose disk is read. */
   public Partitions onDisk(int broker, String epochs) {
     return replica(broker, Replica.State.ON_DISK, Observed.known(log(0, epochs)));
+  }
+
+  /** The same where the disk shows that the broker was merely killed. */
+  public Partitions killed(int broker, String epochs) {
+    return onDisk(broker, epochs)
+        .with(
+            replica ->
+                replica.withStorage(
+                    replica
+                        .storage()
+                        .map(
+                            place ->
+                                place.onDisk(
+                                    OptionalLong.empty(), /* clean= */ false, /* kept= */ true))));
+  }
+
+  /** As if the controller had made so many dead brokers the leader after the last write. */
+  public Partitions passedOn(int times) {
+    idleEpochs = times;
+    return this;
   }
 
   /** The same with a damaged log. */
@@ -178,7 +199,7 @@ public final class Partitions {
             leader,
             leaderHidden,
             // Losing the leader began an epoch of its own.
-            epochs.stream().mapToInt(epoch -> epoch + 1).max().orElse(1),
+            epochs.stream().mapToInt(epoch -> epoch + 1).max().orElse(1) + idleEpochs,
             replicas,
             isr,
             elr,

@@ -104,6 +104,13 @@ public final class ConsoleState {
     return Optional.ofNullable(snapshot);
   }
 
+  /**
+   * Whether the advice rests on the disks alone: no broker has answered, or all have stopped since.
+   */
+  public boolean withoutCluster() {
+    return advice().cluster().isEmpty();
+  }
+
   /** Takes a new snapshot of all offline partitions; gives those that came back by themselves. */
   public List<ElectionResult> see(
       ClusterSnapshot next, Map<TopicPartition, PartitionState> nowLed) {

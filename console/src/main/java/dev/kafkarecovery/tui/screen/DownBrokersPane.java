@@ -177,7 +177,7 @@ record DownBrokersPane(App app, Session session) {
   private List<AdviceLine> lines() {
     StartText text = new StartText(advice(), session.options());
     ConsoleState state = session.state();
-    if (state.snapshot().isEmpty()) {
+    if (state.snapshot().isEmpty() || state.withoutCluster()) {
       return text.withoutCluster();
     }
     List<AdviceLine> lines = new ArrayList<>();
@@ -195,7 +195,7 @@ record DownBrokersPane(App app, Session session) {
         : lines;
   }
 
-  /** The main screen before any broker has answered. */
+  /** The main screen while the advice rests on the disks alone. */
   void drawWithoutCluster(Canvas canvas, StepsPane steps, int stepLines) {
     StoppedCluster stopped = session.progress().stopped();
     OutageText outage = new OutageText(advice());
@@ -239,7 +239,10 @@ record DownBrokersPane(App app, Session session) {
     Optional<ClusterException> failure = session.failure();
     if (failure.isPresent() && session.trouble().isPresent()) {
       add(lines, ConnectionText.summary(failure.get()), Role.OFFLINE, width);
-      ConnectionText.firstReason(failure.get(), advice().controllersRan())
+      boolean shownToBeDown =
+          !advice().recovery().isEmpty()
+              && advice().recovery().values().stream().allMatch(node -> node.start().diskChecked());
+      ConnectionText.firstReason(failure.get(), advice().controllersRan() || shownToBeDown)
           .ifPresent(reason -> add(lines, reason, Role.TEXT, width));
     } else if (session.address().isEmpty()) {
       add(lines, StartText.NO_CLUSTER, Role.TEXT, width);

@@ -251,7 +251,7 @@ final class MainScreen extends Screen {
 
   private Binding enter() {
     boolean onBrokers = cursor.on(Cursor.Pane.BROKERS);
-    if (onBrokers || (state.snapshot().isEmpty() && !state.recovery().isEmpty())) {
+    if (onBrokers || (state.withoutCluster() && !state.recovery().isEmpty())) {
       return down.enter(onBrokers);
     }
     boolean onGroup =
@@ -380,7 +380,7 @@ final class MainScreen extends Screen {
     TitleBar.draw(canvas, session);
     Optional<ClusterSnapshot> snapshot = state.snapshot();
     int stepLines = canvas.height() < 27 ? 2 : canvas.height() < 42 ? 4 : canvas.height() / 6;
-    if (snapshot.isEmpty()) {
+    if (snapshot.isEmpty() || state.withoutCluster()) {
       down.drawWithoutCluster(canvas, steps, stepLines);
       return;
     }

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Keeps the incident's log recovery up to date, also when the sources change. */
@@ -45,19 +46,51 @@ final class ProgressMonitor {
 
   /** Watches all brokers that are known, since none answers. */
   void seeNoCluster() {
-    Optional<ClusterSnapshot> last = state.snapshot();
-    if (last.isPresent()) {
-      absent = last.get().brokers().stream().map(ProgressMonitor::fenced).toList();
+    if (!state.withoutCluster() && anySeenToStop()) {
+      state.collector().forgetCluster();
+      state.evidenceChanged();
+      // No broker gets a verdict before the disks are compared with each other.
+      absent = List.of();
+      earlier.clear();
+      restart();
+    }
+    if (!state.withoutCluster()) {
+      absent = withLastSeen(List.of());
       watch.ifPresent(current -> current.watch(absent));
     } else if (!searching) {
       compareDisks();
     }
   }
 
+  /**
+   * Whether a disk shows that a broker of the last snapshot has stopped, and is not just out of
+   * reach.
+   */
+  private boolean anySeenToStop() {
+    for (int id : state.snapshot().map(ClusterSnapshot::liveIds).orElse(Set.of())) {
+      if (state
+          .recovery(id)
+          .filter(node -> node.start().diskChecked() && !node.runs())
+          .isPresent()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private List<Broker> withLastSeen(List<Broker> found) {
+    Map<Integer, Broker> all = new TreeMap<>();
+    found.forEach(broker -> all.put(broker.id(), broker));
+    state
+        .snapshot()
+        .ifPresent(last -> last.brokers().forEach(broker -> all.put(broker.id(), fenced(broker))));
+    return List.copyOf(all.values());
+  }
+
   /** Compares the disks with each other, unless a broker has answered. */
   void compareDisks() {
     searchAgain = searching;
-    if (!searching && state.snapshot().isEmpty()) {
+    if (!searching && state.withoutCluster()) {
       searching = true;
       boolean polling = !stopped().beingRead().isEmpty();
       jobs.start(
@@ -68,10 +101,10 @@ final class ProgressMonitor {
           },
           found -> {
             searching = false;
-            searched = true;
-            if (state.snapshot().isEmpty()) {
+            if (state.withoutCluster()) {
+              searched = true;
               state.evidenceChanged();
-              absent = found;
+              absent = withLastSeen(found);
               watch.ifPresent(current -> current.watch(absent));
             }
             if (searchAgain || !stopped().beingRead().isEmpty()) {
@@ -98,6 +131,7 @@ final class ProgressMonitor {
   ClusterSnapshot brokers() {
     return state
         .snapshot()
+        .filter(last -> !state.withoutCluster())
         .orElseGet(
             () ->
                 new ClusterSnapshot(
@@ -117,14 +151,15 @@ final class ProgressMonitor {
     if (!selected) {
       selected = true;
       sources.editor().ifPresent(editor -> select(editor, snapshot.clusterId()));
-      if (searched) {
-        // Verdicts from before any broker answered would stand until their next reading.
-        restart();
-        earlier
-            .values()
-            .removeIf(
-                node -> node.start().verdict().filter(StartVerdict::onlyUncompared).isPresent());
-      }
+    }
+    if (searched) {
+      searched = false;
+      // Verdicts from while no broker answered would stand until their next reading.
+      restart();
+      earlier
+          .values()
+          .removeIf(
+              node -> node.start().verdict().filter(StartVerdict::onlyUncompared).isPresent());
     }
     watch.ifPresent(current -> current.watch(absent));
   }

@@ -104,7 +104,9 @@ final class StepList {
         current,
         rows.stream().filter(row -> row.state() == StepRow.State.RUNNING).map(Item::of).toList());
     // An election saves what it truncates.
-    if (holds && advice.steps().stream().noneMatch(step -> step.action() == Action.ELECT)) {
+    if (holds
+        && advice.cluster().isPresent()
+        && advice.steps().stream().noneMatch(step -> step.action() == Action.ELECT)) {
       addSaves(rows);
     }
     if (items.size() == current) {
@@ -215,23 +217,29 @@ final class StepList {
     return item;
   }
 
-  /** A comparison of disks or segments can be ahead of the advice, and precedes the restore. */
+  /**
+   * A comparison of disks or segments can be ahead of the advice, and precedes the restore. Records
+   * that it has found precede a start too.
+   */
   private void addSaves(List<StepRow> rows) {
+    List<Item> saves =
+        rows.stream()
+            .filter(row -> row.saves() && row.state() != StepRow.State.RUNNING)
+            .map(Item::of)
+            .toList();
+    boolean found = saves.stream().anyMatch(save -> save.row().review().isPresent());
     int place = current;
     while (place < items.size()
         && items
             .get(place)
             .step()
-            .filter(step -> step.stage().compareTo(Stage.RESTORE) >= 0)
+            .filter(
+                step ->
+                    step.stage().compareTo(Stage.RESTORE) >= 0 || (found && step.action().starts()))
             .isEmpty()) {
       place++;
     }
-    items.addAll(
-        place,
-        rows.stream()
-            .filter(row -> row.saves() && row.state() != StepRow.State.RUNNING)
-            .map(Item::of)
-            .toList());
+    items.addAll(place, saves);
   }
 
   /** What could hide a step. */

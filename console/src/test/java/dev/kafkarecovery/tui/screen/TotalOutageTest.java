@@ -298,6 +298,28 @@ final class TotalOutageTest {
   }
 
   @Test
+  void open_console_turns_to_the_disks_once_they_show_that_its_brokers_stopped() {
+    console.cluster.put(partition("orders", 0).alive(1, "0:10").dead(2).isr(2));
+    console.refresh();
+    unsaved = List.of(new LogTail(new TopicPartition("ledger", 0), "id", 2, 50, 100));
+    down(2, 0);
+    look();
+    look();
+    assertThat(console.session.state().decisions()).as("while it may be the network").hasSize(1);
+
+    down(1, 1);
+    look();
+    look();
+    assertThat(console.session.state().advice().steps().get(0).action())
+        .isEqualTo(Action.SAVE_DIFFERENCES);
+    assertThat(console.text()).contains("2, 1.");
+
+    console.cluster.before(FakeCluster.Call.SNAPSHOT, () -> {});
+    console.refresh();
+    assertThat(console.session.state().decisions()).hasSize(1);
+  }
+
+  @Test
   void broker_whose_disk_was_not_compared_comes_last() {
     down(1, 0);
     down(2, 7);

@@ -276,9 +276,9 @@ public final class BrokerDisks {
     return operatorLimit.map(wait::endingAfter).orElse(wait);
   }
 
-  /** Shows the progress of the calling thread's work on a broker's disk, until it is closed. */
-  public static Activity showReading(int broker) {
-    return Activity.begin("Reading the disk of broker " + broker);
+  /** The title of an {@link Activity} on a broker's disk. */
+  public static String reading(int broker) {
+    return "Reading the disk of broker " + broker;
   }
 
   /** Whether {@link #locate} could use the log directories of the live brokers. */

@@ -176,7 +176,7 @@ final class DiskFinder {
 
   @SuppressWarnings("try") // The activity shows the progress of what runs within it.
   private Found firstSearch(Broker broker, List<String> typed) {
-    try (Activity shown = BrokerDisks.showReading(broker.id())) {
+    try (Activity shown = Activity.begin(BrokerDisks.reading(broker.id()))) {
       return search(broker, typed);
     }
   }

@@ -108,11 +108,10 @@ final class DiskLog {
       NavigableMap<Long, DiskFile> all = SegmentFiles.list(folder).present();
       NavigableMap<Long, DiskFile> files =
           plain.closedCleanly() ? new TreeMap<>() : checkpoints.unflushed(id, all);
-      for (long base : all.keySet()) {
+      for (Map.Entry<Long, DiskFile> segment : all.entrySet()) {
         // Kafka also recovers a segment that has no offset index.
-        if (!SegmentFiles.file(folder, base, "index").exists()) {
-          files.putAll(all.tailMap(base));
-          break;
+        if (!SegmentFiles.file(folder, segment.getKey(), "index").exists()) {
+          files.put(segment.getKey(), segment.getValue());
         }
       }
       known = RecoveredSegments.of(files, cache);
@@ -231,6 +230,7 @@ final class DiskLog {
         Optional.empty(),
         Optional.empty(),
         OptionalLong.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 

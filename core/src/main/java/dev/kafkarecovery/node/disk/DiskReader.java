@@ -68,6 +68,9 @@ final class DiskReader {
   /** Until then the ends of the logs count as just read. */
   private volatile Optional<Deadline> fresh = Optional.empty();
 
+  /** Why the ends of the logs could not be read again, the last time that this was tried. */
+  private volatile Optional<String> notReadAgain = Optional.empty();
+
   /** Nobody named the directories, and nothing shows that the broker last ran on them. */
   private volatile boolean unconfirmed;
 
@@ -113,8 +116,12 @@ final class DiskReader {
     scans.removeIf(scan -> scan.result().isDone());
     for (Scan scan : scans) {
       boolean same = scan.reading() == wait.reading() && scan.partitions().equals(ids);
-      if (same || scan.activity().silentFor(wait.limit())) {
+      if (same) {
         return scan;
+      }
+      if (scan.activity().silentFor(wait.limit())) {
+        // The result of the silent scan would not cover this reading, so only its silence counts.
+        return new Scan(ids, wait.reading(), scan.activity(), new CompletableFuture<>());
       }
     }
     Activity activity = new Activity();
@@ -131,10 +138,11 @@ final class DiskReader {
   @SuppressWarnings("try") // The activity shows the progress of what runs within it.
   private RecoveryDamage scan(
       List<PartitionState> partitions, DiskHints hints, Targets.Disks reading, boolean inFull) {
-    try (Activity shown = BrokerDisks.showReading(broker)) {
+    try (Activity shown = Activity.begin(BrokerDisks.reading(broker))) {
       if (outdated) {
         stopped = stopped.reopened(caches);
         outdated = false;
+        notReadAgain = Optional.empty();
       } else if (reading == Targets.Disks.READ_AGAIN
           && fresh.filter(Deadline::passed).isPresent()) {
         readAgain(partitions, hints);
@@ -162,8 +170,10 @@ final class DiskReader {
       synchronized (this) {
         stopped = stopped.equals(before) ? again : stopped;
       }
+      notReadAgain = Optional.empty();
     } catch (ClusterException | HostException e) {
       DebugLog.failure("reading the ends of a broker's logs again", e);
+      notReadAgain = Optional.of(String.valueOf(e.getMessage()));
     }
     fresh = Optional.empty();
   }
@@ -186,6 +196,8 @@ final class DiskReader {
       missing.add(missing(Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse("")));
       result = Optional.empty();
     }
+    notReadAgain.ifPresent(
+        why -> missing.add(missing("an earlier reading stands, since a new one failed: " + why)));
     missing.addAll(summarize(MissingEvidence.Kind.LOG_DIRS, stopped.damage()));
     missing.addAll(summarize(MissingEvidence.Kind.LOG_FILE, stopped.ignored()));
     return result;

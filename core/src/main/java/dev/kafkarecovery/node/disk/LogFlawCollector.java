@@ -52,6 +52,7 @@ final class LogFlawCollector {
   private final NavigableMap<Long, Long> timestamps = new ConcurrentSkipListMap<>();
   private volatile Optional<LogFlaw> missingStart = Optional.empty();
   private volatile boolean shutDown;
+  private volatile boolean keptWrites;
 
   LogFlawCollector(
       TopicPartition id, DiskFile folder, DirectoryCheckpoints checkpoints, SegmentCache cache) {
@@ -78,6 +79,11 @@ final class LogFlawCollector {
     return shutDown;
   }
 
+  /** Whether its broker was merely killed or shut down, so that the log has all that it wrote. */
+  boolean keptWrites() {
+    return keptWrites && !cache.diskFailed() && !cache.damageSeen();
+  }
+
   /** Keeps the time of a batch that was read. */
   void sample(BatchHeader batch) {
     timestamps.put(batch.baseOffset(), batch.maxTimestamp());
@@ -95,12 +101,18 @@ final class LogFlawCollector {
     return unchecked.values();
   }
 
-  /** A kill can tear the last write, and Kafka then removes it during recovery. */
-  void damaged(Segment segment, DiskFile file, boolean active) {
-    boolean leftByKill = active && segment.onlyTorn() && !closedCleanly();
-    if (!leftByKill) {
+  /**
+   * Takes a segment with bad bytes. A kill can tear the last write, which nobody has acknowledged
+   * and which Kafka removes during recovery.
+   *
+   * @return whether records may be missing
+   */
+  boolean damaged(Segment segment, DiskFile file, boolean active) throws IOException {
+    boolean torn = active && segment.onlyTorn() && !closedCleanly();
+    if (!torn) {
       damage(segment.firstDamage(), file + " is damaged");
     }
+    return !torn || mayLackWrites(file);
   }
 
   void damage(long from, String description) {
@@ -136,6 +148,7 @@ final class LogFlawCollector {
 
   /** Checks what the listing and the checkpoints show. */
   void check(ReplicaLog log, SegmentFiles segments, Checkpoint epochs) throws IOException {
+    keptWrites = !mayLackWrites(segments.present().lastEntry().getValue());
     checkFiles(log, segments);
     if (epochs.offsets().isEmpty() && !log.epochs().isEmpty()) {
       checkWithoutEpochs(log, segments);

@@ -111,10 +111,9 @@ final class LogScan {
     for (Map.Entry<Long, DiskFile> file : files.entrySet()) {
       try (Segment segment = Segment.forEnds(file.getKey(), file.getValue())) {
         BatchHeader found = read.from(segment);
-        if (segment.damaged()) {
+        boolean active = file.getKey().equals(segments.present().lastKey());
+        if (segment.damaged() && plain.damaged(segment, file.getValue(), active)) {
           damage.add("damaged: " + file.getValue());
-          plain.damaged(
-              segment, file.getValue(), file.getKey().equals(segments.present().lastKey()));
         }
         if (found != null) {
           plain.sample(found);

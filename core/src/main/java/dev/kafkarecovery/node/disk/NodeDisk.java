@@ -15,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -183,12 +184,17 @@ public record NodeDisk(
 
   public DiskCheck check() {
     List<Map<TopicPartition, NavigableMap<Long, Long>>> unflushed = new ArrayList<>();
+    List<Instant> lastServed = new ArrayList<>();
     for (StorageDirectory directory : directories) {
       Map<TopicPartition, NavigableMap<Long, Long>> sizes = new HashMap<>();
       directory.logs().forEach((id, folder) -> sizes.put(id, directory.unflushed(id, folder)));
       unflushed.add(sizes);
+      Host.Stat highWatermarks = directory.entries().get(KafkaFiles.HIGH_WATERMARKS);
+      if (highWatermarks != null && !sizes.isEmpty()) {
+        lastServed.add(highWatermarks.modified());
+      }
     }
-    return new DiskCheck(running, unflushed);
+    return new DiskCheck(running, unflushed, lastServed);
   }
 
   /** Drops what earlier runs have read of its segments, since its log tells of a disk error. */

@@ -24,6 +24,13 @@ import java.util.UUID;
 final class SegmentCaches {
   private static final Duration KEPT = Duration.ofDays(7);
   private static final String SUFFIX = ".segments";
+  private static final Duration SHORTEST_START = Duration.ofSeconds(1);
+
+  /**
+   * A copy that takes longer nearly always has segments that are much newer than its high
+   * watermarks, which gives it away too.
+   */
+  private static final Duration LONG_USE = Duration.ofMinutes(10);
 
   /** A broker that runs changes at least one of these. */
   private static final List<String> SIGNS_OF_A_RUN =
@@ -46,6 +53,9 @@ final class SegmentCaches {
         highWatermarks.exists() || directory.resolve(KafkaFiles.RECOVERY_POINTS).exists()
             ? host.boot(highWatermarks.path())
             : Boot.UNKNOWN;
+    if (boot.wroteFile() && mayBeCopy(directory, highWatermarks)) {
+      boot = new Boot(boot.id(), /* wroteFile= */ false);
+    }
     StringBuilder state =
         new StringBuilder(
             "%d %s %b %b ".formatted(node, boot.id(), boot.wroteFile(), host.remote()));
@@ -59,6 +69,28 @@ final class SegmentCaches {
             boot);
     cache.refresh();
     return cache;
+  }
+
+  /**
+   * A copy that did not keep the times of its files looks freshly written, whatever has happened to
+   * its original. A broker's own directory was formatted before the rest was written.
+   */
+  private static boolean mayBeCopy(DiskFile directory, DiskFile highWatermarks) throws IOException {
+    DiskFile meta = directory.resolve(MetaProperties.FILE);
+    if (!meta.exists()) {
+      return true;
+    }
+    Instant formatted = meta.stat().modified();
+    Duration inUse = Duration.between(formatted, highWatermarks.stat().modified());
+    if (inUse.compareTo(LONG_USE) >= 0) {
+      return false;
+    }
+    for (Host.Stat entry : directory.list().values()) {
+      if (entry.directory() && entry.modified().isBefore(formatted)) {
+        return true;
+      }
+    }
+    return inUse.compareTo(SHORTEST_START) < 0;
   }
 
   private synchronized SegmentCache named(String name, Boot boot) {

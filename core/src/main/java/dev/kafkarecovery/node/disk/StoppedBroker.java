@@ -107,7 +107,11 @@ record StoppedBroker(List<DirectoryLogs> disks) {
     Replica described =
         replica
             .withLog(intact ? Replica.State.ON_DISK : Replica.State.ON_DISK_DAMAGED, log)
-            .withStorage(Optional.of(folder.storage().onDisk(deleted, folder.plain().shutDown())));
+            .withStorage(
+                Optional.of(
+                    folder
+                        .storage()
+                        .onDisk(deleted, folder.plain().shutDown(), folder.plain().keptWrites())));
     for (LogFlaw flaw : flaws) {
       described = described.withFlaw(flaw);
     }

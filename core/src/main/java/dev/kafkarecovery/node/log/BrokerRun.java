@@ -60,6 +60,7 @@ public final class BrokerRun {
   private boolean dead;
   private double died;
   private String failedDirectory = "";
+  private boolean diskError;
 
   BrokerRun(double second) {
     began = second;
@@ -172,6 +173,7 @@ public final class BrokerRun {
   }
 
   void sign(LoggedFault fault, long message, boolean warning, double second) {
+    diskError |= fault.cause().equals(Causes.IO_ERROR);
     // What fails while a broker shuts down is not why it does.
     if (dead() && second - died > 5 && !signs.isEmpty()) {
       return;
@@ -190,6 +192,11 @@ public final class BrokerRun {
 
   void failedDirectory(String path) {
     failedDirectory = LogSecrets.inPath(path) ? "" : path;
+  }
+
+  /** Whether it has told of an I/O error or of a failed log directory, even if it went on. */
+  boolean loggedDiskError() {
+    return diskError || !failedDirectory.isEmpty();
   }
 
   RunErrors errors() {

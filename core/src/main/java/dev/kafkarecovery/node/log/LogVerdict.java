@@ -161,7 +161,7 @@ public final class LogVerdict {
     String trouble = noteTrouble(run);
     if (!log.whole() && run.stage() == Stage.LAUNCHED) {
       for (OrdinaryEvent event : run.events()) {
-        if (!notes.contains(event.step())) {
+        if (explainsEvents() && !notes.contains(event.step())) {
           notes.add(event.step());
         }
       }
@@ -206,12 +206,21 @@ public final class LogVerdict {
     }
     Optional<OrdinaryEvent> ordinary = run.errors().ordinaryEvent();
     if (ordinary.isPresent()) {
-      notes.add(ordinary.get().step());
-      notes.add("Its log: " + lines);
+      if (explainsEvents()) {
+        notes.add(ordinary.get().step());
+        notes.add("Its log: " + lines);
+      }
       return "errors about " + ordinary.get().subject();
     }
     notes.add("Its log has errors that this tool does not know, such as: " + lines);
     return "errors that were not understood";
+  }
+
+  /**
+   * An ordinary event only leads on to a check, and with the broker's disk its verdict says more.
+   */
+  private boolean explainsEvents() {
+    return disk.isEmpty();
   }
 
   private void note(String lead, List<StartFault> faults) {

@@ -3,6 +3,7 @@ package dev.kafkarecovery.operation.election;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Deadline;
@@ -59,7 +60,14 @@ final class FreshSnapshot {
         .forEach(partition -> offline.putIfAbsent(partition.id(), partition));
     covered = partitions.keySet();
     Duration age = Duration.between(snapshot.takenAt(), clock.instant());
-    freshUntil = cluster.ticker().after(age.isNegative() ? Duration.ZERO : MAX_AGE.minus(age));
+    // A new snapshot can show a disk as it was read long before.
+    boolean restsOnDisks =
+        partitions.values().stream()
+            .anyMatch(partition -> partition.replicas().stream().anyMatch(Replica::onDisk));
+    freshUntil =
+        cluster
+            .ticker()
+            .after(age.isNegative() || restsOnDisks ? Duration.ZERO : MAX_AGE.minus(age));
   }
 
   /**

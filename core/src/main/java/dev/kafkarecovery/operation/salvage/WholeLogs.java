@@ -132,7 +132,7 @@ public final class WholeLogs {
 
   @SuppressWarnings("try") // The activity shows the progress of what runs within it.
   public static NodeDisk read(BrokerDisks disks, Broker node) throws InterruptedException {
-    try (Activity shown = BrokerDisks.showReading(node.id())) {
+    try (Activity shown = Activity.begin(BrokerDisks.reading(node.id()))) {
       BrokerSite site = disks.awaitSite(node);
       NodeDisk disk =
           NodeDisk.read(

@@ -25,10 +25,13 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -72,6 +75,7 @@ final class LargeDiskTest {
   @BeforeEach
   void format() throws IOException {
     directory = new DiskFolder(folder.resolve("logs"), 3, "c").directory;
+    Files.setLastModifiedTime(directory.resolve(MetaProperties.FILE), FileTime.fromMillis(0));
   }
 
   @AfterEach
@@ -214,6 +218,38 @@ final class LargeDiskTest {
     flip(log(MEGABYTE, 1, 3).file(0, "log"), 2_500_000);
     boot = new Boot("second", /* wroteFile= */ false);
     assertThat(replica().latestLog().orElseThrow().endOffset()).isEqualTo(2);
+  }
+
+  @Test
+  void torn_write_is_damage_only_where_power_may_have_failed() throws IOException {
+    LargeLog log = log(16_000, 1, 3);
+    byte[] next = Arrays.copyOf(Files.readAllBytes(log.file(0, "log")), 4_096);
+    Files.write(
+        log.file(0, "log"), ByteBuffer.wrap(next).putLong(0, 3).array(), StandardOpenOption.APPEND);
+    assertThat(replica().state()).isEqualTo(Replica.State.ON_DISK);
+    assertThat(replica().storage().orElseThrow().keptWrites()).isPresent();
+
+    boot = new Boot("second", /* wroteFile= */ false);
+    assertThat(replica().state()).isEqualTo(Replica.State.ON_DISK_DAMAGED);
+    assertThat(replica().storage().orElseThrow().keptWrites()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 20})
+  void copy_without_its_times_does_not_pass_for_a_killed_disk(int seconds) throws IOException {
+    LargeLog log = log(MEGABYTE, 2, 10);
+    Files.setLastModifiedTime(
+        directory.resolve(MetaProperties.FILE), FileTime.from(Instant.now().minusSeconds(seconds)));
+    Files.setLastModifiedTime(log.folder, FileTime.from(Instant.now().minusSeconds(2L * seconds)));
+    assertThat(risks()).containsExactly(StartRisk.Kind.SEGMENTS_NOT_VERIFIED);
+  }
+
+  @Test
+  void missing_index_adds_only_its_own_segment_to_the_verification() throws IOException {
+    LargeLog log = log(MEGABYTE, 5, 10);
+    Files.delete(log.file(10, "index"));
+    assertThat(disk().recoveryDamage(List.of(ID)).unverifiedBytes())
+        .isEqualTo(20L * log.batchBytes());
   }
 
   @Test

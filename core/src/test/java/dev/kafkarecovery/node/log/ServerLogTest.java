@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -35,6 +36,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A broker's log gives its last start in any layout, with any noise, and however it is split. */
@@ -93,7 +95,7 @@ final class ServerLogTest {
   }
 
   private static Optional<DiskCheck> disk(boolean running) {
-    return Optional.of(new DiskCheck(running, List.of()));
+    return Optional.of(new DiskCheck(running, List.of(), List.of()));
   }
 
   @Test
@@ -183,7 +185,7 @@ final class ServerLogTest {
     for (int i = 1; i <= 20; i++) {
       logs.put(new TopicPartition("t", i), new TreeMap<>(Map.of(0L, (i <= 10 ? 97L : 397L) << 20)));
     }
-    DiskCheck disk = new DiskCheck(true, List.of(logs));
+    DiskCheck disk = new DiskCheck(true, List.of(logs), List.of());
 
     assertThat(read(start(0, 0, 10, 20), 0, Optional.of(disk)).timeLeft().asOptional())
         .contains(Duration.ofSeconds(40));
@@ -377,5 +379,32 @@ final class ServerLogTest {
           .isEqualTo(4);
       assertThat(LogVerdict.of(3, reading, Optional.empty()).comingBack()).isFalse();
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Rolled new log segment, 10, true",
+    "Rolled new log segment, 3000, false",
+    "Rolled new log segment, -3000, false",
+    "ERROR java.io.IOException: Input/output error, 10, false"
+  })
+  void log_rules_out_a_disk_error_only_for_its_own_time(
+      String message, int servedMinutesLater, boolean expected) {
+    NodeLogs logs =
+        Logs.read(
+            start(2, 0, 1, 1)
+                + line(2, 5, "Kafka Server started")
+                + line(2, 9, message)
+                + line(2, 900, "Rolled new log segment"));
+    Instant served =
+        YESTERDAY.atTime(3, 20).plusMinutes(servedMinutesLater).toInstant(ZoneOffset.UTC);
+
+    Optional<LogCoverage> coverage =
+        LogCoverage.of(
+            new LogFeed.Reading(logs, Duration.ZERO),
+            logs.of(3).asOptional().orElseThrow(),
+            Instant.now());
+
+    assertThat(coverage.filter(log -> log.covers(List.of(served))).isPresent()).isEqualTo(expected);
   }
 }

@@ -1,0 +1,45 @@
+package dev.kafkarecovery.node.log;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** Until when a broker's log shows that it had no disk error. */
+public record LogCoverage(Instant end) {
+  /** A broker without work logs little. */
+  private static final Duration QUIET = Duration.ofHours(1);
+
+  /**
+   * Empty if this is no broker's log, or if its errors since the broker last served may be a
+   * disk's.
+   */
+  public static Optional<LogCoverage> of(LogFeed.Reading reading, ServerLog log, Instant now) {
+    if (!log.recognized()) {
+      return Optional.empty();
+    }
+    List<BrokerRun> runs = log.runs();
+    for (int i = runs.size() - 1; i >= 0; i--) {
+      if (runs.get(i).loggedDiskError()) {
+        return Optional.empty();
+      }
+      if (runs.get(i).stage() == BrokerRun.Stage.STARTED) {
+        break;
+      }
+    }
+    // A copy of a log is newer than its lines.
+    Duration age = log.lastTime().map(time -> time.age(now)).orElse(Duration.ZERO);
+    return Optional.of(
+        new LogCoverage(now.minus(Collections.max(List.of(age, reading.silenceOf(log))))));
+  }
+
+  /**
+   * Whether the log ends about when each directory was last served from. An older log cannot tell
+   * of an error, and a broker that went on much longer may have lost that directory to one.
+   */
+  public boolean covers(List<Instant> lastServed) {
+    return lastServed.stream()
+        .allMatch(time -> Duration.between(time, end).abs().compareTo(QUIET) <= 0);
+  }
+}
