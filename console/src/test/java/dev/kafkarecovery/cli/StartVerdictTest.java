@@ -401,6 +401,28 @@ final class StartVerdictTest {
     assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
   }
 
+  @ParameterizedTest
+  @CsvSource({"60000, false", "9000000000000, true"})
+  void collect_leaves_out_a_log_that_has_expired(long retentionMs, boolean saved)
+      throws IOException {
+    broker
+        .put(partition("orders", 0).alive(2, 500, "0:900").onDisk(3, "0:150").leader(2).isr(2))
+        .fill(0, 150);
+    broker.rig.fake.policies.put(
+        "orders",
+        new TopicPolicy(false, false, false, OptionalLong.of(retentionMs), OptionalLong.empty()));
+
+    Rig.Run run =
+        broker.rig.run(
+            SalvageCommand::new,
+            "collect",
+            "@saved",
+            "--dry-run",
+            "--log-dirs=3=" + broker.disk.directory);
+
+    assertThat(run.out().contains("orders-0")).as(run.out() + run.err()).isEqualTo(saved);
+  }
+
   @Test
   void collect_reads_the_configured_directory_that_was_not_named() throws IOException {
     Partitions orders =

@@ -83,6 +83,7 @@ final class BrokerInspection implements AutoCloseable {
   private boolean lockSeen;
   private Optional<LogCoverage> coverage = Optional.empty();
   private boolean endsAtFormat;
+  private boolean diskError;
   private Set<Cause> stuckOn = Set.of();
   private OptionalLong logOwner = OptionalLong.empty();
 
@@ -247,7 +248,8 @@ final class BrokerInspection implements AutoCloseable {
   }
 
   private void tellDisk(BrokerRecovery byLog) {
-    FromLog now = new FromLog(byLog.start().faults(), stuckOn, loggedDirectories, logOwner);
+    FromLog now =
+        new FromLog(byLog.start().faults(), stuckOn, loggedDirectories, logOwner, diskError);
     boolean changed = !now.equals(fromLog) || starting != byLog.comingBack();
     fromLog = now;
     starting = byLog.comingBack();
@@ -292,6 +294,7 @@ final class BrokerInspection implements AutoCloseable {
                 .asOptional()
                 .filter(log -> log.namesOnly(broker.id()));
         coverage = own.flatMap(log -> LogCoverage.of(read.get(), log, Instant.now()));
+        diskError = own.filter(ServerLog::tellsOfDiskError).isPresent();
         endsAtFormat = own.filter(ServerLog::endsAtFormat).isPresent();
         loggedDirectories = own.map(ServerLog::directories).orElse(List.of());
         List<BrokerRun> runs = own.map(ServerLog::runs).orElse(List.of());

@@ -51,11 +51,16 @@ final class DiskInspection {
    * @param stuckOn see {@link BrokerRun#stuckOn}
    * @param directories the log directories that it last named; may be empty
    * @param owner see {@link LogFeed#owner}
+   * @param diskError see {@link dev.kafkarecovery.node.log.ServerLog#tellsOfDiskError}
    */
   record FromLog(
-      List<StartFault> faults, Set<Cause> stuckOn, List<String> directories, OptionalLong owner) {
+      List<StartFault> faults,
+      Set<Cause> stuckOn,
+      List<String> directories,
+      OptionalLong owner,
+      boolean diskError) {
     static final FromLog NOTHING =
-        new FromLog(List.of(), Set.of(), List.of(), OptionalLong.empty());
+        new FromLog(List.of(), Set.of(), List.of(), OptionalLong.empty(), /* diskError= */ false);
   }
 
   DiskInspection(int node, BrokerDisks disks, StartInspector.Clusters clusters) {
@@ -158,7 +163,7 @@ final class DiskInspection {
 
   /** Compares the disk with the cluster, and rehearses the remedies. */
   Diagnosis diagnose(NodeDisk disk, FromLog log) throws IOException, InterruptedException {
-    if (log.faults().stream().map(Causes::of).anyMatch(Causes.IO_ERROR::equals)) {
+    if (log.diskError()) {
       disk.forgetSegments();
     }
     Optional<Cluster> cluster = open(() -> disks.with(List.of(disk)));

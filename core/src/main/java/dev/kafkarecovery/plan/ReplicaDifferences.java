@@ -7,6 +7,8 @@ import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.TopicPolicy;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +54,18 @@ public record ReplicaDifferences(List<LogTail> tails, List<Integer> unread) {
       }
     }
     return new ReplicaDifferences(tails, unread);
+  }
+
+  /**
+   * Whether a stopped replica has only records that are past their retention time, and that lie
+   * before the leader's log.
+   *
+   * @param policy of the topic, if it is known
+   */
+  public static boolean expired(
+      ReplicaLog led, Replica stopped, Optional<TopicPolicy> policy, Instant now) {
+    return stopped.latestLog().orElseThrow().endOffset() <= led.startOffset()
+        && new Expiry(policy, now).tooOld(stopped);
   }
 
   /**

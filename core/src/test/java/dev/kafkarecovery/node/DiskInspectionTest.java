@@ -41,7 +41,8 @@ final class DiskInspectionTest {
     StartFault own = Causes.PORT.fault("");
     StartFault effect = Causes.NO_QUORUM.fault("");
     var log =
-        new DiskInspection.FromLog(List.of(own, effect), Set.of(), List.of(), OptionalLong.empty());
+        new DiskInspection.FromLog(
+            List.of(own, effect), Set.of(), List.of(), OptionalLong.empty(), false);
 
     assertThat(inspection.diagnose(disk, log).faults()).containsExactly(own);
     assertThat(inspection.diagnoseUnread(log, List.of()).faults()).containsExactly(own);

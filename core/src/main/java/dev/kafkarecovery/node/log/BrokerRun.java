@@ -194,9 +194,9 @@ public final class BrokerRun {
     failedDirectory = LogSecrets.inPath(path) ? "" : path;
   }
 
-  /** Whether it has told of an I/O error or of a failed log directory, even if it went on. */
+  /** Whether it has told of an I/O error, even if it went on. */
   boolean loggedDiskError() {
-    return diskError || !failedDirectory.isEmpty();
+    return diskError;
   }
 
   RunErrors errors() {

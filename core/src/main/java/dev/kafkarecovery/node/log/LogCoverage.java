@@ -11,22 +11,10 @@ public record LogCoverage(Instant end) {
   /** A broker without work logs little. */
   private static final Duration QUIET = Duration.ofHours(1);
 
-  /**
-   * Empty if this is no broker's log, or if its errors since the broker last served may be a
-   * disk's.
-   */
+  /** Empty if this is no broker's log, or if it tells of such an error. */
   public static Optional<LogCoverage> of(LogFeed.Reading reading, ServerLog log, Instant now) {
-    if (!log.recognized()) {
+    if (!log.recognized() || log.tellsOfDiskError()) {
       return Optional.empty();
-    }
-    List<BrokerRun> runs = log.runs();
-    for (int i = runs.size() - 1; i >= 0; i--) {
-      if (runs.get(i).loggedDiskError()) {
-        return Optional.empty();
-      }
-      if (runs.get(i).stage() == BrokerRun.Stage.STARTED) {
-        break;
-      }
     }
     // A copy of a log is newer than its lines.
     Duration age = log.lastTime().map(time -> time.age(now)).orElse(Duration.ZERO);

@@ -161,6 +161,15 @@ public final class ServerLog {
     return List.of();
   }
 
+  /** Whether the last process that served, or a later one, has met an I/O error. */
+  public boolean tellsOfDiskError() {
+    boolean any = false;
+    for (BrokerRun run : runs()) {
+      any = run.loggedDiskError() || (any && run.stage() != Stage.STARTED);
+    }
+    return any;
+  }
+
   /** The node IDs that its lines name. */
   Set<Integer> nodes() {
     return nodes;

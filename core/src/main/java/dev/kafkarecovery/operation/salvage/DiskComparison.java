@@ -11,6 +11,7 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.SavedRanges;
@@ -24,11 +25,13 @@ import dev.kafkarecovery.operation.salvage.SaveProposal.Unreadable;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecordSaver.Removal;
 import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.plan.ReplicaDifferences;
 import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.plan.Truncation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -121,6 +124,7 @@ public final class DiskComparison {
   SaveProposal compare(
       ClusterSnapshot snapshot, Set<Integer> brokers, Map<Integer, String> unlisted) {
     SavedRanges saved = new SavedRanges(context.log().history());
+    Map<String, TopicPolicy> policies = context.cluster().topicPolicies();
     List<Removal> removals = new ArrayList<>();
     List<Tail> unsaved = new ArrayList<>();
     List<Unreadable> unreadable = new ArrayList<>();
@@ -145,14 +149,18 @@ public final class DiskComparison {
         // Other live replicas follow the leader, and may be behind for a moment.
         List<Replica> compared =
             partition.replicas().stream()
-                .filter(replica -> replica.broker() == leader || replica.onDisk())
+                .filter(
+                    replica ->
+                        replica.broker() == leader
+                            || (replica.onDisk()
+                                && !expired(partition, replica, policies, snapshot.takenAt())))
                 .toList();
         removals.add(
             new Removal(
                 partition.withReplicas(compared),
                 new PlannedElection(id, leader, Optional.empty(), ""),
                 Map.of()));
-        for (int broker : partition.brokers(Replica::onDisk)) {
+        for (int broker : partition.withReplicas(compared).brokers(Replica::onDisk)) {
           Replica replica = partition.replica(broker).orElseThrow();
           OptionalLong from = Truncation.offset(partition, leader, broker);
           long end = partition.log(broker).map(ReplicaLog::endOffset).orElse(0L);
@@ -185,6 +193,16 @@ public final class DiskComparison {
         undecided,
         alone,
         offloaded);
+  }
+
+  /**
+   * A broker that was down for longer than a topic's retention has a whole log that nobody wants.
+   */
+  private static boolean expired(
+      PartitionState partition, Replica stopped, Map<String, TopicPolicy> policies, Instant now) {
+    Optional<ReplicaLog> led = partition.log(partition.leader().orElse(-1));
+    Optional<TopicPolicy> policy = Optional.ofNullable(policies.get(partition.id().topic()));
+    return led.isPresent() && ReplicaDifferences.expired(led.get(), stopped, policy, now);
   }
 
   /** The present leader, or else the recommended one. */
