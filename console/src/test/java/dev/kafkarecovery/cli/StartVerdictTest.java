@@ -406,7 +406,13 @@ final class StartVerdictTest {
   void collect_leaves_out_a_log_that_has_expired(long retentionMs, boolean saved)
       throws IOException {
     broker
-        .put(partition("orders", 0).alive(2, 500, "0:900").onDisk(3, "0:150").leader(2).isr(2))
+        .put(
+            partition("orders", 0)
+                .alive(2, 500, "0:900")
+                .onDisk(3, "0:150")
+                .writtenAt(1)
+                .leader(2)
+                .isr(2))
         .fill(0, 150);
     broker.rig.fake.policies.put(
         "orders",

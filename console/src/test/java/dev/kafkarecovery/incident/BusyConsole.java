@@ -47,8 +47,10 @@ final class BusyConsole {
       brokers.forEach(lab::startBroker);
       brokers.forEach(lab::awaitServing);
       shell.await(
-          "the step after the start",
-          screen -> screen.lines().noneMatch(row -> row.contains("▶") && row.contains(title)));
+          "the brokers to be seen serving",
+          screen ->
+              screen.contains("● live")
+                  && brokers.stream().noneMatch(id -> screen.contains("\n│ %d  ".formatted(id))));
     } else {
       operator.takeStep();
     }

@@ -62,7 +62,9 @@ public record Step(
           group.offlineCase().returnsWhole() && nodes.stream().anyMatch(group::awaits);
       if (returns || group.lossless()) {
         for (Decision decision : group.decisions()) {
-          count += flawed.contains(decision.id()) ? 0 : 1;
+          boolean mayLack =
+              flawed.contains(decision.id()) || nodes.stream().anyMatch(decision::behindLeader);
+          count += mayLack ? 0 : 1;
         }
       }
     }

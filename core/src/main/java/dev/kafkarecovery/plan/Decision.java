@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -181,6 +182,15 @@ public record Decision(
   /** The brokers that were in sync and have lost records. */
   public List<Integer> lostRecords() {
     return partition.brokers(replica -> UncertainReplicas.lostRecords(partition, replica));
+  }
+
+  /** Whether the recommended leader would truncate its log if this broker led instead. */
+  public boolean behindLeader(int broker) {
+    Optional<ReplicaLog> elected = partition.log(leader.orElse(-1)).filter(log -> !log.empty());
+    Optional<ReplicaLog> own = partition.log(broker);
+    return elected.isPresent()
+        && own.isPresent()
+        && own.get().endsBefore(elected.get().lastEpoch(), elected.get().endOffset());
   }
 
   /** The stopped brokers whose disks hold records that the recommended leader lacks. */

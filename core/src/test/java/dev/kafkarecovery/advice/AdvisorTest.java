@@ -111,6 +111,19 @@ final class AdvisorTest {
   }
 
   @Test
+  void start_that_truncates_a_saved_tail_does_not_return_whole() {
+    cluster.put(
+        partition("a", 0).alive(1, "0:12").killed(3, "0:10").isr(3).passedOn(1),
+        partition("b", 0).alive(1, "0:10").killed(3, "0:10").isr(3));
+    put(
+        3,
+        BrokerRecovery.State.UNKNOWN,
+        StartRisks.of(3, snapshot(), Map.of()).withUnsaved(List.of()));
+    assertThat(named(advise().steps())).startsWith("START [3]");
+    assertThat(advise().returnWhole(advise().steps().get(0))).isEqualTo(1);
+  }
+
+  @Test
   void start_without_the_log_offers_the_verification() {
     cluster.put(partition("a", 0).onDisk(3, "0:10").isr(3));
     readDisk(3, StartRisk.of(StartRisk.Kind.DISK_ERROR_UNKNOWN, ""));

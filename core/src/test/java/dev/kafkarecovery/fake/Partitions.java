@@ -265,6 +265,23 @@ public final class Partitions {
     return replica(broker, Replica.State.FENCED, Observed.unknown(reason, ""));
   }
 
+  /** Sets the time of the last record of the replica that was added last. */
+  public Partitions writtenAt(long timestampMs) {
+    return with(
+        replica ->
+            replica.withLog(
+                replica
+                    .log()
+                    .map(
+                        log ->
+                            new ReplicaLog(
+                                log.startOffset(),
+                                log.endOffset(),
+                                log.epochs(),
+                                log.highWatermark(),
+                                OptionalLong.of(timestampMs)))));
+  }
+
   /** Changes the replica that was added last. */
   public Partitions with(UnaryOperator<Replica> change) {
     replicas.add(change.apply(replicas.remove(replicas.size() - 1)));

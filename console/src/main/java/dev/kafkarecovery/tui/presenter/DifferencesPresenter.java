@@ -7,6 +7,7 @@ import dev.kafkarecovery.text.DifferencesText;
 import dev.kafkarecovery.text.Words;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -18,22 +19,26 @@ public final class DifferencesPresenter {
   private final Operations operations;
   private final Function<StoppedCluster, Optional<DifferencesOperation>> proposer;
   private final Runnable compareAgain;
+  private final BooleanSupplier comparing;
   private Optional<Run<Void>> running = Optional.empty();
 
   /**
    * Shows no step until the advisor has one.
    *
    * @param proposer gives nothing if this console may not save
+   * @param comparing whether the comparison that follows a save has yet to end
    */
   public DifferencesPresenter(
       ConsoleContext console,
       Operations operations,
       Function<StoppedCluster, Optional<DifferencesOperation>> proposer,
-      Runnable compareAgain) {
+      Runnable compareAgain,
+      BooleanSupplier comparing) {
     this.console = console;
     this.operations = operations;
     this.proposer = proposer;
     this.compareAgain = compareAgain;
+    this.comparing = comparing;
   }
 
   public List<StepRow> rows() {
@@ -41,6 +46,15 @@ public final class DifferencesPresenter {
       Run<Void> run = running.get();
       return List.of(
           row(StepRow.State.RUNNING, "saving ...").reviewedBy(() -> operations.offerStop(run)));
+    }
+    if (comparing.getAsBoolean()) {
+      return List.of(
+          StepRow.of(
+              KEY,
+              StepRow.State.RUNNING,
+              "Look for further differences",
+              "comparing ...",
+              List.of()));
     }
     boolean due =
         console.state().advice().steps().stream()

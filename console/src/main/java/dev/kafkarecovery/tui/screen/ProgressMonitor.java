@@ -7,6 +7,8 @@ import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.progress.InvalidOptionException;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
+import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.widget.App;
 import dev.kafkarecovery.tui.widget.Binding;
@@ -35,6 +37,7 @@ final class ProgressMonitor {
   private boolean searching;
   private boolean searched;
   private boolean searchAgain;
+  private boolean outdated;
 
   ProgressMonitor(App app, ConsoleState state, ProgressSources sources, Jobs jobs) {
     this.app = app;
@@ -87,6 +90,17 @@ final class ProgressMonitor {
     return List.copyOf(all.values());
   }
 
+  /** Compares the disks again after a save, which has outdated their last comparison. */
+  void differencesSaved() {
+    compareDisks();
+    outdated = searching;
+  }
+
+  /** Whether the advice still lists differences that may be saved by now. */
+  boolean comparisonOutdated() {
+    return outdated && state.withoutCluster();
+  }
+
   /** Compares the disks with each other, unless a broker has answered. */
   void compareDisks() {
     searchAgain = searching;
@@ -101,6 +115,7 @@ final class ProgressMonitor {
           },
           found -> {
             searching = false;
+            outdated &= searchAgain;
             if (state.withoutCluster()) {
               searched = true;
               state.evidenceChanged();
@@ -110,6 +125,11 @@ final class ProgressMonitor {
             if (searchAgain || !stopped().beingRead().isEmpty()) {
               compareDisks();
             }
+          },
+          failure -> {
+            searching = false;
+            outdated = false;
+            app.say(Words.capital(RunText.cause(failure)));
           });
     }
   }

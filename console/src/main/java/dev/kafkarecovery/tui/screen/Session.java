@@ -109,7 +109,11 @@ final class Session {
     readers = new ReaderStep(console, operations, setup.readers());
     differences =
         new DifferencesPresenter(
-            console, operations, setup.progress()::saveDifferences, progress::compareDisks);
+            console,
+            operations,
+            setup.progress()::saveDifferences,
+            progress::differencesSaved,
+            progress::comparisonOutdated);
     verification = new VerifyPresenter(console, operations, setup.disks(), progress::judgeAgain);
     setup.lostBrokers().forEach(state.choices()::toggleLost);
     app.ownedBy(new App.Owner(() -> leave(130), operations::running, connection::readOnly));

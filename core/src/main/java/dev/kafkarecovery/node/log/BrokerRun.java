@@ -50,6 +50,7 @@ public final class BrokerRun {
   private Stage stage = Stage.LAUNCHED;
   private double began;
   private double loadingBegan;
+  private double stageBegan;
   private double last;
   private boolean terminated;
   private boolean shutDown;
@@ -76,6 +77,7 @@ public final class BrokerRun {
     if (next.compareTo(stage) > 0) {
       loadingBegan = next == Stage.LOADING ? second : loadingBegan;
       stage = next;
+      stageBegan = second;
       forgetWarnings();
       if (!dead) {
         signs.values().removeIf(sighting -> sighting.fault().weight() != Cause.Weight.LASTING);
@@ -139,6 +141,11 @@ public final class BrokerRun {
 
   double lifetime() {
     return last - began;
+  }
+
+  /** For how long it has logged in its present stage. */
+  double inStage() {
+    return last - stageBegan;
   }
 
   double loadingBegan() {

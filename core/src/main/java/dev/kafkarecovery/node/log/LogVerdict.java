@@ -31,6 +31,9 @@ public final class LogVerdict {
   /** After this a start no longer counts as going on, nor as ended. */
   private static final Duration STOPPED = Duration.ofMinutes(3);
 
+  /** A broker that has just started is not in the latest snapshot yet. */
+  private static final Duration JOINING = Duration.ofSeconds(10);
+
   private static final int MOST_NOTED = 3;
 
   private final int broker;
@@ -167,7 +170,9 @@ public final class LogVerdict {
       }
       return withoutStart(trouble);
     }
-    if (run.stage() == Stage.STARTED) {
+    boolean joining =
+        lockHeld() && silence.plusSeconds((long) run.inStage()).compareTo(JOINING) < 0;
+    if (run.stage() == Stage.STARTED && !joining) {
       String shows = log.whole() ? "no error since it started" : "only the end of a start";
       String age = silence.compareTo(QUIET) > 0 ? ", and ended %s ago".formatted(ago()) : "";
       return notHeardFrom("its log shows %s%s".formatted(trouble.isEmpty() ? shows : trouble, age));
@@ -302,15 +307,12 @@ public final class LogVerdict {
     left.asOptional()
         .flatMap(time -> LoadEstimate.threadAdvice(run, now, time))
         .ifPresent(notes::add);
+    boolean loaded = run.stage().compareTo(Stage.LOADED) >= 0;
     boolean counted = !run.loading().directories().isEmpty() && run.loading().allCounted();
     return new BrokerRecovery(
         broker,
-        run.stage() == Stage.LOADING
-            ? State.RECOVERING
-            : run.stage() == Stage.LOADED ? State.LOADED : State.STARTING,
-        counted
-            ? OptionalInt.of(run.stage() == Stage.LOADED ? 0 : run.loading().logsLeft())
-            : OptionalInt.empty(),
+        run.stage() == Stage.LOADING ? State.RECOVERING : loaded ? State.LOADED : State.STARTING,
+        counted ? OptionalInt.of(loaded ? 0 : run.loading().logsLeft()) : OptionalInt.empty(),
         counted
             ? OptionalInt.of(
                 run.loading().directories().stream().mapToInt(LoadProgress.Directory::total).sum())

@@ -407,4 +407,13 @@ final class ServerLogTest {
 
     assertThat(coverage.filter(log -> log.covers(List.of(served))).isPresent()).isEqualTo(expected);
   }
+
+  @Test
+  void broker_that_has_just_started_is_awaited_for_a_moment() {
+    String log = start(0, 0, 1, 1) + line(0, 5, "Kafka Server started");
+    assertThat(read(log, 2, disk(true)).comingBack()).isTrue();
+    assertThat(read(log, 20, disk(true)).comingBack()).isFalse();
+    assertThat(read(log + line(0, 25, "Rolled"), 0, disk(true)).comingBack()).isFalse();
+    assertThat(read(log, 2, disk(false)).comingBack()).isFalse();
+  }
 }
