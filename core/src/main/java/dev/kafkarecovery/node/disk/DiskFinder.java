@@ -120,12 +120,16 @@ final class DiskFinder {
                 last.activity()));
   }
 
-  /** The first process that is seen shows where the other nodes' files may be. */
-  private Map<Integer, ClusterPaths.Node> running(ShellHost host) {
+  /**
+   * The first process that is seen shows where the other nodes' files may be.
+   *
+   * @param searched the nodes whose searches use this result, and need no repetition
+   */
+  private Map<Integer, ClusterPaths.Node> running(ShellHost host, Set<Integer> searched) {
     boolean first = known.paths().nodes().stream().allMatch(node -> node.configFile().isEmpty());
     Map<Integer, ClusterPaths.Node> running = known.running(host);
     if (first && !running.isEmpty()) {
-      searches.keySet().forEach(this::searchAgain);
+      searches.keySet().stream().filter(id -> !searched.contains(id)).forEach(this::searchAgain);
     }
     return running;
   }
@@ -187,7 +191,7 @@ final class DiskFinder {
     ShellHost host = host(broker, typed);
     List<String> patterns = patterns(id, typed);
     boolean exact = named.containsKey(id) && typed.stream().noneMatch(path -> path.contains("*"));
-    ClusterPaths.Node process = running(host).get(id);
+    ClusterPaths.Node process = running(host, Set.of(id)).get(id);
     Map<Path, Integer> all = Map.of();
     List<Path> found;
     if (exact) {
@@ -328,7 +332,7 @@ final class DiskFinder {
     ShellHost host;
     try {
       host = login.get();
-      var unused = running(host);
+      var unused = running(host, Set.of());
     } finally {
       unseen.countDown();
     }

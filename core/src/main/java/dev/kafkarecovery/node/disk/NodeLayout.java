@@ -137,21 +137,27 @@ public record NodeLayout(
       BESIDE.forEach(
           name -> files.add(directory.toAbsolutePath().normalize().resolveSibling(name)));
     }
-    Map<Set<String>, NodeConfig> ofNode = new HashMap<>();
-    Map<Set<String>, NodeConfig> ofDirectories = new HashMap<>();
+    Map<Set<String>, NodeConfig> candidates = new HashMap<>();
+    List<NodeConfig> others = new ArrayList<>();
     for (Path file : files) {
       Optional<NodeConfig> config = NodeConfig.read(site.host(), file).filter(NodeConfig::complete);
-      if (config.isEmpty()) {
-        continue;
-      }
-      Located used = locator.locate(config.get().directories());
-      if (config.get().nodeId().equals(Optional.of(node)) && !used.paths().isEmpty()) {
-        ofNode.putIfAbsent(used.byIdentity().keySet(), config.get());
-      } else if (!used.disjoint(given)) {
-        ofDirectories.putIfAbsent(used.byIdentity().keySet(), config.get());
+      if (config.isPresent() && config.get().nodeId().equals(Optional.of(node))) {
+        Located used = locator.locate(config.get().directories());
+        if (!used.paths().isEmpty()) {
+          candidates.putIfAbsent(used.byIdentity().keySet(), config.get());
+        }
+      } else {
+        config.ifPresent(others::add);
       }
     }
-    Map<Set<String>, NodeConfig> candidates = ofNode.isEmpty() ? ofDirectories : ofNode;
+    if (candidates.isEmpty()) {
+      for (NodeConfig config : others) {
+        Located used = locator.locate(config.directories());
+        if (!used.disjoint(given)) {
+          candidates.putIfAbsent(used.byIdentity().keySet(), config);
+        }
+      }
+    }
     if (site.named() && candidates.size() > 1) {
       candidates.keySet().removeIf(used -> !used.containsAll(given.byIdentity().keySet()));
     }

@@ -16,6 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
  * One of a node's {@code log.dirs}, or its {@code metadata.log.dir}, as it was read. What has not
@@ -36,13 +38,13 @@ public final class StorageDirectory {
   private final Map<String, Host.Stat> entries;
   private final Host.Space space;
   private final MetaProperties meta;
-  private final Map<String, CheckpointFile> checkpointFiles = new TreeMap<>();
+  private final Map<String, CheckpointFile> checkpointFiles = new ConcurrentSkipListMap<>();
   private final DirectoryCheckpoints checkpoints;
   private final SegmentCache cache;
   private final Map<String, LogFolder> folders = new TreeMap<>();
   private final Map<TopicPartition, LogFolder> logs = new HashMap<>();
   private final List<String> unexpectedFolders = new ArrayList<>();
-  private final Set<String> unread = new TreeSet<>();
+  private final Set<String> unread = new ConcurrentSkipListSet<>();
   private final Optional<MetadataFolder> metadata;
 
   /**
@@ -67,7 +69,7 @@ public final class StorageDirectory {
         unchanged(previous, MetaProperties.FILE)
             ? previous.orElseThrow().meta
             : MetaProperties.read(directory);
-    KafkaFiles.CHECKPOINTS.forEach(name -> readCheckpoint(name, previous));
+    directory.host().batch(KafkaFiles.CHECKPOINTS, name -> readCheckpoint(name, previous));
     checkpoints = DirectoryCheckpoints.of(this::checkpoint);
     readFolders(previous, scanned);
     metadata = readMetadata(previous);
