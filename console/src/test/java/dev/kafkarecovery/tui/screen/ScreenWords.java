@@ -15,7 +15,8 @@ public final class ScreenWords {
       if (!inTable || belowRows) {
         count += Stream.of(line.split(" ")).filter(word -> word.matches(".*\\w.*")).count();
       }
-      inTable |= line.contains("PARTITION ");
+      // A table of partitions that are all back online has no headings.
+      inTable |= line.contains("PARTITION ") || line.contains("Back online");
     }
     return count;
   }
