@@ -1,6 +1,9 @@
 package dev.kafkarecovery.common;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -8,7 +11,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -32,7 +34,14 @@ public final class Activity implements AutoCloseable {
   static final long POLL_MS = 100;
 
   private static final ThreadLocal<Activity> CURRENT = ThreadLocal.withInitial(Activity::new);
-  private static final Set<Activity> SHOWN = ConcurrentHashMap.newKeySet();
+
+  /** Long work that resumes under its title within this time goes on counting. */
+  private static final Duration CONTINUED_WITHIN = Duration.ofSeconds(10);
+
+  /** Its lock also guards {@link #EARLIER}. */
+  private static final Set<Activity> SHOWN = new HashSet<>();
+
+  private static final Map<String, Earlier> EARLIER = new HashMap<>();
 
   /**
    * How far an activity is.
@@ -54,19 +63,30 @@ public final class Activity implements AutoCloseable {
 
   private record Stage(AtomicLong done, long total, String unit, long beganNanos) {}
 
+  /** What the closed activities of one title have received, and until when a new one adds to it. */
+  private record Earlier(long bytes, Deadline continued) {}
+
+  private final Ticker ticker;
   private final String title;
   private final @Nullable Activity outer;
-  private final long beganNanos = System.nanoTime();
+  private final long beganNanos;
   private final AtomicLong bytes = new AtomicLong();
-  private volatile long heardNanos = beganNanos;
+  private volatile long heardNanos = System.nanoTime();
   private volatile Optional<Stage> stage = Optional.empty();
 
   /** Makes an activity that is not shown, for work that another thread is going to {@link #run}. */
   public Activity() {
-    this("", null);
+    this(Ticker.SYSTEM);
   }
 
-  private Activity(String title, @Nullable Activity outer) {
+  /** The same, with the clock that tells its age and that of its parts. */
+  public Activity(Ticker ticker) {
+    this("", null, ticker);
+  }
+
+  private Activity(String title, @Nullable Activity outer, Ticker ticker) {
+    this.ticker = ticker;
+    beganNanos = ticker.nanoTime();
     this.title = title;
     this.outer = outer;
   }
@@ -77,10 +97,27 @@ public final class Activity implements AutoCloseable {
    * @param title such as {@code Reading the disk of broker 3}
    */
   public static Activity begin(String title) {
-    Activity inner = new Activity(title, current());
+    Activity inner = new Activity(title, current(), current().ticker);
     CURRENT.set(inner);
-    SHOWN.add(inner);
+    synchronized (SHOWN) {
+      EARLIER
+          .entrySet()
+          .removeIf(entry -> entry.getValue().continued().passed() && !isOpen(entry.getKey()));
+      SHOWN.add(inner);
+    }
     return inner;
+  }
+
+  private static boolean isOpen(String title) {
+    return SHOWN.stream().anyMatch(activity -> activity.title.equals(title));
+  }
+
+  /**
+   * Makes a part for another thread to {@link #run}. Its bytes count here, and its silence is its
+   * own.
+   */
+  public Activity part() {
+    return new Activity("", this, ticker);
   }
 
   /** Does work whose progress is shown, and that has no stages. */
@@ -151,7 +188,7 @@ public final class Activity implements AutoCloseable {
   }
 
   public Duration elapsed() {
-    return Ticker.SYSTEM.since(beganNanos);
+    return ticker.since(beganNanos);
   }
 
   public boolean silentFor(Duration time) {
@@ -188,21 +225,51 @@ public final class Activity implements AutoCloseable {
     }
   }
 
-  /** The work that has taken long so far. Of several with one title, the busiest stands for all. */
+  /**
+   * The work that has taken long so far. Several with one title add their bytes up, and show the
+   * stage of the oldest.
+   */
   public static List<Progress> shown() {
-    Set<Activity> slow = new HashSet<>(SHOWN);
-    slow.removeIf(activity -> activity.elapsed().compareTo(SHOWN_AFTER) < 0);
-    for (Activity inner : List.copyOf(slow)) {
-      slow.remove(inner.outer);
+    synchronized (SHOWN) {
+      List<Activity> slow = new ArrayList<>(SHOWN);
+      slow.removeIf(activity -> !activity.isLong());
+      for (Activity inner : List.copyOf(slow)) {
+        slow.remove(inner.outer);
+      }
+      slow.sort(Comparator.comparingLong(activity -> activity.beganNanos));
+      Map<String, Progress> byTitle = new TreeMap<>();
+      for (Activity activity : slow) {
+        byTitle.computeIfAbsent(
+            activity.title,
+            title -> new Progress(title, bytesOf(title), activity.progress().share()));
+      }
+      return List.copyOf(byTitle.values());
     }
-    Map<String, Progress> byTitle = new TreeMap<>();
-    for (Activity activity : slow) {
-      byTitle.merge(
-          activity.title,
-          activity.progress(),
-          (one, other) -> one.bytes() >= other.bytes() ? one : other);
+  }
+
+  private boolean isLong() {
+    return elapsed().compareTo(SHOWN_AFTER) >= 0;
+  }
+
+  private static long bytesOf(String title) {
+    Earlier earlier = EARLIER.get(title);
+    long sum = earlier == null ? 0 : earlier.bytes();
+    for (Activity activity : SHOWN) {
+      if (activity.title.equals(title)) {
+        sum += activity.bytesForTitle();
+      }
     }
-    return List.copyOf(byTitle.values());
+    return sum;
+  }
+
+  /** Nothing if an activity of the same title around it counts them. */
+  private long bytesForTitle() {
+    for (Activity around = outer; around != null; around = around.outer) {
+      if (around.title.equals(title)) {
+        return 0;
+      }
+    }
+    return bytes.get();
   }
 
   public Progress progress() {
@@ -219,8 +286,13 @@ public final class Activity implements AutoCloseable {
 
   @Override
   public void close() {
-    if (SHOWN.remove(this)) {
-      CURRENT.set(outer);
+    synchronized (SHOWN) {
+      if (SHOWN.remove(this)) {
+        CURRENT.set(outer);
+        Earlier earlier = EARLIER.getOrDefault(title, new Earlier(0, ticker.after(Duration.ZERO)));
+        Deadline continued = isLong() ? ticker.after(CONTINUED_WITHIN) : earlier.continued();
+        EARLIER.put(title, new Earlier(earlier.bytes() + bytesForTitle(), continued));
+      }
     }
   }
 }
