@@ -254,7 +254,7 @@ final class DiskReader {
     List<Object> request = List.of(id, topicId, offset, maxBytes);
     Read read = lateReads.remove(request);
     if (read == null || read.result().isDone()) {
-      Activity activity = new Activity();
+      Activity activity = Activity.current().part();
       read =
           new Read(activity, activity.start(() -> chunk(id, topicId, offset, maxBytes), threads));
     }
