@@ -214,7 +214,8 @@ final class SaveCommand extends VerbCommand {
       output.line(SaveText.complete(after));
     } else {
       output.error(SaveText.incomplete(after.brokers()));
-      output.error(SaveText.afterIncomplete(collected));
+      output.error(
+          environment.stop().requested() ? SaveText.STOPPED : SaveText.afterIncomplete(collected));
     }
   }
 

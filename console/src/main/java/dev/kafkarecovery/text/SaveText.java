@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 
 /** The review and the results of collecting from disks. */
 public final class SaveText {
+  public static final String STOPPED =
+      "What was saved is kept. Run the same command again to continue.";
 
   public static final String NOT_READ = "Renamed folders and other log directories were not read.";
 

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 
 /** Work that another thread begins before its result is needed. */
 public final class BackgroundTask<T> {
@@ -14,11 +15,18 @@ public final class BackgroundTask<T> {
   }
 
   private final FutureTask<T> result;
-  private final Activity activity = new Activity();
+  private final Thread thread;
+  private final Activity activity;
 
   public BackgroundTask(String name, Task<T> task) {
+    this(name, new Activity(), task);
+  }
+
+  /** Begins work that reports to this activity. */
+  public BackgroundTask(String name, Activity activity, Task<T> task) {
+    this.activity = activity;
     result = new FutureTask<>(task::run);
-    Thread thread = new Thread(() -> activity.run(result), name);
+    thread = new Thread(() -> activity.run(result), name);
     thread.setDaemon(true);
     thread.start();
   }
@@ -26,6 +34,20 @@ public final class BackgroundTask<T> {
   /** Waits for the result, and throws what the work threw. */
   public T get() throws InterruptedException {
     return get(Duration.ofNanos(Long.MAX_VALUE)).orElseThrow();
+  }
+
+  /**
+   * Waits for the result until a stop is requested, and then interrupts the work and abandons it.
+   */
+  public Optional<T> getUnless(BooleanSupplier stop) throws InterruptedException {
+    try {
+      do {
+        thread.join(Activity.POLL_MS);
+      } while (!result.isDone() && !stop.getAsBoolean());
+      return result.isDone() ? Optional.of(get()) : Optional.empty();
+    } finally {
+      result.cancel(/* mayInterruptIfRunning= */ true);
+    }
   }
 
   /** Waits for the result until the work has been silent for this long, and then interrupts it. */

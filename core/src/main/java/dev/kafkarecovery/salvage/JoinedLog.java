@@ -3,6 +3,7 @@ package dev.kafkarecovery.salvage;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -133,6 +134,7 @@ public final class JoinedLog implements LogSource {
               range.partition(), range.topicId(), range.broker(), offset, maxBytes, timeLimit);
         }
         ByteBuffer batches = read(piece.file().get(), new Offsets(offset, limit), maxBytes);
+        Activity.current().received(batches.remaining());
         // A segment that was once compacted may end before its last offset.
         return batches.hasRemaining()
             ? Observed.known(new LogChunk(batches, 0, range.to()))

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.Observed.Known;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Observed.Unknown;
 import dev.kafkarecovery.common.Activity;
+import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.common.Ticker;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.io.IOException;
@@ -33,9 +34,7 @@ final class RangeSaver {
   private static final int FIRST_CHUNK_BYTES = CHUNK_BYTES / 8;
   private static final int SMALLEST_CHUNK_BYTES = CHUNK_BYTES / 32;
 
-  /**
-   * A stop waits for the chunks under way, and a kill loses them. So each takes about this long.
-   */
+  /** A stop or a kill loses the chunks under way, so each takes about this long. */
   private static final Duration CHUNK_TIME = Duration.ofSeconds(2);
 
   private static final Duration SILENCE = Duration.ofSeconds(5);
@@ -128,7 +127,6 @@ final class RangeSaver {
         files.finish();
       } else if (chunk.batches().hasRemaining()) {
         checkSpace(chunk.batches().remaining());
-        activity.received(chunk.batches().remaining());
         position = files.append(chunk.batches(), missing.to());
       } else {
         // Compaction can remove the last records before the end of a log.
@@ -180,7 +178,14 @@ final class RangeSaver {
         throw new SalvageException(silence);
       }
       Observed<LogChunk> answer =
-          source.readLog(range.partition(), range.topicId(), broker, offset, maxBytes, SILENCE);
+          new BackgroundTask<>(
+                  "save-read",
+                  activity,
+                  () ->
+                      source.readLog(
+                          range.partition(), range.topicId(), broker, offset, maxBytes, SILENCE))
+              .getUnless(stop)
+              .orElseThrow(() -> new SalvageException(STOPPED));
       if (answer instanceof Known<LogChunk> known) {
         return known.value();
       }

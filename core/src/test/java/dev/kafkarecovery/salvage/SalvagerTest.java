@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Replica.State;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecordSaver.Removal;
 import dev.kafkarecovery.plan.RecordSaver.Saved;
@@ -25,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -337,6 +340,40 @@ final class SalvagerTest {
             .as("%s", path)
             .endsWith("------");
       }
+    }
+  }
+
+  @Test
+  void stop_abandons_a_read_under_way_and_keeps_the_chunks_before_it() throws Exception {
+    FakeLogs.Log log = logs.log(P, 2).fill(1, 400);
+    CompletableFuture<Boolean> line =
+        new CompletableFuture<Boolean>().completeOnTimeout(true, 20, TimeUnit.SECONDS);
+    logs.beforeRead =
+        () -> {
+          if (logs.reads.get() == 3) {
+            stop.set(true);
+            line.join();
+          }
+        };
+    assertThat(save(100).failed()).containsEntry(P, "broker 2: " + RangeSaver.STOPPED);
+    assertThat(line.complete(true)).as("the read was still under way").isTrue();
+    int kept = savedBytes().length;
+    assertThat(kept).isPositive();
+
+    stop.set(false);
+    reopen();
+    assertThat(save(100).failed()).isEmpty();
+    assertThat(savedBytes()).isEqualTo(log.bytesFrom(100));
+    assertThat(salvager.bytesWritten()).isEqualTo(log.bytesFrom(100).length - kept);
+  }
+
+  @Test
+  void progress_counts_bytes_as_they_arrive_and_not_again_with_their_chunk() throws Exception {
+    logs.log(P, 2).fill(1, 400);
+    logs.beforeRead = () -> Activity.current().part().received(7);
+    try (Activity command = Activity.begin("A command")) {
+      save(100);
+      assertThat(command.progress().bytes()).isEqualTo(7L * logs.reads.get());
     }
   }
 }

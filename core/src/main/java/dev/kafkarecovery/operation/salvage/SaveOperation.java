@@ -148,6 +148,10 @@ public final class SaveOperation
           });
       saved = salvager.save(proposal.removals(), stop);
     }
+    if (stop.getAsBoolean() && !saved.failed().isEmpty()) {
+      // Another reading would queue behind the abandoned ones. The journal keeps the save open.
+      return new Collected(saved, proposal, journalFailure, replicasSaved.get());
+    }
     ClusterSnapshot now =
         context.cluster().snapshot(Targets.of(Set.of()), DiskComparison.READ_TIMEOUT);
     SaveProposal after =
