@@ -99,8 +99,8 @@ final class RangeSaver {
       LogChunk chunk = read(range, offset, /* maxBytes= */ 1);
       RecordBatch batch = MemoryRecords.readableRecords(chunk.batches()).firstBatch();
       if (chunk.startOffset() <= offset && (batch == null || !last.get().endsWith(batch))) {
-        throw new SalvageException(
-            "its log no longer contains the records saved earlier: use a new directory");
+        throw SalvageException.useNewDirectory(
+            "its log no longer contains the records saved earlier");
       }
     }
   }
@@ -143,11 +143,6 @@ final class RangeSaver {
                   + " command to resume")
               .formatted(Utils.formatBytes(free), Utils.formatBytes(RESERVE_BYTES)));
     }
-  }
-
-  /** Whether a save that failed for this reason can be continued as it is. */
-  boolean passes(String failure) {
-    return failure.equals(STOPPED) || silent.containsValue(failure);
   }
 
   private LogChunk readChunk(TruncatedRange range, long offset) throws InterruptedException {

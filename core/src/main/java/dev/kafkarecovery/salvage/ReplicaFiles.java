@@ -89,9 +89,8 @@ final class ReplicaFiles implements AutoCloseable {
     }
     if (!files.isEmpty()
         && !Files.readString(directory.resolve(METADATA)).equals(metadata(topicId))) {
-      throw new SalvageException(
-          "%s contains records from another topic of that name: use a new directory"
-              .formatted(directory));
+      throw SalvageException.useNewDirectory(
+          "%s contains records from another topic of that name".formatted(directory));
     }
     return files;
   }
@@ -100,7 +99,7 @@ final class ReplicaFiles implements AutoCloseable {
     BatchSummary intact = BatchSummary.of(file);
     if (listed.stream().anyMatch(expected -> file.endsWith(expected.name()))) {
       if (listed.stream().noneMatch(intact::is)) {
-        throw new SalvageException("%s is damaged: use a new directory".formatted(file));
+        throw SalvageException.useNewDirectory("%s is damaged".formatted(file));
       }
     } else if (intact.file().bytes() == 0) {
       Files.delete(file);

@@ -14,6 +14,7 @@ import dev.kafkarecovery.plan.Truncation;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.store.TextFile;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -62,6 +63,9 @@ public final class Salvager implements RecordSaver, AutoCloseable {
 
   /** Ranges that are saved: an offline partition's log does not change. */
   private final Set<TruncatedRange> saved = ConcurrentHashMap.newKeySet();
+
+  /** The folders whose last save failed, in any call, and whether it can be continued there. */
+  private final Map<Path, Boolean> unfinished = new ConcurrentHashMap<>();
 
   /** Files that were checked or written, so that a next call need not read them again. */
   private final Map<Path, ReplicaFiles> replicas = new ConcurrentHashMap<>();
@@ -309,9 +313,11 @@ public final class Salvager implements RecordSaver, AutoCloseable {
               save(range, saver, notes);
               saved.add(range);
               unsaved.remove(range);
+              unfinished.remove(range.directory(directory));
             } catch (IOException | InterruptedException | RuntimeException e) {
               DebugLog.failure("saving a range", e);
               unsaved.put(range, SalvageException.reason(e));
+              unfinished.put(range.directory(directory), !needsNewDirectory(e));
             }
           });
     }
@@ -326,14 +332,23 @@ public final class Salvager implements RecordSaver, AutoCloseable {
     try {
       if (!ranges.isEmpty()) {
         manifest().force();
-        // A directory in which a save fails for another reason must not be offered again.
-        UnfinishedSave.mark(
-            directory, !unsaved.isEmpty() && unsaved.values().stream().allMatch(saver::passes));
+        UnfinishedSave.mark(directory, !unfinished.isEmpty() && !unfinished.containsValue(false));
       }
     } catch (IOException | SalvageException e) {
       ranges.forEach(range -> unsaved.putIfAbsent(range, SalvageException.reason(e)));
     }
     return unsaved;
+  }
+
+  /**
+   * Whether the directory itself is the obstacle. After any other failure, a save continues in it.
+   */
+  private boolean needsNewDirectory(Exception failure) {
+    if (failure instanceof SalvageException refusal) {
+      return refusal.needsNewDirectory();
+    }
+    boolean diskFull = freeBytes.getAsLong() < RangeSaver.RESERVE_BYTES;
+    return failure instanceof FileSystemException && !diskFull;
   }
 
   private void save(TruncatedRange range, RangeSaver saver, Queue<String> notes)

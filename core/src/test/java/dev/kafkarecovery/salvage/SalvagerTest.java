@@ -243,6 +243,7 @@ final class SalvagerTest {
     assertThat(save(100).failed().get(P)).startsWith("broker 2: the disk has 256 MB left");
     int saved = savedBytes().length;
     assertThat(saved).isBetween(10_000, 20_000);
+    assertThat(UnfinishedSave.in(temp)).contains(temp.resolve("saved"));
     logs.beforeRead = () -> {};
     free = Long.MAX_VALUE;
     reopen();
@@ -375,5 +376,15 @@ final class SalvagerTest {
       save(100);
       assertThat(command.progress().bytes()).isEqualTo(7L * logs.reads.get());
     }
+  }
+
+  @Test
+  void directory_stays_unfinished_when_a_later_call_saves_another_log() throws Exception {
+    TopicPartition other = new TopicPartition("orders", 0);
+    logs.log(P, 2).fill(1, 200).silence(true);
+    logs.log(other, 4).fill(1, 20);
+    assertThat(save(100).failed()).containsOnlyKeys(P);
+    assertThat(salvager.save(List.of(logs.election(other, 10, 4)), stop::get).failed()).isEmpty();
+    assertThat(UnfinishedSave.in(temp)).contains(temp.resolve("saved"));
   }
 }
