@@ -109,8 +109,10 @@ final class RepairReviewText {
                 "Until they have caught up, writes have fewer copies or are refused."));
     if (!recreate.unverified().isEmpty()) {
       warnings.add(
-          "The leaders' logs of %s could not be verified to their ends. If one is corrupt, its follower may have the only intact copy: copy that folder first."
-              .formatted(Words.partitions(recreate.unverified())));
+          "The leaders' logs of %s could not be verified to their ends (a review reads up to %s). If one is corrupt, its follower may have the only intact copy: copy that folder first."
+              .formatted(
+                  Words.partitions(recreate.unverified()),
+                  Words.size(RecreateRepair.MOST_VERIFIED_BYTES)));
     }
     return new RepairReview(
         recreate,

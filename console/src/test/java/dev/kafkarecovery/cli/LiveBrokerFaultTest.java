@@ -156,7 +156,7 @@ final class LiveBrokerFaultTest {
   void a_recreation_warns_of_a_leaders_log_that_was_not_verified() {
     assertThat(recreateFollower("").get("warnings").toString()).doesNotContain("orders-0");
     kafka.tooLongToVerify.add(new TopicPartition("orders", 0));
-    assertThat(recreateFollower("").get("warnings").toString()).contains("orders-0");
+    assertThat(recreateFollower("").get("warnings").toString()).contains("orders-0", "1.0 GiB");
   }
 
   @Test
@@ -231,7 +231,7 @@ final class LiveBrokerFaultTest {
     rig.cluster.put(partition("orders", 0).alive(1, "0:100").alive(2, "0:10").leader(1).isr(1));
     assertThat(limits()).doesNotContain("orders-0", OFFSETS.toString());
     kafka.tooLongToVerify.addAll(List.of(OFFSETS, new TopicPartition("orders", 0)));
-    assertThat(limits()).contains("orders-0", OFFSETS.toString());
+    assertThat(limits()).contains("256 MiB", "orders-0", OFFSETS.toString());
   }
 
   @Test

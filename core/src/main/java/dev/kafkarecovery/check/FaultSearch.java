@@ -4,7 +4,6 @@ import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterRepairs;
-import dev.kafkarecovery.cluster.ClusterRepairs.Scan;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.LogRange;
 import dev.kafkarecovery.cluster.Observed;
@@ -25,16 +24,13 @@ import java.util.Set;
 
 /** Looks for the cause of a live broker's fault, in the batch concerned and in the broker's log. */
 public record FaultSearch(RecoveryContext context, ErrorLog logs) {
-  /** Begins the limit that names the logs which a search could not finish. */
-  public static final String NOT_VERIFIED =
-      "Not ruled out: a corrupt batch on the leader. The search did not finish for";
 
   /**
-   * Verifies the leaders' whole logs. Gives the offset of the first corrupt batch of each, if it
-   * has one. A log that could not be read to its end is missing.
+   * Verifies the leaders' whole logs, until so many bytes are read. Gives the offset of the first
+   * corrupt batch of each, if it has one. A log that could not be read to its end is missing.
    */
   public static Map<TopicPartition, OptionalLong> verifyLogs(
-      RecoveryContext context, ClusterHealth health, Collection<TopicPartition> ids, Scan scan)
+      RecoveryContext context, ClusterHealth health, Collection<TopicPartition> ids, long mostBytes)
       throws InterruptedException {
     ClusterRepairs cluster = context.cluster().repairs();
     Duration limit = context.settings().checkTimeout();
@@ -44,7 +40,7 @@ public record FaultSearch(RecoveryContext context, ErrorLog logs) {
     cluster.logs(health, noEpochs, limit).forEach((id, log) -> ranges.put(id, LogRange.all(log)));
     return Activity.during(
         "Searching the leaders' logs for a corrupt batch",
-        () -> cluster.firstCorruptBatches(health, ranges, scan, limit));
+        () -> cluster.firstCorruptBatches(health, ranges, mostBytes, limit));
   }
 
   /** Asks the in-sync followers for a batch that is corrupt on the leader. */
@@ -63,6 +59,7 @@ public record FaultSearch(RecoveryContext context, ErrorLog logs) {
                   health,
                   broker,
                   Map.of(partition.id(), Set.of(offset)),
+                  Long.MAX_VALUE,
                   context.settings().readTimeout());
       if (copies.stream().anyMatch(copy -> !copy.corrupt())) {
         intact.add(broker);

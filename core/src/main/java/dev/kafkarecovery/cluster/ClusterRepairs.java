@@ -51,25 +51,24 @@ public interface ClusterRepairs {
    * Verifies the batches that hold these offsets. One that could not be read is missing.
    *
    * @param replica the broker to ask, or {@link #LEADERS}
+   * @param mostBytes no request is sent once the brokers together have returned so many
    */
   List<BatchCheck> batches(
-      ClusterHealth health, int replica, Map<TopicPartition, Set<Long>> offsets, Duration timeLimit)
+      ClusterHealth health,
+      int replica,
+      Map<TopicPartition, Set<Long>> offsets,
+      long mostBytes,
+      Duration timeLimit)
       throws InterruptedException;
-
-  /** What the time limit of a search for corrupt batches bounds. */
-  enum Scan {
-    /** Only a broker's silence: a finding rests on the result. */
-    WHOLE,
-    /** Also the time in which requests are sent: the caller names what is left, and goes on. */
-    SPOT_CHECK
-  }
 
   /**
    * Verifies these parts of the leaders' logs, one after the other. Gives the offset of the first
    * corrupt batch in each, if there is one. A part that could not be read to its end is missing.
+   *
+   * @param mostBytes no request is sent once the brokers together have returned so many
    */
   Map<TopicPartition, OptionalLong> firstCorruptBatches(
-      ClusterHealth health, Map<TopicPartition, LogRange> logs, Scan scan, Duration timeLimit)
+      ClusterHealth health, Map<TopicPartition, LogRange> logs, long mostBytes, Duration timeLimit)
       throws InterruptedException;
 
   /** Sends no request unless {@link ClusterHealth#tieredTopics} has one. */

@@ -2,7 +2,6 @@ package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.ClusterHealth;
-import dev.kafkarecovery.cluster.ClusterRepairs.Scan;
 import dev.kafkarecovery.cluster.LogRange;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Deadline;
@@ -18,6 +17,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -29,8 +29,14 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.requests.FetchResponse;
 
-/** Fetches the batches at some offsets from one broker, and verifies their checksums. */
-record BatchReader(BrokerConnection broker, ClusterHealth health, Deadline deadline) {
+/**
+ * Fetches the batches at some offsets from one broker, and verifies their checksums.
+ *
+ * @param budget the bytes left to the readers of one search. Each then gives what it has read
+ * @param deadline limits only the broker's silence
+ */
+record BatchReader(
+    BrokerConnection broker, ClusterHealth health, AtomicLong budget, Deadline deadline) {
   /**
    * A batch that does not fit is asked for again with the next size. The first one always comes.
    */
@@ -41,7 +47,6 @@ record BatchReader(BrokerConnection broker, ClusterHealth health, Deadline deadl
   /** So many of the smallest reads fill a response. */
   private static final int PARTITIONS_PER_REQUEST = RESPONSE_BYTES / PARTITION_BYTES.get(0);
 
-  /** A spot check: it sends no request after the deadline, and gives what it has read. */
   List<BatchCheck> check(List<TopicPartition> ids, Map<TopicPartition, Set<Long>> offsets)
       throws BrokerException, InterruptedException {
     List<BatchCheck> checked = new ArrayList<>();
@@ -60,7 +65,7 @@ record BatchReader(BrokerConnection broker, ClusterHealth health, Deadline deadl
       for (int attempt = 0, before = -1;
           !round.isEmpty() && (attempt <= 1 || round.size() < before);
           attempt++) {
-        if (deadline.passed()) {
+        if (budget.get() <= 0) {
           return checked;
         }
         before = round.size();
@@ -72,23 +77,23 @@ record BatchReader(BrokerConnection broker, ClusterHealth health, Deadline deadl
 
   /** Reads these logs one after the other. */
   Map<TopicPartition, OptionalLong> firstCorrupt(
-      List<TopicPartition> ids, Map<TopicPartition, LogRange> logs, Scan scan)
+      List<TopicPartition> ids, Map<TopicPartition, LogRange> logs)
       throws BrokerException, InterruptedException {
     Map<TopicPartition, OptionalLong> results = new HashMap<>();
     for (TopicPartition id : ids) {
-      firstCorrupt(id, Objects.requireNonNull(logs.get(id)), scan)
+      firstCorrupt(id, Objects.requireNonNull(logs.get(id)))
           .ifPresent(result -> results.put(id, result));
     }
     return results;
   }
 
   /** Empty if the range could not be read to its end. */
-  private Optional<OptionalLong> firstCorrupt(TopicPartition id, LogRange range, Scan scan)
+  private Optional<OptionalLong> firstCorrupt(TopicPartition id, LogRange range)
       throws BrokerException, InterruptedException {
     BatchSequence sequence = new BatchSequence(range.from());
     long bytesLeft = range.mostBytes();
     long end = Long.MAX_VALUE;
-    while (scan == Scan.WHOLE || !deadline.passed()) {
+    while (budget.get() > 0) {
       long from = sequence.next();
       PartitionData data =
           fetch(Map.of(id, from), (int) Math.min(bytesLeft, RESPONSE_BYTES)).get(id);
@@ -141,6 +146,7 @@ record BatchReader(BrokerConnection broker, ClusterHealth health, Deadline deadl
                 topic.topic().isEmpty() ? names.getOrDefault(topic.topicId(), "") : topic.topic(),
                 data.partitionIndex());
         answers.put(id, data);
+        budget.addAndGet(-FetchResponse.recordsSize(data));
       }
     }
     return answers;

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -196,12 +197,17 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
 
   @Override
   public List<BatchCheck> batches(
-      ClusterHealth health, int replica, Map<TopicPartition, Set<Long>> offsets, Duration timeLimit)
+      ClusterHealth health,
+      int replica,
+      Map<TopicPartition, Set<Long>> offsets,
+      long mostBytes,
+      Duration timeLimit)
       throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
     Leaders leaders = new Leaders(brokers, health);
+    AtomicLong budget = new AtomicLong(mostBytes);
     Leaders.Question<List<BatchCheck>> question =
-        (broker, ids) -> new BatchReader(broker, health, deadline).check(ids, offsets);
+        (broker, ids) -> new BatchReader(broker, health, budget, deadline).check(ids, offsets);
     if (replica < 0) {
       return leaders.ask(offsets.keySet(), question, deadline).stream()
           .flatMap(reply -> reply.value().asOptional().orElse(List.of()).stream())
@@ -219,14 +225,20 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
 
   @Override
   public Map<TopicPartition, OptionalLong> firstCorruptBatches(
-      ClusterHealth health, Map<TopicPartition, LogRange> logs, Scan scan, Duration timeLimit)
+      ClusterHealth health, Map<TopicPartition, LogRange> logs, long mostBytes, Duration timeLimit)
       throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
+    AtomicLong budget = new AtomicLong(mostBytes);
     Leaders.Question<Map<TopicPartition, OptionalLong>> question =
-        (broker, ids) -> new BatchReader(broker, health, deadline).firstCorrupt(ids, logs, scan);
+        (broker, ids) -> new BatchReader(broker, health, budget, deadline).firstCorrupt(ids, logs);
     Map<TopicPartition, OptionalLong> corrupt = new HashMap<>();
-    for (var reply : new Leaders(brokers, health).ask(logs.keySet(), question, deadline)) {
-      reply.value().asOptional().ifPresent(corrupt::putAll);
+    try {
+      for (var reply : new Leaders(brokers, health).ask(logs.keySet(), question, deadline)) {
+        reply.value().asOptional().ifPresent(corrupt::putAll);
+      }
+    } finally {
+      // After an interrupt, the brokers' threads must not read on for nobody.
+      budget.set(0);
     }
     return corrupt;
   }

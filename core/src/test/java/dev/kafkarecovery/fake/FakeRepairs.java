@@ -453,6 +453,7 @@ public final class FakeRepairs implements ClusterRepairs {
       ClusterHealth health,
       int replica,
       Map<TopicPartition, Set<Long>> offsets,
+      long mostBytes,
       Duration timeLimit) {
     return offsets.entrySet().stream()
         .flatMap(
@@ -562,7 +563,10 @@ public final class FakeRepairs implements ClusterRepairs {
 
   @Override
   public Map<TopicPartition, OptionalLong> firstCorruptBatches(
-      ClusterHealth health, Map<TopicPartition, LogRange> logs, Scan scan, Duration timeLimit) {
+      ClusterHealth health,
+      Map<TopicPartition, LogRange> logs,
+      long mostBytes,
+      Duration timeLimit) {
     Map<TopicPartition, OptionalLong> offsets = new HashMap<>();
     for (Map.Entry<TopicPartition, LogRange> log : logs.entrySet()) {
       BatchCheck batch = corrupt.get(health.partition(log.getKey()).orElseThrow().leader());

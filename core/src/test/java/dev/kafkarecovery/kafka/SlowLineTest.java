@@ -2,8 +2,8 @@ package dev.kafkarecovery.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.ClusterHealth;
-import dev.kafkarecovery.cluster.ClusterRepairs.Scan;
 import dev.kafkarecovery.cluster.LogRange;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.common.Node;
@@ -37,7 +39,7 @@ import org.apache.kafka.common.requests.MetadataResponse;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A broker whose responses take ten seconds of the test's clock for each byte. */
 final class SlowLineTest {
@@ -150,8 +152,9 @@ final class SlowLineTest {
   }
 
   @ParameterizedTest
-  @EnumSource
-  void only_a_spot_check_leaves_a_log_unread_at_its_deadline(Scan scan) throws Exception {
+  @CsvSource({"1000, true", "1, false"})
+  void a_search_ends_at_its_budget_and_not_at_its_deadline(long bytes, boolean finishes)
+      throws Exception {
     FakeCluster cluster = new FakeCluster(Clock.systemUTC());
     cluster.put(Partitions.partition("orders", 0).alive(1, "0:2").leader(1).isr(1));
     ClusterHealth health = cluster.repairs().health(Duration.ZERO);
@@ -160,10 +163,23 @@ final class SlowLineTest {
 
     Map<TopicPartition, OptionalLong> corrupt =
         brokers.askAny(
-            broker -> new BatchReader(broker, health, minute).firstCorrupt(List.of(id), logs, scan),
+            broker ->
+                new BatchReader(broker, health, new AtomicLong(bytes), minute)
+                    .firstCorrupt(List.of(id), logs),
             minute);
 
-    assertThat(corrupt).isEqualTo(scan == Scan.WHOLE ? Map.of(id, OptionalLong.of(1)) : Map.of());
+    assertThat(corrupt).isEqualTo(finishes ? Map.of(id, OptionalLong.of(1)) : Map.of());
+
+    Map<TopicPartition, Set<Long>> commits = Map.of(id, new TreeSet<>(Set.of(0L, 1L)));
+    List<BatchCheck> checked =
+        brokers.askAny(
+            broker ->
+                new BatchReader(broker, health, new AtomicLong(bytes), minute)
+                    .check(List.of(id), commits),
+            minute);
+    assertThat(checked)
+        .extracting(BatchCheck::corrupt)
+        .isEqualTo(finishes ? List.of(false, true) : List.of(false));
   }
 
   @Test

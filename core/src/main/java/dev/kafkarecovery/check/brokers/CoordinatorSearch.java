@@ -5,7 +5,6 @@ import dev.kafkarecovery.check.CorruptBatch;
 import dev.kafkarecovery.check.FaultSearch;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.cluster.ClusterHealth;
-import dev.kafkarecovery.cluster.ClusterRepairs.Scan;
 import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -67,7 +66,7 @@ final class CoordinatorSearch {
             .toList());
     failedBefore = failed;
     findings.limit(
-        FaultSearch.NOT_VERIFIED,
+        "Not ruled out: a corrupt batch on the leader. The search did not finish for",
         scanned.stream()
             .filter(load -> !corruptOffsets.containsKey(load))
             .map(Load::id)
@@ -126,7 +125,8 @@ final class CoordinatorSearch {
       return;
     }
     Map<TopicPartition, OptionalLong> corrupt =
-        FaultSearch.verifyLogs(context, health, loads.stream().map(Load::id).toList(), Scan.WHOLE);
+        FaultSearch.verifyLogs(
+            context, health, loads.stream().map(Load::id).toList(), Long.MAX_VALUE);
     scanned.addAll(loads);
     for (Load load : loads) {
       OptionalLong offset = corrupt.get(load.id());

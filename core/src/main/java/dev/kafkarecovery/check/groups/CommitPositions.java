@@ -28,6 +28,8 @@ final class CommitPositions {
   /** Each costs a read on a broker's disk. */
   private static final int MOST_BATCHES = 2_000;
 
+  private static final long MOST_MIB = 64;
+
   private record Position(TopicPartition id, long offset) {}
 
   /**
@@ -98,8 +100,8 @@ final class CommitPositions {
     if (checked.size() < open.size()) {
       limit =
           Optional.of(
-              "Not checked for a corrupt batch: %d of %d commits that are behind. They are too many for a spot check, in remote storage, or need READ permission."
-                  .formatted(open.size() - checked.size(), behind.size()));
+              "Not checked for a corrupt batch: %d of %d commits that are behind. They are beyond a spot check (%d commits or %d MiB), in remote storage, or need READ permission."
+                  .formatted(open.size() - checked.size(), behind.size(), MOST_BATCHES, MOST_MIB));
     }
     return new Unreadable(beforeLogStart, corrupt, limit);
   }
@@ -116,6 +118,11 @@ final class CommitPositions {
     return context
         .cluster()
         .repairs()
-        .batches(health, ClusterRepairs.LEADERS, offsets, context.settings().readTimeout());
+        .batches(
+            health,
+            ClusterRepairs.LEADERS,
+            offsets,
+            MOST_MIB << 20,
+            context.settings().readTimeout());
   }
 }

@@ -3,7 +3,6 @@ package dev.kafkarecovery.check.replicas;
 import dev.kafkarecovery.check.FaultSearch;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.cluster.ClusterHealth;
-import dev.kafkarecovery.cluster.ClusterRepairs.Scan;
 import dev.kafkarecovery.cluster.LogRange;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
@@ -36,6 +35,9 @@ final class FollowerWatch {
 
   /** Twice the default {@code replica.fetch.max.bytes}. */
   private static final long FETCH_BYTES = 2 << 20;
+
+  /** For one position in each partition. */
+  private static final long ROUND_MIB = 256;
 
   private static final Observed<Long> NO_ANSWER =
       Observed.unknown(Observed.Reason.NOT_RESPONDING, "it does not answer");
@@ -103,7 +105,10 @@ final class FollowerWatch {
           corrupt.put(entry.getKey(), offset.getAsLong());
         }
       }
-      found.limit(FaultSearch.NOT_VERIFIED, unverified);
+      found.limit(
+          "Not ruled out: a corrupt batch on the leader. The search, which ends after %d MiB, did not finish for"
+              .formatted(ROUND_MIB),
+          unverified);
       stalled.addAll(new StallCauses(context, search, health, suspects, corrupt).find(advancing));
     }
     for (PartitionHealth partition : health.partitions().values()) {
@@ -133,15 +138,14 @@ final class FollowerWatch {
 
   /**
    * Verifies a fetch's worth at each position, because one corrupt batch fails the whole fetch.
-   * What cannot be read in time is left for the next look.
+   * What is not read is left for the next look.
    */
   private void verify(ClusterHealth health, Collection<Position> positions)
       throws InterruptedException {
     verified.keySet().retainAll(Set.copyOf(positions));
     Set<Position> open = new LinkedHashSet<>(positions);
     open.removeAll(verified.keySet());
-    Deadline deadline = context.ticker().after(context.settings().readTimeout());
-    while (!open.isEmpty() && !deadline.passed()) {
+    while (!open.isEmpty()) {
       // A request takes one position for each partition.
       Map<TopicPartition, Position> round = new HashMap<>();
       open.forEach(position -> round.putIfAbsent(position.id(), position));
@@ -151,7 +155,7 @@ final class FollowerWatch {
       context
           .cluster()
           .repairs()
-          .firstCorruptBatches(health, ranges, Scan.SPOT_CHECK, deadline.remaining())
+          .firstCorruptBatches(health, ranges, ROUND_MIB << 20, context.settings().readTimeout())
           .forEach((id, corrupt) -> verified.put(Objects.requireNonNull(round.get(id)), corrupt));
     }
   }

@@ -10,7 +10,6 @@ import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.RepairRun;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterHealth;
-import dev.kafkarecovery.cluster.ClusterRepairs.Scan;
 import dev.kafkarecovery.cluster.DiskUsage;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
@@ -38,6 +37,11 @@ import java.util.stream.Collectors;
  * Removes stalled followers from their partitions and adds them again, so that they get new logs.
  */
 public final class RecreateRepair implements Repair {
+  /**
+   * Beyond this, copying a folder on its host is the cheaper protection, and the review says so.
+   */
+  public static final long MOST_VERIFIED_BYTES = 1L << 30;
+
   /** Recreates the stalled followers on these brokers. */
   public record Request(Set<Integer> brokers) implements RepairRequest {
     @Override
@@ -88,7 +92,7 @@ public final class RecreateRepair implements Repair {
             context,
             found.health(),
             chosen.stream().filter(StalledFollower::deletesLog).map(StalledFollower::id).toList(),
-            Scan.SPOT_CHECK);
+            MOST_VERIFIED_BYTES);
     for (StalledFollower follower : chosen) {
       PartitionHealth partition = found.health().partition(follower.id()).orElseThrow();
       RepairEvent.Recreating event =
