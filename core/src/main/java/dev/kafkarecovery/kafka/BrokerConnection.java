@@ -49,6 +49,7 @@ final class BrokerConnection implements AutoCloseable {
   private final Metrics metrics;
   private final NetworkClient client;
   private final LastHeard heard;
+  private final OfflineLogs offlineLogs = new OfflineLogs();
 
   /** The one of the host's addresses that is being tried or used. */
   private InetAddress[] current = {};
@@ -310,5 +311,9 @@ final class BrokerConnection implements AutoCloseable {
   ApiVersionsResponse requestVersions(Deadline deadline)
       throws BrokerException, InterruptedException {
     return send(new ApiVersionsRequest.Builder(), ApiVersionsResponse.class, deadline);
+  }
+
+  OfflineLogs offlineLogs() {
+    return offlineLogs;
   }
 }

@@ -58,9 +58,12 @@ final class ReplicaCollector {
     return firm ? Deadline.after(timeLimit).asFirm() : Deadline.after(timeLimit);
   }
 
-  /** The partitions with their logs. */
+  /** The partitions with their logs. For {@code refresh}, see {@link ReplicaLogReader#read}. */
   List<PartitionState> collect(
-      List<PartitionState> partitions, Map<String, Boolean> tiered, DiskWait diskWait)
+      List<PartitionState> partitions,
+      Map<String, Boolean> tiered,
+      DiskWait diskWait,
+      boolean refresh)
       throws InterruptedException {
     Deadline deadline = deadline();
     Map<Integer, List<PartitionState>> byBroker = new TreeMap<>();
@@ -79,7 +82,8 @@ final class ReplicaCollector {
                     new ReplicaLogReader(broker, deadline)
                         .read(
                             byBroker.getOrDefault(id, List.of()),
-                            topic -> tiered.getOrDefault(topic, false)),
+                            topic -> tiered.getOrDefault(topic, false),
+                            refresh),
             deadline);
     answers.forEach(
         (id, answer) -> {

@@ -35,18 +35,21 @@ final class ReplicaLogReader {
   private static final OptionalLong NO_TIMESTAMP = OptionalLong.empty();
 
   private final ReplicaFetcher fetcher;
+  private final OfflineLogs earlier;
 
   ReplicaLogReader(BrokerConnection broker, Deadline deadline) {
     fetcher = new ReplicaFetcher(broker, deadline);
+    earlier = broker.offlineLogs();
   }
 
   /**
    * What the logs of these partitions hold, with their last epoch alone.
    *
    * @param tiered whether a topic is known to use tiered storage
+   * @param refresh whether it only renews a display, so that unchanged logs need not be fetched
    */
   Map<TopicPartition, Observed<ReplicaLog>> read(
-      Collection<PartitionState> partitions, Predicate<String> tiered)
+      Collection<PartitionState> partitions, Predicate<String> tiered, boolean refresh)
       throws BrokerException, InterruptedException {
     Map<TopicPartition, Observed<ReplicaLog>> logs = new HashMap<>();
     Map<TopicPartition, Position> open = new LinkedHashMap<>();
@@ -65,6 +68,9 @@ final class ReplicaLogReader {
       } else {
         logs.put(partition.id(), end.map(none -> emptyAt(0)));
       }
+    }
+    if (refresh) {
+      takeUnchanged(open, logs);
     }
     readLastBatches(open, logs);
     addRemoteRanges(
@@ -146,6 +152,28 @@ final class ReplicaLogReader {
     return new ReplicaLog(offset, offset, List.of(), offset, NO_TIMESTAMP);
   }
 
+  /** Settles the logs that begin and end as before. Retention also works without a leader. */
+  private void takeUnchanged(
+      Map<TopicPartition, Position> open, Map<TopicPartition, Observed<ReplicaLog>> logs)
+      throws BrokerException, InterruptedException {
+    Map<TopicPartition, ReplicaLog> sameEnd = new HashMap<>();
+    for (Position last : open.values()) {
+      earlier
+          .endingAt(last.partition(), last.offset() + 1)
+          .ifPresent(log -> sameEnd.put(last.partition().id(), log));
+    }
+    Map<TopicPartition, Observed<Long>> starts =
+        fetcher.offsets(
+            sameEnd.keySet(), RawRequests.DEBUGGING_REPLICA, ListOffsetsRequest.EARLIEST_TIMESTAMP);
+    sameEnd.forEach(
+        (id, log) -> {
+          if (Observed.known(log.startOffset()).equals(starts.get(id))) {
+            logs.put(id, Observed.known(log));
+            open.remove(id);
+          }
+        });
+  }
+
   private void readLastBatches(
       Map<TopicPartition, Position> open, Map<TopicPartition, Observed<ReplicaLog>> logs)
       throws BrokerException, InterruptedException {
@@ -155,6 +183,7 @@ final class ReplicaLogReader {
             ReplicaFetcher.FETCHES_PER_REQUEST,
             (position, data, alone) -> {
               Optional<Observed<ReplicaLog>> log = log(position, data, alone);
+              earlier.remember(position.partition(), log.flatMap(Observed::asOptional));
               log.ifPresent(found -> logs.put(position.partition().id(), found));
               return log.isPresent();
             });

@@ -295,7 +295,9 @@ final class SnapshotReader implements AutoCloseable {
     List<PartitionState> wanted = new ArrayList<>(metadata.partitions());
     int listed = wanted.size();
     wanted.addAll(others.partitions());
-    List<PartitionState> collected = collector.collect(wanted, topics.tiered(wanted), diskWait);
+    boolean refresh = targets.disks() == Targets.Disks.IN_BACKGROUND;
+    List<PartitionState> collected =
+        collector.collect(wanted, topics.tiered(wanted), diskWait, refresh);
     if (collector.gaps().isEmpty()) {
       others.remember().accept(collected);
     }

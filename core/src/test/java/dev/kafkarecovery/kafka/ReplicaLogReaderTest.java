@@ -9,9 +9,11 @@ import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.fake.Partitions;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
@@ -19,11 +21,13 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -40,6 +44,9 @@ final class ReplicaLogReaderTest {
 
   private volatile int batchBytes = 100;
   private volatile Errors readError = Errors.NONE;
+  private volatile long logStart;
+  private volatile long logEnd = 20;
+  private final AtomicInteger fetches = new AtomicInteger();
 
   @ParameterizedTest
   @ValueSource(ints = {100, 300 * 1024})
@@ -72,11 +79,7 @@ final class ReplicaLogReaderTest {
     }
     try (FakePort port =
         new FakePort(new FakeBroker().on(ApiKeys.FETCH, FetchRequest.class, this::fetch))) {
-      Properties client = new Properties();
-      client.setProperty("bootstrap.servers", "127.0.0.1:" + port.number());
-      Node node = new Node(1, "127.0.0.1", port.number());
-      try (BrokerConnection broker =
-          BrokerConnection.open(new ClientSettings(client), node, new LastHeard())) {
+      try (BrokerConnection broker = connect(port)) {
         return new ReplicaLogReader(broker, Deadline.after(Duration.ofSeconds(60)))
             .checkedEpochs(lookups);
       }
@@ -85,6 +88,7 @@ final class ReplicaLogReaderTest {
 
   /** As in Kafka, only the first batch of a response may exceed the limit of its partition. */
   private FetchResponseData fetch(FetchRequest request) {
+    fetches.incrementAndGet();
     var response = new FetchResponseData();
     boolean first = true;
     for (var topic : request.data().topics()) {
@@ -95,6 +99,7 @@ final class ReplicaLogReaderTest {
         var answer =
             new PartitionData()
                 .setPartitionIndex(asked.partition())
+                .setLogStartOffset(logStart)
                 .setRecords(MemoryRecords.EMPTY);
         answers.partitions().add(answer);
         if (asked.lastFetchedEpoch() >= 0) {
@@ -115,5 +120,57 @@ final class ReplicaLogReaderTest {
     int epoch = offset < TRUE_END ? 1 : 3;
     return MemoryRecords.withRecords(
         offset, Compression.NONE, epoch, new SimpleRecord(new byte[batchBytes]));
+  }
+
+  private static BrokerConnection connect(FakePort port) throws BrokerException {
+    Properties client = new Properties();
+    client.setProperty("bootstrap.servers", "127.0.0.1:" + port.number());
+    Node node = new Node(1, "127.0.0.1", port.number());
+    return BrokerConnection.open(new ClientSettings(client), node, new LastHeard());
+  }
+
+  private ListOffsetsResponseData offsets(ListOffsetsRequest request) {
+    long asked = request.topics().get(0).partitions().get(0).timestamp();
+    var partition =
+        new ListOffsetsResponseData.ListOffsetsPartitionResponse()
+            .setOffset(asked == ListOffsetsRequest.LATEST_TIMESTAMP ? logEnd : logStart);
+    var topic =
+        new ListOffsetsResponseData.ListOffsetsTopicResponse()
+            .setName("orders")
+            .setPartitions(List.of(partition));
+    return new ListOffsetsResponseData().setTopics(List.of(topic));
+  }
+
+  private String read(BrokerConnection broker, int leaderEpoch, boolean refresh) throws Exception {
+    PartitionState partition =
+        Partitions.partition("orders", 0)
+            .dead(2)
+            .isr(2)
+            .alive(1, (leaderEpoch - 1) + ":20")
+            .build();
+    var logs =
+        new ReplicaLogReader(broker, Deadline.after(Duration.ofSeconds(60)))
+            .read(List.of(partition), topic -> false, refresh);
+    var log = logs.values().iterator().next().asOptional().orElseThrow();
+    return "%d-%d, fetched %d".formatted(log.startOffset(), log.endOffset(), fetches.getAndSet(0));
+  }
+
+  @Test
+  void a_refresh_fetches_the_last_batch_only_after_a_change() throws Exception {
+    FakeBroker kafka =
+        new FakeBroker()
+            .on(ApiKeys.FETCH, FetchRequest.class, this::fetch)
+            .on(ApiKeys.LIST_OFFSETS, ListOffsetsRequest.class, this::offsets);
+    try (FakePort port = new FakePort(kafka);
+        BrokerConnection broker = connect(port)) {
+      assertThat(read(broker, 5, /* refresh= */ true)).isEqualTo("0-20, fetched 1");
+      assertThat(read(broker, 5, /* refresh= */ true)).isEqualTo("0-20, fetched 0");
+      assertThat(read(broker, 5, /* refresh= */ false)).isEqualTo("0-20, fetched 1");
+      assertThat(read(broker, 7, /* refresh= */ true)).isEqualTo("0-20, fetched 1");
+      logStart = 4;
+      assertThat(read(broker, 7, /* refresh= */ true)).isEqualTo("4-20, fetched 1");
+      logEnd = 18;
+      assertThat(read(broker, 7, /* refresh= */ true)).isEqualTo("4-18, fetched 1");
+    }
   }
 }
