@@ -130,9 +130,12 @@ public final class WholeLogs {
     return new Result(logs, failed, List.of(), gaps.stream().sorted().toList());
   }
 
-  @SuppressWarnings("try") // The activity shows the progress of what runs within it.
   public static NodeDisk read(BrokerDisks disks, Broker node) throws InterruptedException {
-    try (Activity shown = Activity.begin(BrokerDisks.reading(node.id()))) {
+    return Activity.during(BrokerDisks.reading(node.id()), () -> readDisk(disks, node));
+  }
+
+  private static NodeDisk readDisk(BrokerDisks disks, Broker node) throws InterruptedException {
+    try {
       BrokerSite site = disks.awaitSite(node);
       NodeDisk disk =
           NodeDisk.read(
