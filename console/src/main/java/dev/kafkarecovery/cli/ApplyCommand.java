@@ -85,7 +85,6 @@ class ApplyCommand extends VerbCommand {
   }
 
   @Override
-  @SuppressWarnings("try") // WaitingNotice works by itself.
   public Integer call() throws InterruptedException {
     if ((file == null) == (one == null)) {
       throw new UsageException(
@@ -106,8 +105,8 @@ class ApplyCommand extends VerbCommand {
     CommandAdvice sources =
         new CommandAdvice(
             environment, connection, disks, options.journal(), output, plan.declaredLost());
-    try (Cluster cluster = connection.open(environment, disks);
-        WaitingNotice waiting = new WaitingNotice(cluster, environment)) {
+    try (Cluster cluster = connection.open(environment, disks)) {
+      environment.progress().watch(cluster);
       Targets targets =
           Targets.of(
               plan.elections().stream().map(PlannedElection::id).collect(Collectors.toSet()));

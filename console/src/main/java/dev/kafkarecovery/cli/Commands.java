@@ -84,7 +84,7 @@ final class Commands {
   static void exit(ToIntFunction<Environment> program) {
     WatchedStream out = new WatchedStream(new FileOutputStream(FileDescriptor.out));
     Environment environment = Environment.system(out);
-    ProgressNotice.start(environment);
+    environment.progress().start(environment);
     int status;
     try {
       status = program.applyAsInt(environment);

@@ -35,6 +35,7 @@ record Environment(
     Clock clock,
     ClusterFactory clusters,
     StopSignal stop,
+    ProgressNotice progress,
     Optional<JsonEnvelope> envelope) {
   Environment {
     variables = Map.copyOf(variables);
@@ -49,13 +50,35 @@ record Environment(
       Map<String, String> variables,
       Clock clock,
       ClusterFactory clusters,
-      StopSignal stop) {
-    this(out, err, in, terminal, ascii, variables, clock, clusters, stop, Optional.empty());
+      StopSignal stop,
+      ProgressNotice progress) {
+    this(
+        out,
+        err,
+        in,
+        terminal,
+        ascii,
+        variables,
+        clock,
+        clusters,
+        stop,
+        progress,
+        Optional.empty());
   }
 
   Environment with(JsonEnvelope ofVerb) {
     return new Environment(
-        out, err, in, terminal, ascii, variables, clock, clusters, stop, Optional.of(ofVerb));
+        out,
+        err,
+        in,
+        terminal,
+        ascii,
+        variables,
+        clock,
+        clusters,
+        stop,
+        progress,
+        Optional.of(ofVerb));
   }
 
   /** Whether a released program runs, which keeps its defaults, exit statuses and JSON. */
@@ -90,7 +113,8 @@ record Environment(
         System.getenv(),
         Clock.systemUTC(),
         KafkaCluster::open,
-        new StopSignal(System.err, Environment::halt));
+        new StopSignal(System.err, Environment::halt),
+        ProgressNotice.ofProcess(terminal));
   }
 
   /** The real one; hands over the signals. */
@@ -111,7 +135,8 @@ record Environment(
         variables,
         Clock.systemUTC(),
         KafkaCluster::open,
-        stop);
+        stop,
+        ProgressNotice.ofProcess(atTerminal()));
   }
 
   /** The launcher sets jdk.console, so that there is no console without a terminal on any JDK. */

@@ -91,11 +91,12 @@ final class JsonEnvelope {
    */
   JsonEnvelope(Verb verb, Environment bare) {
     this.verb = verb;
-    output = new Output(bare, Output.Format.json);
+    output = Output.forPossibleJson(bare);
   }
 
   /** The options ask for JSON. */
   synchronized void request() {
+    output.environment().progress().outputIsData();
     due = true;
   }
 

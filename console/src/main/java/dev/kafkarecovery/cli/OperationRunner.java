@@ -9,16 +9,11 @@ import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.RunText;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /** Takes every operation of a tool through its dry run, consent and signals, to the exit status. */
 final class OperationRunner {
-  private static final long FIRST_GAUGE_SECONDS = 2;
-  private static final long GAUGE_SECONDS = 5;
 
   /** Prints one operation, whose review has been printed already. */
   interface Presenter<P, R> {
@@ -166,21 +161,14 @@ final class OperationRunner {
       throws InterruptedException {
     StopSignal stop = environment.stop();
     AtomicReference<Optional<P>> latest = new AtomicReference<>(Optional.empty());
-    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     boolean started = true;
     presenter.starting();
     environment.envelope().ifPresent(JsonEnvelope::forgetAdvice);
     stop.sending();
     try {
-      var unused =
-          timer.scheduleWithFixedDelay(
-              () ->
-                  Objects.requireNonNull(latest.get())
-                      .flatMap(presenter::gauge)
-                      .ifPresent(output::error),
-              FIRST_GAUGE_SECONDS,
-              GAUGE_SECONDS,
-              TimeUnit.SECONDS);
+      environment
+          .progress()
+          .showGauge(() -> Objects.requireNonNull(latest.get()).flatMap(presenter::gauge));
       return operation.applyAndLog(
           progress -> {
             latest.set(Optional.of(progress));
@@ -191,7 +179,7 @@ final class OperationRunner {
       started = false;
       throw e;
     } finally {
-      timer.shutdownNow();
+      environment.progress().hideGauge();
       if (started) {
         stop.changed();
       }

@@ -31,11 +31,20 @@ final class Output {
   private boolean printed;
 
   Output(Environment environment, Format format) {
+    this(environment, format, /* data= */ format == Format.json);
+  }
+
+  private Output(Environment environment, Format format, boolean data) {
     this.environment = environment;
     this.format = format;
-    if (format == Format.json) {
-      ProgressNotice.outputIsData();
+    if (data) {
+      environment.progress().outputIsData();
     }
+  }
+
+  /** For a document that the options may yet ask for. */
+  static Output forPossibleJson(Environment environment) {
+    return new Output(environment, Format.json, /* data= */ false);
   }
 
   Environment environment() {
@@ -136,6 +145,7 @@ final class Output {
 
   /** Asks for a line; the answer is empty at the end of the input. */
   String ask(String question) {
+    environment.progress().asking(true);
     environment.out().flush();
     environment.err().print(printable(question) + " ");
     environment.err().flush();
@@ -144,6 +154,8 @@ final class Output {
       return answer == null ? "" : answer.strip();
     } catch (IOException e) {
       return "";
+    } finally {
+      environment.progress().asking(false);
     }
   }
 

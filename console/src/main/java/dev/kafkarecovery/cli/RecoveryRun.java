@@ -107,7 +107,6 @@ final class RecoveryRun {
     return elections.finish();
   }
 
-  @SuppressWarnings("try") // WaitingNotice works by itself.
   private int onCluster(ConfigFile config) throws InterruptedException {
     Duration timeLimit = request.timeLimit();
     BrokerDisks disks =
@@ -124,8 +123,8 @@ final class RecoveryRun {
       elections.failed();
       return elections.finish();
     }
-    try (Cluster cluster = connection.open(environment, disks);
-        WaitingNotice waiting = new WaitingNotice(cluster, environment)) {
+    try (Cluster cluster = connection.open(environment, disks)) {
+      environment.progress().watch(cluster);
       if (config.typed("--recovery-duration-ms")) {
         cluster.enforce(timeLimit);
       }

@@ -2,6 +2,7 @@ package dev.kafkarecovery.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kafkarecovery.common.Ticker;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;
 import java.io.BufferedReader;
@@ -57,7 +58,8 @@ final class Rig {
   private final Path folder;
   private final Clock clock;
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-  private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+  final ByteArrayOutputStream err = new ByteArrayOutputStream();
+  ProgressNotice progress = new ProgressNotice(Ticker.SYSTEM, /* streamsMerged= */ false);
   private final PrintStream errors = new PrintStream(err, true, StandardCharsets.UTF_8);
 
   /** How a command ended; texts without the folder's name. */
@@ -115,7 +117,8 @@ final class Rig {
         variables,
         clock,
         clusters,
-        stop);
+        stop,
+        progress);
   }
 
   /** Runs bin/kafka-recovery with these words, and then these arguments. */
