@@ -20,6 +20,7 @@ import dev.kafkarecovery.text.KafkaTools;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.SaveText;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -212,6 +213,11 @@ final class ElectionOutput {
           .forEach(cause -> output.error(tools.complete(cause.headline()) + "."));
       output.line(ResultText.totals(done, proposal));
       outcome.salvaged().ifPresent(directory -> output.line(RunText.salvaged(directory)));
+      if (environment.stop().requested()
+          && !outcome.complete()
+          && proposal.salvageDirectory().isPresent()) {
+        output.error(SaveText.STOPPED);
+      }
     }
 
     /** Fails for the partitions that are waited for and are not among these. */

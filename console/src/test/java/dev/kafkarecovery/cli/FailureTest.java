@@ -13,6 +13,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.store.FileException;
+import dev.kafkarecovery.text.SaveText;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -107,9 +108,7 @@ final class FailureTest {
     assertThat(console.status()).isZero();
   }
 
-  @Test
-  void first_interrupt_ends_a_collect_in_good_order() {
-    incident.leaveRecordsOnDisk();
+  private void interruptAtFirstRead() {
     AtomicBoolean sent = new AtomicBoolean();
     rig.cluster.logs(
         (id, broker, offset, bytes) -> {
@@ -118,8 +117,28 @@ final class FailureTest {
           }
           return Observed.known(new LogChunk(plain(0, offset, "a").buffer(), 0, 12));
         });
+  }
+
+  @Test
+  void election_that_is_interrupted_while_saving_says_how_to_continue() {
+    rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:12").isr(3));
+    interruptAtFirstRead();
+
+    Rig.Run run =
+        rig.tools.verb(
+            "elect --all-offline-partitions --lost-brokers 3 --salvage-dir @saved --yes");
+    assertThat(run.status()).isEqualTo(130);
+    assertThat(run.out()).contains("0 elected");
+    assertThat(run.err()).contains(SaveText.STOPPED);
+  }
+
+  @Test
+  void first_interrupt_ends_a_collect_in_good_order() {
+    incident.leaveRecordsOnDisk();
+    interruptAtFirstRead();
 
     Rig.Run run = collect();
+    assertThat(run.err()).contains(SaveText.STOPPED).doesNotContain("start without");
     assertThat(rig.tools.left).isEmpty();
     assertThat(run.status()).isEqualTo(130);
     // The end is journalled too, and the save stays open because records are left.

@@ -125,10 +125,7 @@ public final class SaveOperation
       // The outages tell which incident the records belong to.
       journal(context.log().sightings(before.partitions()));
       findElections(before);
-      journal(
-          proposal.brokers().stream()
-              .map(broker -> new IncidentEvent.Collected(broker, /* running= */ true, List.of()))
-              .toList());
+      journalAsOpen();
       // What an offline partition lacks depends on its leader, so its election journals that.
       journal(
           proposal.removals().stream()
@@ -149,7 +146,8 @@ public final class SaveOperation
       saved = salvager.save(proposal.removals(), stop);
     }
     if (stop.getAsBoolean() && !saved.failed().isEmpty()) {
-      // Another reading would queue behind the abandoned ones. The journal keeps the save open.
+      // Another reading would queue behind the abandoned ones.
+      journalAsOpen();
       return new Collected(saved, proposal, journalFailure, replicasSaved.get());
     }
     ClusterSnapshot now =
@@ -180,6 +178,13 @@ public final class SaveOperation
             proposal.offloaded());
     journal(proposal.brokers().stream().map(broker -> ended(broker, after, saved)).toList());
     return new Collected(saved, after, journalFailure, replicasSaved.get());
+  }
+
+  private void journalAsOpen() {
+    journal(
+        proposal.brokers().stream()
+            .map(broker -> new IncidentEvent.Collected(broker, /* running= */ true, List.of()))
+            .toList());
   }
 
   /** The disks are the evidence of an election by others, and may be gone before the next check. */
