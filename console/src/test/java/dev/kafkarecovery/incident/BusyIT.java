@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Recovers the scenario {@code busy} under its traffic, with the disks behind SSH at 40 ms and 10
  * MB/s. {@code -Dbusy.megabytes=5000} sets the size of a broker, and {@code busy.delay} and {@code
- * busy.rate} another line. By default only the verbs recover the lost leader; {@code
+ * busy.rate} another line. By default only the verbs recover the lost leader, at 4 ms; {@code
  * -Drecovery.long=true} adds the killed brokers and the console.
  */
 final class BusyIT {
@@ -87,7 +87,8 @@ final class BusyIT {
     lab.line()
         .setSpeed(
             LineSpeed.of(
-                Integer.getInteger("busy.delay", 40), Integer.getInteger("busy.rate", 10)));
+                Integer.getInteger("busy.delay", Boolean.getBoolean("recovery.long") ? 40 : 4),
+                Integer.getInteger("busy.rate", 10)));
     return lab;
   }
 

@@ -124,6 +124,24 @@ final class AdvisorTest {
   }
 
   @Test
+  void of_two_disks_that_each_lost_records_one_starts_after_a_save() {
+    cluster.put(
+        partition("a", 0).onDisk(3, "").onDisk(4, "0:10").isr(3),
+        partition("b", 0).onDisk(3, "0:10").onDisk(4, "").isr(4));
+    readDisk(3);
+    readDisk(4);
+    assertThat(named(advise().steps())).startsWith("SAVE [3, 4]");
+
+    for (int node : List.of(3, 4)) {
+      put(
+          node,
+          BrokerRecovery.State.UNKNOWN,
+          StartRisks.of(node, snapshot(), Map.of()).withUnsaved(List.of()));
+    }
+    assertThat(advise().steps().get(0).action()).isEqualTo(Action.START);
+  }
+
+  @Test
   void start_without_the_log_offers_the_verification() {
     cluster.put(partition("a", 0).onDisk(3, "0:10").isr(3));
     readDisk(3, StartRisk.of(StartRisk.Kind.DISK_ERROR_UNKNOWN, ""));
