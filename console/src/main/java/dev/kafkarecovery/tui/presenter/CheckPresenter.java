@@ -1,5 +1,6 @@
 package dev.kafkarecovery.tui.presenter;
 
+import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.advice.RecordsAtRisk;
 import dev.kafkarecovery.check.Finding;
@@ -21,6 +22,7 @@ import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.tui.widget.Jobs;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -81,6 +83,9 @@ public final class CheckPresenter {
   private boolean changed;
   private boolean checking;
 
+  /** Of the last check. On a slow line, one can be {@link #OLD} before it ends. */
+  private Instant endedAt = Instant.MIN;
+
   public CheckPresenter(ConsoleContext console) {
     this.console = console;
   }
@@ -134,6 +139,7 @@ public final class CheckPresenter {
                   earlier = checked.done();
                 }
                 last = Optional.of(checked);
+                endedAt = console.app().clock().instant();
                 trouble = Optional.empty();
                 console.state().evidenceChanged();
                 listeners.forEach(Runnable::run);
@@ -260,9 +266,11 @@ public final class CheckPresenter {
       return Optional.of("the check failed: " + trouble.get());
     }
     Findings found = findings().orElse(null);
-    if (found == null
-        || found.has(ReplicaCheck.OFFLINE)
-        || !found.health().cluster().takenAt().plus(OLD).isAfter(console.app().clock().instant())) {
+    boolean outdated =
+        !endedAt.plus(OLD).isAfter(console.app().clock().instant())
+            || console.state().advice().steps().stream()
+                .anyMatch(step -> step.action() == Action.CHECK);
+    if (found == null || found.has(ReplicaCheck.OFFLINE) || outdated) {
       return Optional.of("checking ...");
     }
     if (!found.finished()) {
