@@ -16,29 +16,23 @@ import dev.kafkarecovery.text.BalanceText;
 import dev.kafkarecovery.text.FindingText;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The restore of a topic whose records show that an application interprets it. */
-final class RestoreApplicationsTest {
+final class RestoreApplicationsTest extends RestoreFixture {
   private static final String POSITION = "[\"pg\",{\"db\":1}]={\"lsn\":7}";
   private static final String SCHEMA = "{\"keytype\":\"SCHEMA\",\"magic\":1}={\"id\":4711}";
   private static final String CONFIG =
       "connector-pg={\"properties\":{\"password\":\"hunter2\",\"connector.class\":\"X\"}}";
 
-  @TempDir private Path folder;
-  private RestoreRig incident;
-
   @BeforeEach
-  void start() throws IOException {
-    incident = new RestoreRig(folder);
-    incident.leader.config.put("cleanup.policy", "compact");
+  void compact() {
+    leader.config.put("cleanup.policy", "compact");
   }
 
   private Rig.Run repair(String... arguments) {
@@ -138,10 +132,10 @@ final class RestoreApplicationsTest {
   @Test
   void a_write_just_before_the_batch_fails_the_restore() {
     incident.lose(plain(0, 10, SCHEMA));
-    incident.leader.script.add(
+    leader.script.add(
         (id, batch) -> {
           incident.leaderGets(plain(9, 10, "other=schema"));
-          return incident.leader.write(id, batch);
+          return leader.write(id, batch);
         });
     assertThat(incident.produce().status()).isEqualTo(1);
   }
@@ -183,7 +177,7 @@ final class RestoreApplicationsTest {
   @CsvSource({"13, '', 13", "12, '', 12", "13, newer, 10"})
   void a_group_moves_only_past_restored_records_that_it_had_read(
       long read, String between, long expected) {
-    incident.leader.config.remove("cleanup.policy");
+    leader.config.remove("cleanup.policy");
     incident.rig.cluster.repairs().committed("billing", PAY, read);
     incident.lose(plain(0, 10, "a b c"));
     repair("offsets", "--yes");
@@ -191,7 +185,7 @@ final class RestoreApplicationsTest {
       incident.leaderGets(plain(9, 10, between));
     }
     assertThat(incident.produce().out()).contains("billing");
-    incident.rig.cluster.repairs().grow(PAY, incident.leader.logEnd(PAY));
+    incident.rig.cluster.repairs().grow(PAY, leader.logEnd(PAY));
 
     List<String> changes =
         repair("offsets", "--skip-restored", "--yes", "--output=json")
@@ -204,7 +198,7 @@ final class RestoreApplicationsTest {
 
   @Test
   void a_restore_straight_after_collect_names_the_groups_past_the_divergence() {
-    incident.leader.config.remove("cleanup.policy");
+    leader.config.remove("cleanup.policy");
     incident.rig.cluster.repairs().committed("billing", PAY, 12);
     incident.rig.cluster.repairs().committed("behind", PAY, 10);
     incident.leaveRecordsOnDisk();
@@ -262,14 +256,14 @@ final class RestoreApplicationsTest {
   @CsvSource({"^k, 1", "'', 0"})
   void the_console_moves_groups_with_the_restore_only_if_that_is_chosen(String key, int skips)
       throws IOException {
-    incident.leader.config.remove("cleanup.policy");
+    leader.config.remove("cleanup.policy");
     FakeRepairs kafka = incident.rig.cluster.repairs();
     kafka.committed("billing", PAY, 13);
     incident.lose(plain(0, 10, "a b c"));
     repair("offsets", "--yes");
     kafka.step =
         () -> {
-          if (incident.leader.logEnd(PAY) == 13) {
+          if (leader.logEnd(PAY) == 13) {
             kafka.step = () -> {};
             kafka.grow(PAY, 13);
           }

@@ -16,7 +16,6 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.fake.FakeCluster;
-import dev.kafkarecovery.fake.FakeTopics;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.file.JournalStore;
@@ -37,21 +36,10 @@ import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Which salvaged records a restore writes, and what it says about the others. */
-final class RestoreChoiceTest {
-  @TempDir private Path folder;
-  private RestoreRig incident;
-  private FakeTopics leader;
-
-  @BeforeEach
-  void start() throws IOException {
-    incident = new RestoreRig(folder);
-    leader = incident.leader;
-  }
+final class RestoreChoiceTest extends RestoreFixture {
 
   private IncidentLog log() {
     return new IncidentLog(

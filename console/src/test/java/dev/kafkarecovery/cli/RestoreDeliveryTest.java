@@ -11,10 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.TopicClient.Failure;
-import dev.kafkarecovery.fake.FakeTopics;
 import dev.kafkarecovery.salvage.restore.RestoreLock;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.compress.Compression;
@@ -25,24 +22,13 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore writes a prefix, once, in a form that the topic accepts. */
-final class RestoreDeliveryTest {
-  @TempDir private Path folder;
-  private RestoreRig incident;
-  private FakeTopics leader;
-
-  @BeforeEach
-  void start() throws IOException {
-    incident = new RestoreRig(folder);
-    leader = incident.leader;
-  }
+final class RestoreDeliveryTest extends RestoreFixture {
 
   private void oneRecordPerBatch() {
     leader.config.put("max.message.bytes", "400");

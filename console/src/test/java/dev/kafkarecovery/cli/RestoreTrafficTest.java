@@ -11,10 +11,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.common.Activity;
-import dev.kafkarecovery.fake.FakeTopics;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -24,20 +21,13 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A restore into a compacted topic whose producers keep running. */
-final class RestoreTrafficTest {
-  @TempDir private Path folder;
-  private RestoreRig incident;
-  private FakeTopics leader;
-
+final class RestoreTrafficTest extends RestoreFixture {
   @BeforeEach
-  void start() throws IOException {
-    incident = new RestoreRig(folder);
-    leader = incident.leader;
+  void compact() {
     leader.config.put("cleanup.policy", "compact");
   }
 
