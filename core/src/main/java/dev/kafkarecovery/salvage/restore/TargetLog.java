@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
@@ -60,6 +61,9 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
 
   /** Records from this offset on may have been written after the election. */
   private final long elected;
+
+  /** Records up to this leader epoch have survived the outage, wherever they lie. */
+  private final int lastOldEpoch;
 
   /** The end of each run of offsets that is missing although the topic is not compacted. */
   private final TreeMap<Long, Long> holes = new TreeMap<>();
@@ -108,6 +112,7 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
                         : divergence)
             .min()
             .orElse(0);
+    lastOldEpoch = lastOldEpoch(task, home);
     split =
         home.stream()
             .filter(
@@ -127,6 +132,17 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
         Math.max(logStart, Math.min(first, unverified.map(UnverifiedWrite::from).orElse(first)));
     end = start;
     follow(unverified);
+  }
+
+  private static int lastOldEpoch(RestoreTask task, List<RangeOutline> home) {
+    int last = Integer.MIN_VALUE;
+    for (RangeOutline range : home) {
+      last = Math.max(last, range.lastEpoch());
+    }
+    for (int outage : task.home().map(RestoreTask.Source::outages).orElse(Set.of())) {
+      last = Math.max(last, outage);
+    }
+    return last;
   }
 
   private void checkStop() {
@@ -292,7 +308,7 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
     if (byApplication && at.offset() >= divergence && resends.isPresent()) {
       resends.get().add(record);
     }
-    if (byApplication && at.offset() >= elected) {
+    if (byApplication && at.leaderEpoch() > lastOldEpoch) {
       lastWriteMs = record.timestampMs();
     }
     writtenSince |= origin.isEmpty() && fixesOrder(record);
