@@ -17,7 +17,7 @@ final class BatchEncoder {
   private static final int BATCH_BYTES = 1024 * 1024;
 
   /** More than a record's framing and origin headers take, apart from the topic's name. */
-  private static final int OVERHEAD_BYTES = 360;
+  private static final int OVERHEAD_BYTES = 370;
 
   private static final int STRONG_ZSTD = 19;
   private static final int STRONG_GZIP = 9;
@@ -112,18 +112,19 @@ final class BatchEncoder {
   ByteBuffer encodeRewrite(
       List<SalvagedRecord> records, long producerId, int sequence, long nowMs) {
     Compression usual = usual(records);
-    ByteBuffer batch = copies(records, nowMs).build(usual, producerId, sequence);
+    ByteBuffer batch = copies(records, producerId, nowMs).build(usual, producerId, sequence);
     return fits(batch)
         ? batch
-        : copies(records, nowMs).build(strongest(usual), producerId, sequence);
+        : copies(records, producerId, nowMs).build(strongest(usual), producerId, sequence);
   }
 
-  private BatchBuilder copies(List<SalvagedRecord> records, long nowMs) {
+  private BatchBuilder copies(List<SalvagedRecord> records, long producerId, long nowMs) {
     BatchBuilder batch = new BatchBuilder(records.stream().mapToInt(BatchEncoder::weight).sum());
     for (SalvagedRecord record : records) {
       List<byte[]> headers = new ArrayList<>();
       addOwnHeaders(record, headers);
       headers.add(OriginHeaders.of(OriginHeaders.REWRITE, record.position()));
+      headers.add(OriginHeaders.of(OriginHeaders.PRODUCER, producerId));
       boolean renewed = rules.unfit(record.timestampMs(), nowMs, Timestamps.RENEW).isPresent();
       if (renewed || rules.stampsRecords()) {
         headers.add(OriginHeaders.of(OriginHeaders.TIMESTAMP, record.timestampMs()));
@@ -134,8 +135,12 @@ final class BatchEncoder {
     return batch;
   }
 
-  private static void addOwnHeaders(SalvagedRecord record, List<byte[]> headers) {
+  private void addOwnHeaders(SalvagedRecord record, List<byte[]> headers) {
     for (SalvagedRecord.Header own : record.headers()) {
+      if (own.key().equals(OriginHeaders.PRODUCER) && !options.plain()) {
+        // An earlier restore's producer would make the new headers look copied.
+        continue;
+      }
       headers.add(
           BatchBuilder.header(Utils.utf8(own.key()), own.value().map(Utils::toArray).orElse(null)));
     }
@@ -171,12 +176,16 @@ final class BatchEncoder {
       long nowMs) {
     BatchBuilder batch = new BatchBuilder(records.stream().mapToInt(BatchEncoder::weight).sum());
     List<byte[]> headers = new ArrayList<>();
+    byte[] producer = OriginHeaders.of(OriginHeaders.PRODUCER, producerId);
     for (SalvagedRecord record : records) {
       headers.clear();
       addOwnHeaders(record, headers);
       if (!options.plain()) {
         origin = origin != null && origin.fits(record) ? origin : new OriginHeaders(record);
         origin.add(record, described, headers);
+        if (described && rules.compacted()) {
+          headers.add(producer);
+        }
       }
       boolean renewed = renews(record, nowMs);
       if (renewed || (rules.stampsRecords() && record.timestampMs() >= 0 && !options.plain())) {

@@ -24,6 +24,9 @@ final class OriginHeaders {
   /** Marks the copy of a value that a restore had replaced, with the position of its original. */
   static final String REWRITE = "salvage.rewrite";
 
+  /** The restore's producer ID. In a batch of another producer, the headers are only copies. */
+  static final String PRODUCER = "salvage.producer";
+
   private static final byte[] POSITION_KEY = Utils.utf8(POSITION);
   private static final byte[] OFFSET_KEY = Utils.utf8("salvage.offset");
 
@@ -98,9 +101,31 @@ final class OriginHeaders {
     return origins;
   }
 
-  /** The offset of the record that this one repeats. */
+  /** Whether the positions that {@link #read} gives were taken over from another record. */
+  static boolean inherited(SalvagedRecord record) {
+    return copied(record) || rewriteOf(record).isPresent();
+  }
+
+  /** Earlier releases name no producer, so headers without one are believed. */
+  private static boolean copied(SalvagedRecord record) {
+    Optional<String> writer = last(record, PRODUCER);
+    return writer.isPresent() && !writer.get().equals(Long.toString(record.producerId()));
+  }
+
+  /** The offset of the record that a restore repeated with this one. */
   static OptionalLong rewriteOf(SalvagedRecord record) {
-    Optional<Position> original = last(record, REWRITE).flatMap(Position::tryParse);
+    if (copied(record)) {
+      return OptionalLong.empty();
+    }
+    // A restore adds its header after those that the record had.
+    Optional<Position> original = Optional.empty();
+    for (SalvagedRecord.Header header : record.headers()) {
+      if (header.key().equals(REWRITE)) {
+        original = header.value().map(Utils::utf8).flatMap(Position::tryParse);
+      } else if (header.key().equals(POSITION)) {
+        original = Optional.empty();
+      }
+    }
     return original.isPresent() ? OptionalLong.of(original.get().offset()) : OptionalLong.empty();
   }
 

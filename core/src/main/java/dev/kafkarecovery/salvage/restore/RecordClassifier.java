@@ -170,6 +170,7 @@ final class RecordClassifier implements AutoCloseable {
   private boolean duplicate(SalvagedRecord record) {
     for (Position origin : OriginHeaders.read(record)) {
       if (origin.partition().equals(source.id())
+          && !OriginHeaders.inherited(record)
           && (log.restored.contains(origin) || takenPositions.contains(origin))) {
         return true;
       }

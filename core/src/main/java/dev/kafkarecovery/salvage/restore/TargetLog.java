@@ -303,7 +303,7 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
     Position at = record.position();
     List<Position> origins = OriginHeaders.read(record);
     origins.forEach(restored::add);
-    Optional<Position> origin = origin(origins);
+    Optional<Position> origin = origin(record, origins);
     boolean byApplication = origin.isEmpty() && OriginHeaders.rewriteOf(record).isEmpty();
     if (byApplication && at.offset() >= divergence && resends.isPresent()) {
       resends.get().add(record);
@@ -322,14 +322,17 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
       record.key().ifPresent(keys::removeUndecided);
     }
     if (record.kind() == Kind.COMMITTED) {
-      addKey(record, origin(OriginHeaders.read(record)));
+      addKey(record, origin(record, OriginHeaders.read(record)));
     } else {
       misled |= fixesOrder(record) || (resends.isPresent() && resends.get().matches(record));
     }
   }
 
-  /** An application may pass on the headers of a record that was restored elsewhere. */
-  private Optional<Position> origin(List<Position> origins) {
+  /** An application may pass on the headers of a record that was restored, here or elsewhere. */
+  private Optional<Position> origin(SalvagedRecord record, List<Position> origins) {
+    if (origins.isEmpty() || OriginHeaders.inherited(record)) {
+      return Optional.empty();
+    }
     Optional<Position> last = Optional.empty();
     for (Position position : origins) {
       if (home.isEmpty() || position.partition().equals(id)) {
