@@ -108,9 +108,11 @@ final class ReplicaFindings {
                     range.partition(),
                     range.topicId(),
                     range.from(),
-                    Set.of(producerId),
+                    producerId,
+                    0,
                     0,
                     saved.toString(),
+                    Optional.empty(),
                     Optional.empty()))));
   }
 

@@ -170,7 +170,7 @@ public sealed interface IncidentEvent {
   record KeysUnverified(UnverifiedWrite write) implements IncidentEvent {}
 
   /** A partition's unverified write hides no newer value, except as {@link KeysLeft} says. */
-  record KeysVerified(TopicPartition id) implements IncidentEvent {}
+  record KeysVerified(UnverifiedWrite write) implements IncidentEvent {}
 
   /** A restore may have replaced newer values of these keys, and cannot write them again. */
   record KeysLeft(TopicPartition id, List<String> keys) implements IncidentEvent {}

@@ -22,7 +22,8 @@ public final class KeyLedger {
     if (event instanceof IncidentEvent.KeysUnverified sent) {
       unverified.put(sent.write().id(), sent.write());
     } else if (event instanceof IncidentEvent.KeysVerified verified) {
-      unverified.remove(verified.id());
+      // A restore may have sent another batch while a check verified this one.
+      unverified.remove(verified.write().id(), verified.write());
     } else if (event instanceof IncidentEvent.KeysLeft named) {
       left.computeIfAbsent(named.id(), any -> new TreeSet<>()).addAll(named.keys());
     } else if (event instanceof IncidentEvent.Dismissed dismissed

@@ -13,6 +13,7 @@ import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
+import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.KeyLedger;
 import dev.kafkarecovery.journal.repairs.Unfinished;
 import dev.kafkarecovery.operation.RecoveryContext;
@@ -22,6 +23,7 @@ import dev.kafkarecovery.salvage.restore.ReplacedKeySearch;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker;
 import dev.kafkarecovery.salvage.restore.RestoreLock;
 import dev.kafkarecovery.salvage.restore.RetryingClient;
+import dev.kafkarecovery.store.FileException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -86,13 +88,35 @@ public final class ReplacedKeysCheck implements Check {
     for (TopicPartition id : ledger.partitions()) {
       List<String> left = ledger.left(id);
       Optional<UnverifiedWrite> write = ledger.unverified(id);
+      Keys keys = new Keys(id, left, /* complete= */ true, Optional.empty());
+      boolean unsettled = false;
       if (write.isPresent() && needsSearch(write.get(), health)) {
-        partitions.add(search(write.get(), left, health));
-      } else if (!left.isEmpty()) {
-        partitions.add(new Keys(id, left, /* complete= */ true, Optional.empty()));
+        boolean overdue = write.get().overdue(context.log().now());
+        Keys searched = search(write.get(), left, health);
+        boolean interrupted = write.get().awaitedUntil().isEmpty();
+        boolean moreKeys = searched.names().size() > left.size();
+        unsettled = interrupted || moreKeys || (overdue && !searched.complete());
+        if (unsettled) {
+          keys = searched;
+        } else if (overdue) {
+          stopAwaiting(write.get(), found);
+        }
+      }
+      if (unsettled || !left.isEmpty()) {
+        partitions.add(keys);
       }
     }
     found.add(KEYS_REPLACED, partitions, all -> step(all, evidence, found));
+  }
+
+  private void stopAwaiting(UnverifiedWrite write, FindingList found) {
+    try {
+      if (context.readOnly().isEmpty()) {
+        context.log().record(List.of(new IncidentEvent.KeysVerified(write)));
+      }
+    } catch (FileException e) {
+      found.notJournalled(e);
+    }
   }
 
   private static boolean needsSearch(UnverifiedWrite write, ClusterHealth health) {

@@ -120,7 +120,9 @@ public final class RestoreOperation implements Operation<RestoreProgress, Restor
 
   private RestoreLock lock() {
     List<RestoreTask> tasks = proposal.partitions().stream().map(PartitionReview::task).toList();
-    return RestoreLock.acquire(RestorePlanner.directories(tasks), planner.spareLockFolder());
+    return RestoreLock.acquire(
+        RestorePlanner.directories(tasks, context.log().history().salvage().keys()),
+        planner.spareLockFolder());
   }
 
   private List<IncidentEvent> reviewedStatuses() {

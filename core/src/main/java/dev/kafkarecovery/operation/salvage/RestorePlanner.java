@@ -33,6 +33,7 @@ import dev.kafkarecovery.salvage.topics.Recognition;
 import dev.kafkarecovery.salvage.topics.TopicKind;
 import dev.kafkarecovery.salvage.topics.TopicSigns;
 import dev.kafkarecovery.store.TextFile;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -74,7 +75,7 @@ public record RestorePlanner(RecoveryContext context) {
                 .toList());
     IncidentHistory history = context.log().history();
     List<RestoreTask> tasks = tasks(wanted, options, history, stop);
-    RestoreLock.check(directories(tasks), spareLockFolder());
+    RestoreLock.check(directories(tasks, history.salvage().keys()), spareLockFolder());
     Queue<PartitionReview> reviews = new ConcurrentLinkedQueue<>();
     try (Activity comparing = Activity.begin("Comparing the saved records")) {
       comparing.expect(tasks.size(), "partitions");
@@ -345,11 +346,17 @@ public record RestorePlanner(RecoveryContext context) {
     }
   }
 
-  static Set<Path> directories(List<RestoreTask> tasks) {
-    return tasks.stream()
-        .flatMap(task -> task.sources().stream())
-        .flatMap(source -> source.directories().stream())
-        .collect(Collectors.toCollection(TreeSet::new));
+  /** Those to lock. A restore whose producer is to be continued must have ended. */
+  static Set<Path> directories(List<RestoreTask> tasks, KeyLedger keys) {
+    Set<Path> directories = new TreeSet<>();
+    for (RestoreTask task : tasks) {
+      task.sources().forEach(source -> directories.addAll(source.directories()));
+      interrupted(task, keys)
+          .map(write -> Path.of(write.directory()))
+          .filter(Files::isDirectory)
+          .ifPresent(directories::add);
+    }
+    return directories;
   }
 
   Path spareLockFolder() {

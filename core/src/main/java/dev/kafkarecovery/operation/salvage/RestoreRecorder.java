@@ -80,8 +80,8 @@ final class RestoreRecorder implements PartitionRestorer.Listener {
   }
 
   @Override
-  public void verified() {
-    journal.accept(List.of(new IncidentEvent.KeysVerified(task.target())));
+  public void verified(UnverifiedWrite write) {
+    journal.accept(List.of(new IncidentEvent.KeysVerified(write)));
   }
 
   @Override

@@ -54,7 +54,7 @@ final class KeyGuard {
     settle();
     if (!comparison.guardsKeys()) {
       // From here on, newer values are replaced on purpose.
-      journal.finish();
+      journal.close();
       log.follow(Optional.empty());
     }
   }
@@ -64,10 +64,12 @@ final class KeyGuard {
     int tombstones = (int) records.stream().filter(record -> record.value().isEmpty()).count();
     if (log.race().isPresent() && writer.contested()) {
       // The batch of an earlier run can still arrive in place of this one.
-      log.race().get().extend(writer.producerId(), tombstones);
+      log.race().get().extend(writer.sequence(), tombstones);
     } else {
       log.follow(
-          Optional.of(comparison.task.unverifiedFrom(log.end(), writer.producerId(), tombstones)));
+          Optional.of(
+              comparison.task.unverifiedFrom(
+                  log.end(), writer.producerId(), writer.sequence(), tombstones)));
     }
     journal.sending(log.race().orElseThrow().write());
   }
@@ -96,7 +98,7 @@ final class KeyGuard {
         rewrite(race, records);
       }
     }
-    journal.settled();
+    journal.settled(writer.sequence());
   }
 
   private static boolean onlyUndecided(KeyRace race) {
@@ -136,7 +138,7 @@ final class KeyGuard {
   }
 
   private void rewrite(KeyRace race, List<SalvagedRecord> records) {
-    race.extend(writer.producerId(), 0);
+    race.extend(writer.sequence(), 0);
     journal.sending(race.write());
     ByteBuffer batch = encode(records);
     TopicClient.Appended appended = writer.append(batch, () -> {});

@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
 
@@ -63,18 +62,8 @@ final class KeyRace implements TargetReader.Visitor, AutoCloseable {
   }
 
   /** Covers another batch, which was compared with all that has been read. */
-  void extend(long producerId, int tombstones) {
-    Set<Long> producerIds = new TreeSet<>(write.producerIds());
-    producerIds.add(producerId);
-    write =
-        new UnverifiedWrite(
-            write.id(),
-            write.topicId(),
-            write.from(),
-            producerIds,
-            write.tombstones() + tombstones,
-            write.directory(),
-            write.sourceTopic());
+  void extend(int sequence, int tombstones) {
+    write = write.followedBy(sequence, tombstones);
     gap = false;
   }
 
@@ -88,7 +77,7 @@ final class KeyRace implements TargetReader.Visitor, AutoCloseable {
     Integer count = batch.countOrNull();
     if (!batch.isControlBatch() && count != null && count < next - batch.baseOffset()) {
       anyRemoved = true;
-      gap |= !write.producerIds().contains(batch.producerId());
+      gap |= batch.producerId() != write.producerId();
     }
   }
 
@@ -107,7 +96,7 @@ final class KeyRace implements TargetReader.Visitor, AutoCloseable {
     if (offset < write.from() || record.key().isEmpty()) {
       return;
     }
-    if (write.producerIds().contains(record.producerId())) {
+    if (record.producerId() == write.producerId()) {
       addWritten(record, offset, OriginHeaders.rewriteOf(record).orElse(-1));
     } else if (record.kind() == Kind.OPEN) {
       applications.addUndecided(record.key().get(), offset);

@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -38,11 +39,11 @@ public final class PartitionRestorer {
     /** All in-sync replicas have acknowledged a batch that ends with this record. */
     void acknowledged(int records, Position last, Duration throttle);
 
-    /** A batch is sent as soon as this has returned. It takes the place of the one before. */
+    /** A batch is about to be sent, or is still awaited. It takes the place of the one before. */
     void unverified(UnverifiedWrite write);
 
     /** The last unverified write hides no newer value, except those of the keys that were left. */
-    void verified();
+    void verified(UnverifiedWrite write);
 
     /** So many replaced values were written again. */
     void rewritten(int records);
@@ -100,10 +101,16 @@ public final class PartitionRestorer {
       RestoreLock.Producer producer,
       Clock clock,
       Listener listener) {
+    // Only the same producer can take the sequence of a batch that is still on its way.
+    RestoreLock.Producer continued =
+        interrupted
+            .map(write -> new RestoreLock.Producer(write.producerId(), /* reused= */ true))
+            .orElse(producer);
+    Instant begun = clock.instant();
     KeyJournal keys = new KeyJournal(listener, interrupted);
     Optional<RestoreBlocker> blocker =
-        attempts(client, task, scans, keys, producer, clock, listener);
-    keys.finish();
+        attempts(client, task, scans, keys, continued, clock, listener);
+    keys.finish(begun, clock.instant());
     if (blocker.isEmpty() && keys.anyLeft()) {
       return Optional.of(
           new RestoreBlocker(

@@ -101,16 +101,18 @@ public record RestoreTask(
   /**
    * Describes a batch that is about to be sent, and was compared with the log up to this offset.
    */
-  UnverifiedWrite unverifiedFrom(long offset, long producerId, int tombstones) {
+  UnverifiedWrite unverifiedFrom(long offset, long producerId, int sequence, int tombstones) {
     Source source = sources.get(0);
     return new UnverifiedWrite(
         target,
         topic.orElseThrow().topicId(),
         offset,
-        Set.of(producerId),
+        producerId,
+        sequence,
         tombstones,
         source.directories().get(0).toString(),
-        options.topic().map(other -> source.id().topic()));
+        options.topic().map(other -> source.id().topic()),
+        Optional.empty());
   }
 
   boolean selects(int broker) {
