@@ -154,6 +154,9 @@ public record RestoreReview(RestoreProposal proposal) {
       String records = Words.number(left.getValue()) + " " + RestoreText.skippedAs(left.getKey());
       lines.add("Leave out: " + records + "." + choice(left.getKey(), including, "includes them"));
     }
+    if (proposal.omitsDismissed()) {
+      lines.add("Dismissed records stay out while an interrupted restore is being finished.");
+    }
     if (proposal.internalRanges() > 0) {
       lines.add("Records of Kafka's internal topics cannot be put back.");
     }

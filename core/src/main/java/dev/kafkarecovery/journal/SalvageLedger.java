@@ -51,6 +51,12 @@ public final class SalvageLedger {
     return applications;
   }
 
+  /** Whether the operator does not want the records of this directory restored. */
+  public boolean isDismissed(Path directory) {
+    Path wanted = directory.toAbsolutePath().normalize();
+    return dismissed.stream().map(Path::normalize).anyMatch(wanted::equals);
+  }
+
   public KeyLedger keys() {
     return keys;
   }

@@ -40,6 +40,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +75,9 @@ public record RestorePlanner(RecoveryContext context) {
                     saved -> options.topic().isPresent() || !saved.range().partition().internal())
                 .toList());
     IncidentHistory history = context.log().history();
-    List<RestoreTask> tasks = tasks(wanted, options, history, stop);
+    Set<SavedRange> dismissed =
+        options.topic().isPresent() ? Set.of() : dismissed(wanted, history.salvage());
+    List<RestoreTask> tasks = tasks(wanted, dismissed, options, history, stop);
     RestoreLock.check(directories(tasks, history.salvage().keys()), spareLockFolder());
     Queue<PartitionReview> reviews = new ConcurrentLinkedQueue<>();
     try (Activity comparing = Activity.begin("Comparing the saved records")) {
@@ -103,8 +106,25 @@ public record RestorePlanner(RecoveryContext context) {
             .sorted(Comparator.comparing(review -> review.task().sources().get(0).id()))
             .toList(),
         salvage.ranges().size() - wanted.ranges().size(),
+        !dismissed.isEmpty(),
         history.repairs().affectedGroups(),
         uncheckedGroups(reviews, history.repairs()));
+  }
+
+  /**
+   * The ranges that stay out because this restore is the step for keys in doubt. At any other time,
+   * an operator who names a dismissed directory wants its records after all.
+   */
+  private static Set<SavedRange> dismissed(SalvageContents salvage, SalvageLedger ledger) {
+    Set<SavedRange> dismissed = new HashSet<>();
+    boolean keysInDoubt = false;
+    for (SavedRange saved : salvage.ranges()) {
+      if (ledger.isDismissed(saved.home(salvage.directory()))) {
+        dismissed.add(saved);
+        keysInDoubt |= ledger.keys().unverified(saved.range().partition()).isPresent();
+      }
+    }
+    return keysInDoubt ? dismissed : Set.of();
   }
 
   /** What an earlier restore has left in a task's target, unless its topic was recreated since. */
@@ -151,6 +171,7 @@ public record RestorePlanner(RecoveryContext context) {
 
   private List<RestoreTask> tasks(
       SalvageContents salvage,
+      Set<SavedRange> dismissed,
       RestoreOptions options,
       IncidentHistory history,
       BooleanSupplier stop)
@@ -159,7 +180,18 @@ public record RestorePlanner(RecoveryContext context) {
         salvage.ranges().stream()
             .collect(
                 Collectors.groupingBy(
-                    saved -> saved.range().partition(), TreeMap::new, Collectors.toList()));
+                    saved -> saved.range().partition(),
+                    TreeMap::new,
+                    Collectors.toCollection(ArrayList::new)));
+    for (var own : ranges.entrySet()) {
+      boolean neededForKeys =
+          dismissed.containsAll(own.getValue())
+              && history.salvage().keys().unverified(own.getKey()).isPresent();
+      if (!neededForKeys) {
+        own.getValue().removeAll(dismissed);
+      }
+    }
+    ranges.values().removeIf(List::isEmpty);
     if (options.broker().isPresent()) {
       int broker = options.broker().orElseThrow();
       ranges
@@ -202,7 +234,8 @@ public record RestorePlanner(RecoveryContext context) {
                       id,
                       salvage.with(own),
                       ownCluster ? history.offlineEpochs(id) : Set.of(),
-                      history.salvage().restored(id, name)));
+                      history.salvage().restored(id, name),
+                      dismissed.containsAll(own)));
         });
     List<RestoreTask> tasks = new ArrayList<>();
     // Without headers a run resumes by position, so it must go source by source.

@@ -22,6 +22,7 @@ import java.util.function.Function;
  * What a restore would write and leave out.
  *
  * @param internalRanges saved ranges of Kafka's own topics, which brokers would not read again
+ * @param omitsDismissed whether dismissed records stay out
  * @param unchecked groups past the divergence of an election by others, which no check has compared
  *     yet
  */
@@ -29,6 +30,7 @@ public record RestoreProposal(
     RestoreOptions options,
     List<PartitionReview> partitions,
     int internalRanges,
+    boolean omitsDismissed,
     AffectedGroups groups,
     Set<String> unchecked) {
   /** The topics that were taken for an application's, or that the operator said are none. */

@@ -182,7 +182,7 @@ public final class PartitionRestorer {
   private void restoreAll() {
     guard.resume();
     sequence = writer.sequence();
-    comparison.task.sources().forEach(this::restore);
+    comparison.task.wanted().forEach(this::restore);
   }
 
   private void restore(RestoreTask.Source source) {

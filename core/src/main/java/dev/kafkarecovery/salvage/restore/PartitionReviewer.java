@@ -94,7 +94,7 @@ public final class PartitionReviewer {
   private PartitionReview review(RetryingClient client, long endBefore) {
     Map<TopicPartition, List<StatusRange>> statuses = new TreeMap<>();
     long bytes = 0;
-    for (RestoreTask.Source source : task.sources()) {
+    for (RestoreTask.Source source : task.wanted()) {
       StatusRanges ranges = new StatusRanges();
       try (RecordClassifier judge = comparison.judge(source);
           Activity judging = Activity.begin("Comparing the saved records of " + source.id())) {

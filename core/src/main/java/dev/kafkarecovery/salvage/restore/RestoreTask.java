@@ -38,12 +38,14 @@ public record RestoreTask(
    * @param salvage its saved ranges
    * @param outages the leader epochs at which it was offline
    * @param restored what earlier runs wrote to the target topic
+   * @param dismissed whether its records stay out, so that only the keys of the target are settled
    */
   public record Source(
       TopicPartition id,
       SalvageContents salvage,
       Set<Integer> outages,
-      List<StatusRange> restored) {
+      List<StatusRange> restored,
+      boolean dismissed) {
     public List<Path> directories() {
       return salvage.ranges().stream()
           .map(saved -> saved.home(salvage.directory()).toAbsolutePath())
@@ -115,6 +117,11 @@ public record RestoreTask(
         Optional.empty());
   }
 
+  /** The sources whose records are to be restored. */
+  List<Source> wanted() {
+    return sources.stream().filter(source -> !source.dismissed()).toList();
+  }
+
   boolean selects(int broker) {
     return options.broker().orElse(broker) == broker;
   }
@@ -142,7 +149,12 @@ public record RestoreTask(
                 .formatted(source.id()));
       }
       checked.add(
-          new Source(source.id(), salvage.with(ranges), source.outages(), source.restored()));
+          new Source(
+              source.id(),
+              salvage.with(ranges),
+              source.outages(),
+              source.restored(),
+              source.dismissed()));
     }
     return new RestoreTask(target, topic, checked, options, codec, purpose);
   }
