@@ -60,7 +60,7 @@ final class ReplacedKeysText {
     return new Description(
         "keys may have an older value",
         finding.step().action() == FindingAction.FINISH_RESTORE
-            ? "A restore was interrupted, or is still running, and its last batch may have replaced newer values. Repeat it before the cleaner removes them: it writes them again, and restores what is left in its directory."
+            ? "A restore was interrupted, or is still running, and its last batch may have replaced newer values. Repeat it before the cleaner removes them: it writes them again, and restores what is left in its directory unless you have dismissed that."
             : "A restore may have replaced newer values of these keys, and cannot write them again. Have their applications write the current values.",
         lines,
         Optional.of(new Dismissal("To leave them as they are", Unfinished.KEYS)));

@@ -5,6 +5,7 @@ import static dev.kafkarecovery.cli.RestoreRig.marker;
 import static dev.kafkarecovery.cli.RestoreRig.plain;
 import static dev.kafkarecovery.cli.RestoreRig.transactional;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -12,17 +13,26 @@ import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore into a compacted topic whose producers keep running. */
 final class RestoreTrafficTest extends RestoreFixture {
@@ -52,6 +62,31 @@ final class RestoreTrafficTest extends RestoreFixture {
           throw new IllegalStateException("killed");
         });
     assertThat(incident.produce().status()).isNotZero();
+  }
+
+  /** The restore dies with its next batch on the way. The result delivers that batch. */
+  private Runnable killInFlight() {
+    List<ByteBuffer> sent = new ArrayList<>();
+    leader.script.add(
+        (id, batch) -> {
+          sent.add(batch);
+          throw new IllegalStateException("killed");
+        });
+    assertThat(incident.produce().status()).isNotZero();
+    return () -> leader.write(PAY, sent.get(0));
+  }
+
+  private static MemoryRecords withHeaders(
+      int epoch, long offset, String key, String value, Header... headers) {
+    return MemoryRecords.withRecords(
+        offset,
+        Compression.NONE,
+        epoch,
+        new SimpleRecord(RestoreRig.WRITTEN_MS, Utils.utf8(key), Utils.utf8(value), headers));
+  }
+
+  private static Header header(String name, String value) {
+    return new RecordHeader(name, Utils.utf8(value));
   }
 
   /** Opens a transaction, which ends only once the restore is waiting for it. */
@@ -97,7 +132,8 @@ final class RestoreTrafficTest extends RestoreFixture {
     Record copy = leader.produced(PAY).get(3);
     assertThat(copy.timestamp()).isEqualTo(RestoreRig.WRITTEN_MS);
     assertThat(copy.headers())
-        .containsExactly(new RecordHeader("salvage.rewrite", Utils.utf8("pay-0@9:11")));
+        .containsExactly(
+            header("salvage.rewrite", "pay-0@9:11"), header("salvage.producer", "1000"));
     assertThat(named()).isEmpty();
     assertThat(incident.report()).contains("3 put back, none lost");
   }
@@ -217,16 +253,139 @@ final class RestoreTrafficTest extends RestoreFixture {
   @Test
   void late_batch_of_an_earlier_run_is_put_right() {
     incident.lose(plain(0, 10, "x=x1 y=y1"));
-    leader.script.add(
-        (id, late) -> {
-          beforeNextBatch(() -> leader.write(id, late));
-          throw new IllegalStateException("killed");
-        });
-    incident.produce();
+    beforeNextBatch(killInFlight());
     write("x=x2");
 
     assertThat(incident.produce().status()).isZero();
     assertThat(incident.restored()).isEqualTo("x1 y1 x2");
+  }
+
+  @Test
+  void batch_that_lands_after_a_run_that_sent_nothing_is_named() {
+    incident.lose(plain(0, 10, "x=x1"));
+    Runnable arrival = killInFlight();
+    write("x=x2");
+    assertThat(incident.produce().status()).isZero();
+    assertThat(named()).isEmpty();
+
+    arrival.run();
+    incident.rig.now = incident.rig.now.plus(Duration.ofHours(1));
+    assertThat(named()).isEqualTo("pay-0: 'x'");
+    assertThat(incident.produce().status()).isZero();
+    assertThat(incident.restored()).isEqualTo("x1 x2");
+    assertThat(named()).isEmpty();
+  }
+
+  @Test
+  void batch_that_never_lands_is_not_awaited_for_ever() {
+    incident.lose(plain(0, 10, "x=x1"));
+    killInFlight();
+    write("x=x2");
+    incident.produce();
+    assertThat(incident.produce("--dry-run").out()).contains("interrupted restore");
+
+    incident.rig.now = incident.rig.now.plus(Duration.ofHours(1));
+    assertThat(named()).isEmpty();
+    assertThat(incident.produce("--dry-run").out()).doesNotContain("interrupted restore");
+  }
+
+  @Test
+  void late_batch_loses_its_sequence_to_a_run_with_another_lock_file() throws Exception {
+    incident.lose(plain(0, 10, "x=x1 y=y1"));
+    Runnable arrival = killInFlight();
+    Files.delete(folder.resolve("saved/restore.lock"));
+    write("x=x2");
+
+    assertThat(incident.produce().status()).isZero();
+    assertThatThrownBy(arrival::run).hasMessageContaining("out of order");
+    assertThat(incident.restored()).isEqualTo("y1");
+  }
+
+  @Test
+  void value_with_copied_headers_is_newer_than_every_saved_one() {
+    leader.config.put("max.message.bytes", "400");
+    incident.lose(plain(0, 10, "x=x1 y=y1 x=x2"));
+    leader.script.add(leader::write);
+    beforeNextBatch(
+        () ->
+            incident.leaderGets(
+                withHeaders(9, 11, "x", "x3", leader.produced(PAY).get(0).headers())));
+
+    assertThat(incident.produce().status()).isZero();
+    assertThat(incident.restored()).isEqualTo("x1 y1");
+  }
+
+  @Test
+  void saved_value_with_copied_headers_is_no_duplicate() {
+    leader.config.put("max.message.bytes", "500");
+    incident.lose(
+        plain(0, 10, "x=x1"),
+        withHeaders(
+            0,
+            11,
+            "x",
+            "x2",
+            header("salvage.position", "pay-0@0:10"),
+            header("salvage.producer", "5")));
+
+    assertThat(incident.produce().status()).isZero();
+    assertThat(incident.restored()).isEqualTo("x1 x2");
+  }
+
+  @Test
+  void saved_record_with_a_rewrite_header_is_no_rewrite() {
+    incident.lose(withHeaders(0, 10, "x", "x1", header("salvage.rewrite", "other-0@0:99")));
+    killAfterRaceWith("x=x2");
+
+    assertThat(named()).isEqualTo("pay-0: 'x'");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void finishing_the_keys_restores_no_dismissed_record(boolean inConsole) throws Exception {
+    leader.config.put("max.message.bytes", "400");
+    incident.lose(plain(0, 10, "x=x1 y=y1"));
+    killAfterRaceWith("x=x2");
+    incident.rig.tools.run(RepairCommand::new, "dismiss", "records", "--yes");
+
+    if (inConsole) {
+      HeadlessConsole console = incident.rig.console();
+      console.select("keys in doubt");
+      assertThat(console.press("c")).contains("Dismissed records");
+      console.press("restore keys", "enter");
+    } else {
+      assertThat(incident.produce().out()).contains("Dismissed records");
+    }
+    assertThat(incident.restored()).isEqualTo("x1 x2");
+    assertThat(named()).isEmpty();
+
+    incident.produce();
+    assertThat(incident.restored()).isEqualTo("x1 x2 y1");
+  }
+
+  @Test
+  void keys_of_a_deleted_topic_do_not_keep_dismissed_records_out() {
+    incident.lose(plain(0, 10, "x=x1"));
+    killAfterRaceWith("x=x2");
+    incident.rig.tools.run(RepairCommand::new, "dismiss", "records", "--yes");
+    leader.create(PAY, "recreated", 0);
+    incident.rig.cluster.put(
+        RestoreRig.pay().topicId("recreated").alive(1, "0:10").leader(1).isr(1));
+
+    assertThat(named()).isEmpty();
+    incident.produce();
+    assertThat(incident.restored()).isEqualTo("x1");
+  }
+
+  @Test
+  void recent_records_from_before_the_election_are_no_traffic() {
+    incident.rig.now = Instant.ofEpochMilli(RestoreRig.WRITTEN_MS);
+    incident.lose(plain(0, 10, "x=x1"), plain(0, 11, "y=y1"));
+    incident.leaderGets(plain(0, 10, "x=x1"));
+    assertThat(incident.produce("--dry-run").err()).doesNotContain("Being written");
+
+    write("other=now");
+    assertThat(incident.produce("--dry-run").err()).contains("Being written: pay-0");
   }
 
   @Test
