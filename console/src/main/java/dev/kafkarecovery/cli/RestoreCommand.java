@@ -1,6 +1,5 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.node.disk.BrokerDisks;
@@ -177,8 +176,7 @@ final class RestoreCommand extends VerbCommand {
                 environment, connection, config(), contexts, /* throughShells= */ false, output)
             .ifPresent(
                 advice ->
-                    AdviceStepText.warnings(advice, advice.before(Stage.RESTORE))
-                        .forEach(output::error));
+                    AdviceStepText.warnings(advice, advice.beforeRestore()).forEach(output::error));
       }
       if (proposal.needsNewTimestamps()
           && !change.yes()

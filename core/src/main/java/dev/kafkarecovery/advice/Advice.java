@@ -202,6 +202,15 @@ public final class Advice {
     return EarlierSteps.of(this, stage);
   }
 
+  /** A restore that settles keys has the rank of that step. */
+  public List<Step> beforeRestore() {
+    boolean settlesKeys =
+        steps.stream()
+            .flatMap(step -> step.finding().stream())
+            .anyMatch(finding -> finding.step().action() == FindingAction.FINISH_RESTORE);
+    return before(settlesKeys ? Stage.REPLACED_KEYS : Stage.RESTORE);
+  }
+
   public List<Step> before(RepairRequest repair) {
     return EarlierSteps.of(this, repair);
   }

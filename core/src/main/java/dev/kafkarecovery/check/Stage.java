@@ -32,6 +32,8 @@ public enum Stage {
   WRITES,
   /** An abort marker needs the minimum ISR. */
   TRANSACTIONS,
+  /** Wrong values are being served, and the cleaner may remove the right ones. */
+  REPLACED_KEYS,
   READS,
   ASSIGNMENTS,
   OFFLINE_REPLICAS,

@@ -2,7 +2,6 @@ package dev.kafkarecovery.tui.presenter;
 
 import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.applications.ApplicationCheck;
 import dev.kafkarecovery.check.unfinished.ReplacedKeysCheck;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
@@ -188,7 +187,7 @@ public final class RestorePresenter {
   private void review(RestoreOptions options, Set<String> leftOut) {
     RecoveryContext context = console.context();
     List<String> warnings =
-        new ArrayList<>(console.state().warnings(advice -> advice.before(Stage.RESTORE)));
+        new ArrayList<>(console.state().warnings(advice -> advice.beforeRestore()));
     checks.findings().flatMap(FindingText::unreadGroups).ifPresent(warnings::add);
     if (uncollected.getAsBoolean()) {
       warnings.add(

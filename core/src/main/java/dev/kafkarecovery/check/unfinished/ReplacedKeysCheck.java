@@ -38,7 +38,7 @@ import java.util.TreeSet;
 /** Finds the keys of compacted topics whose newer value a restore may have replaced. */
 public final class ReplacedKeysCheck implements Check {
   public static final FindingKind<Keys> KEYS_REPLACED =
-      new FindingKind<>("KEYS_REPLACED", Severity.PENDING, Stage.RESTORE, Keys::subject);
+      new FindingKind<>("KEYS_REPLACED", Severity.PENDING, Stage.REPLACED_KEYS, Keys::subject);
 
   /**
    * The keys of one partition.
@@ -90,7 +90,9 @@ public final class ReplacedKeysCheck implements Check {
       Optional<UnverifiedWrite> write = ledger.unverified(id);
       Keys keys = new Keys(id, left, /* complete= */ true, Optional.empty());
       boolean unsettled = false;
-      if (write.isPresent() && needsSearch(write.get(), health)) {
+      if (write.isPresent() && recreated(write.get(), health)) {
+        close(write.get(), found);
+      } else if (write.isPresent() && !RestoreLock.heldHere(Path.of(write.get().directory()))) {
         boolean overdue = write.get().overdue(context.log().now());
         Keys searched = search(write.get(), left, health);
         boolean interrupted = write.get().awaitedUntil().isEmpty();
@@ -99,7 +101,7 @@ public final class ReplacedKeysCheck implements Check {
         if (unsettled) {
           keys = searched;
         } else if (overdue) {
-          stopAwaiting(write.get(), found);
+          close(write.get(), found);
         }
       }
       if (unsettled || !left.isEmpty()) {
@@ -109,7 +111,7 @@ public final class ReplacedKeysCheck implements Check {
     found.add(KEYS_REPLACED, partitions, all -> step(all, evidence, found));
   }
 
-  private void stopAwaiting(UnverifiedWrite write, FindingList found) {
+  private void close(UnverifiedWrite write, FindingList found) {
     try {
       if (context.readOnly().isEmpty()) {
         context.log().record(List.of(new IncidentEvent.KeysVerified(write)));
@@ -119,13 +121,11 @@ public final class ReplacedKeysCheck implements Check {
     }
   }
 
-  private static boolean needsSearch(UnverifiedWrite write, ClusterHealth health) {
-    boolean recreated =
-        health
-            .partition(write.id())
-            .filter(now -> !now.topicId().equals(write.topicId()))
-            .isPresent();
-    return !recreated && !RestoreLock.heldHere(Path.of(write.directory()));
+  private static boolean recreated(UnverifiedWrite write, ClusterHealth health) {
+    return health
+        .partition(write.id())
+        .filter(now -> !now.topicId().equals(write.topicId()))
+        .isPresent();
   }
 
   /**
