@@ -181,7 +181,8 @@ final class RestoreCommand extends VerbCommand {
       if (proposal.needsNewTimestamps()
           && !change.yes()
           && !change.dryRun()
-          && output.agreed("Use new timestamps there, with the original in a header?")) {
+          && output.agreed(
+              "Use new timestamps where the old ones do not fit, with the original in a header?")) {
         proposal =
             review(
                 context,

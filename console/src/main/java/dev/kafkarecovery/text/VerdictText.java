@@ -83,9 +83,13 @@ public final class VerdictText {
             "Broker %d may not be verified in full: its verdict names what was not read."
                 .formatted(broker));
       } else {
+        String result =
+            node.verdict().has(StartRisk.Kind.UNUSUAL_LOG)
+                ? "Its verdict names the faults."
+                : "That recovery deletes no intact record.";
         lines.add(
-            "Broker %d: what it will recover of offline partitions was verified, in this run or an earlier one since it stopped. Its verdict names any damage."
-                .formatted(broker));
+            "Broker %d: what it will recover of offline partitions was verified, in this run or an earlier one since it stopped. %s"
+                .formatted(broker, result));
       }
     }
     return lines;

@@ -4,6 +4,7 @@ import static dev.kafkarecovery.cli.RestoreRig.pay;
 import static dev.kafkarecovery.cli.RestoreRig.plain;
 import static dev.kafkarecovery.cli.RestoreRig.transactional;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.networknt.schema.JsonSchema;
@@ -13,9 +14,11 @@ import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.node.disk.BrokerDisks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -126,6 +129,43 @@ final class VerbResultsTest {
     rig.file("login", "[ $1 != 3 ] && shift && exec $*");
     assertThat(rig.verb("check", "--broker-shell=sh @login {id}").status()).isEqualTo(3);
     assertThat(rig.verb("check", "--broker-shell=3=false").status()).isEqualTo(1);
+  }
+
+  @Test
+  void next_save_continues_in_the_unfinished_directory_that_the_operator_named()
+      throws IOException {
+    StoppedDisk node = new StoppedDisk(folder);
+    String disk = "--log-dirs=3=" + node.disk.directory;
+    Path named = folder.resolve("named");
+    node.put(pay().alive(1, "0:10 2:20").onDisk(3, "0:15").leader(1).isr(1)).fill(0, 15);
+    BrokerDisks firstLog = BrokerDisks.none();
+    firstLog.add(node.disk.directory.toString(), FakeCluster.ID);
+    node.rig.fake.logs(
+        (id, broker, offset, size) ->
+            assertDoesNotThrow(
+                () ->
+                    firstLog.readLog(
+                        id,
+                        pay().build().topicId(),
+                        broker,
+                        offset,
+                        size,
+                        Duration.ofSeconds(30))));
+    node.put(
+            Partitions.partition("rest", 0)
+                .alive(1, "0:10 2:20")
+                .onDisk(3, "0:15")
+                .leader(1)
+                .isr(1))
+        .fill(0, 15);
+
+    assertThat(node.rig.verb("save", named.toString(), disk).status())
+        .as("with one log that cannot be read")
+        .isEqualTo(1);
+
+    JsonNode step = valid(node.rig.verb("check --output=json", disk)).at("/steps/0");
+
+    assertThat(step.findValuesAsText("command").get(0)).containsPattern("save \\S*named ");
   }
 
   @Test

@@ -218,7 +218,7 @@ public final class Collector {
                 Optional.of(history),
                 unsaved,
                 context().log().unfinishedRuns(),
-                Optional.of(comparison.inStateFolder())));
+                Optional.of(comparison.nextDirectory(history))));
     return unsaved;
   }
 

@@ -182,6 +182,11 @@ public final class Activity implements AutoCloseable {
     stage = Optional.of(new Stage(new AtomicLong(), total, unit, System.nanoTime()));
   }
 
+  /** Gives an estimate of all the bytes that this activity is going to receive. */
+  public void expectBytes(long total) {
+    stage = Optional.of(new Stage(bytes, total, Share.BYTES, System.nanoTime()));
+  }
+
   public void advance(long units) {
     stage.ifPresent(present -> present.done().addAndGet(units));
     alive();

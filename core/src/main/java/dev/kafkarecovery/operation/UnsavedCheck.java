@@ -19,6 +19,7 @@ import dev.kafkarecovery.journal.UnsavedLedger;
 import dev.kafkarecovery.plan.ExternalElection;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.Salvager;
+import dev.kafkarecovery.salvage.UnfinishedSave;
 import dev.kafkarecovery.store.FileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -150,7 +151,7 @@ public record UnsavedCheck(
       // Or this run's own sum would count them as lost.
       history.addUnjournalled(log.now(), List.of(new IncidentEvent.Unsaved(found, List.of())));
     }
-    Path directory = folder.orElseGet(this::inStateFolder);
+    Path directory = folder.orElseGet(() -> nextDirectory(history));
     long bytes =
         LogTail.longest(unsettled).stream().mapToLong(tail -> tail.bytes().orElse(0)).sum();
     return new UnsavedRecords(
@@ -233,9 +234,12 @@ public record UnsavedCheck(
     }
   }
 
-  /** The salvage directory for the next save, beside the journals. */
-  public Path inStateFolder() {
-    return SalvageTarget.runFolder(
-        log.journals().folder().resolve("salvage").resolve(log.clusterId()), log);
+  /**
+   * The salvage directory for the next save: an unfinished one, or else one beside the journals.
+   */
+  public Path nextDirectory(IncidentHistory history) {
+    Path root = log.journals().folder().resolve("salvage").resolve(log.clusterId());
+    return UnfinishedSave.among(history.salvage().directories())
+        .orElseGet(() -> SalvageTarget.runFolder(root, log));
   }
 }

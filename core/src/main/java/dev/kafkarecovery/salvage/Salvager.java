@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage;
 
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -13,6 +14,7 @@ import dev.kafkarecovery.plan.RecordSaver.Saved;
 import dev.kafkarecovery.plan.Truncation;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.store.TextFile;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
@@ -39,6 +41,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Saves records that elections are about to remove as files in a directory. */
@@ -72,6 +75,8 @@ public final class Salvager implements RecordSaver, AutoCloseable {
 
   /** The offset before which a range is only in tiered storage. */
   private final Map<TruncatedRange, Long> remote = new ConcurrentHashMap<>();
+
+  private final Map<TruncatedRange, OptionalLong> estimatedBytes = new ConcurrentHashMap<>();
 
   Salvager(
       Path directory,
@@ -260,6 +265,9 @@ public final class Salvager implements RecordSaver, AutoCloseable {
           String topicId = partition.topicId();
           ranges.add(
               new TruncatedRange(id, topicId, broker, leader, from.getAsLong(), end, leaderEnd));
+          estimate(
+              ranges.get(ranges.size() - 1),
+              LogTail.of(partition, replica, from.getAsLong()).bytes());
           if (partition.offline()) {
             elections.put(
                 ranges.get(ranges.size() - 1), election(partition, broker, log.orElseThrow()));
@@ -297,10 +305,31 @@ public final class Salvager implements RecordSaver, AutoCloseable {
     return Activity.during("Saving records", () -> saveAll(ranges, stop, notes));
   }
 
+  /** Tells how large a range is, so that its save can show the time left. */
+  public void estimate(TruncatedRange range, OptionalLong bytes) {
+    estimatedBytes.put(range, bytes);
+  }
+
+  /** Without what earlier runs have saved; empty if a range has no estimate. */
+  private OptionalLong bytesLeft(List<TruncatedRange> ranges) {
+    long left = 0;
+    for (TruncatedRange range : ranges) {
+      OptionalLong bytes = estimatedBytes.getOrDefault(range, OptionalLong.empty());
+      if (bytes.isEmpty()) {
+        return bytes;
+      }
+      File[] earlier = range.directory(directory).toFile().listFiles();
+      long present = earlier == null ? 0 : Stream.of(earlier).mapToLong(File::length).sum();
+      left += Math.max(0, bytes.getAsLong() - present);
+    }
+    return OptionalLong.of(left);
+  }
+
   private Map<TruncatedRange, String> saveAll(
       List<TruncatedRange> ranges, BooleanSupplier stop, Queue<String> notes)
       throws InterruptedException {
     Map<TruncatedRange, String> unsaved = new ConcurrentHashMap<>();
+    bytesLeft(ranges).ifPresent(Activity.current()::expectBytes);
     AtomicBoolean interrupted = new AtomicBoolean();
     RangeSaver saver =
         new RangeSaver(source, freeBytes, () -> interrupted.get() || stop.getAsBoolean());

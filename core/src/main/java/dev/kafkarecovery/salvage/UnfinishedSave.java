@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -22,14 +23,24 @@ public final class UnfinishedSave {
 
   /** The latest marked directory in a folder of salvage directories. */
   public static Optional<Path> in(Path folder) {
-    long since = Instant.now().minus(KEPT).toEpochMilli();
+
     try (Stream<Path> directories = Files.list(folder)) {
-      return directories
-          .filter(directory -> directory.resolve(MARK).toFile().lastModified() > since)
-          .max(Comparator.naturalOrder());
+      return among(directories.toList());
     } catch (IOException | UncheckedIOException e) {
       return Optional.empty();
     }
+  }
+
+  /** The one of these directories that was marked last. */
+  public static Optional<Path> among(List<Path> directories) {
+    long since = Instant.now().minus(KEPT).toEpochMilli();
+    return directories.stream()
+        .filter(directory -> markedAt(directory) > since)
+        .max(Comparator.comparingLong(UnfinishedSave::markedAt));
+  }
+
+  private static long markedAt(Path directory) {
+    return directory.resolve(MARK).toFile().lastModified();
   }
 
   /** The mark only saves time, so a failure to write it does not fail the save. */

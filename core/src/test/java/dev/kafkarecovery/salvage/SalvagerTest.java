@@ -25,8 +25,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -386,5 +389,22 @@ final class SalvagerTest {
     assertThat(save(100).failed()).containsOnlyKeys(P);
     assertThat(salvager.save(List.of(logs.election(other, 10, 4)), stop::get).failed()).isEmpty();
     assertThat(UnfinishedSave.in(temp)).contains(temp.resolve("saved"));
+  }
+
+  @Test
+  void progress_has_a_total_without_what_an_earlier_run_saved() throws Exception {
+    logs.log(P, 2).fill(1, 400);
+    save(300);
+    long earlier = salvager.bytesWritten();
+    reopen();
+    Queue<Long> totals = new ConcurrentLinkedQueue<>();
+    logs.beforeRead =
+        () -> Activity.current().progress().share().ifPresent(share -> totals.add(share.total()));
+    TruncatedRange range = new TruncatedRange(P, FakeLogs.TOPIC_ID, 2, 1, 100, 400, 100);
+    salvager.estimate(range, OptionalLong.of(1_000_000));
+
+    assertThat(salvager.save(List.of(range), stop::get, new ConcurrentLinkedQueue<>())).isEmpty();
+
+    assertThat(totals.peek()).isBetween(1_000_000 - earlier - 100, 1_000_000 - earlier);
   }
 }

@@ -100,9 +100,9 @@ public final class CheckPresenter {
     last = Optional.empty();
   }
 
-  /** Checks again, unless a check is under way or the last one was slow. */
+  /** Checks again, unless a check is under way, or the last one was slow and still holds. */
   public void refresh() {
-    if (rest.passed() && !checking) {
+    if ((rest.passed() || overtaken()) && !checking) {
       checking = true;
 
       console
@@ -117,6 +117,13 @@ public final class CheckPresenter {
                         .atMost(OLD.dividedBy(4));
               });
     }
+  }
+
+  /** Whether brokers or leaders have come or gone since the last check, which succeeded. */
+  private boolean overtaken() {
+    return trouble.isEmpty()
+        && console.state().advice().steps().stream()
+            .anyMatch(step -> step.action() == Action.CHECK);
   }
 
   /** The check that follows an operation, for that operation's job. */
@@ -266,10 +273,7 @@ public final class CheckPresenter {
       return Optional.of("the check failed: " + trouble.get());
     }
     Findings found = findings().orElse(null);
-    boolean outdated =
-        !endedAt.plus(OLD).isAfter(console.app().clock().instant())
-            || console.state().advice().steps().stream()
-                .anyMatch(step -> step.action() == Action.CHECK);
+    boolean outdated = !endedAt.plus(OLD).isAfter(console.app().clock().instant()) || overtaken();
     if (found == null || found.has(ReplicaCheck.OFFLINE) || outdated) {
       return Optional.of("checking ...");
     }

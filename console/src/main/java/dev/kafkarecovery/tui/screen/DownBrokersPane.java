@@ -228,9 +228,14 @@ record DownBrokersPane(App app, Session session) {
       brokers.draw(canvas.part(0, y, canvas.width(), rows), /* withCursor= */ false);
     }
     y += rows;
-    y +=
-        steps.draw(
-            canvas.part(0, y, canvas.width(), canvas.height() - y), stepLines, /* focused= */ true);
+    // The step would be to add the disks that are being looked for.
+    if (rows > 0 || !session.progress().looking()) {
+      y +=
+          steps.draw(
+              canvas.part(0, y, canvas.width(), canvas.height() - y),
+              stepLines,
+              /* focused= */ true);
+    }
     var unused = put(canvas, y, below);
   }
 

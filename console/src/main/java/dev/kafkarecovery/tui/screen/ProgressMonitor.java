@@ -51,6 +51,8 @@ final class ProgressMonitor {
   void seeNoCluster() {
     if (!state.withoutCluster() && anySeenToStop()) {
       state.collector().forgetCluster();
+      // The main screen now tells of the outage.
+      app.say("");
       state.evidenceChanged();
       // No broker gets a verdict before the disks are compared with each other.
       absent = List.of();
@@ -139,10 +141,14 @@ final class ProgressMonitor {
     return state.advice().stopped();
   }
 
+  /** Whether the first search of the sources for brokers has yet to end. */
+  boolean looking() {
+    return !searched && sources.editor().filter(ProgressSources.Editor::any).isPresent();
+  }
+
   /** What to say while no broker is known. */
   String hint() {
-    boolean hasSource = sources.editor().filter(ProgressSources.Editor::any).isPresent();
-    return hasSource && !searched
+    return looking()
         ? "Looking for the brokers' logs and disks ..."
         : "If the brokers are down, press p to read their logs and disks.";
   }

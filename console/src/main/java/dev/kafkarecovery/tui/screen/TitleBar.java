@@ -17,14 +17,14 @@ final class TitleBar {
     ConsoleState state = session.state();
     canvas.ground(0, Ground.TITLE_BAR);
     String status = session.status();
-    Optional<ClusterSnapshot> snapshot = state.snapshot();
+    Optional<ClusterSnapshot> snapshot = state.snapshot().filter(last -> !state.withoutCluster());
     int offline = state.decisions().size();
     // None of them is good news only where all are seen.
     boolean unsure =
         offline == 0 && snapshot.filter(ClusterSnapshot::mayHidePartitions).isPresent();
     String count =
         snapshot.isEmpty() ? "" : Words.number(offline) + (unsure ? " SEEN OFFLINE" : " OFFLINE");
-    long blocked = session.checks().notWritable();
+    long blocked = snapshot.isEmpty() ? 0 : session.checks().notWritable();
     if (offline == 0 && blocked > 0) {
       count = Words.number(blocked) + " NOT WRITABLE";
     }

@@ -312,7 +312,7 @@ final class TotalOutageTest {
     look();
     assertThat(console.session.state().advice().steps().get(0).action())
         .isEqualTo(Action.SAVE_DIFFERENCES);
-    assertThat(console.text()).contains("2, 1.");
+    assertThat(console.text()).contains("2, 1.").doesNotContain("0 OFFLINE");
 
     console.cluster.before(FakeCluster.Call.SNAPSHOT, () -> {});
     console.refresh();

@@ -2,6 +2,7 @@ package dev.kafkarecovery.check.quorum;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.journal.IncidentEvent;
+import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.SavedRanges;
 import dev.kafkarecovery.node.DiskDifferences;
@@ -34,14 +35,15 @@ public record DifferingLogs(Function<String, IncidentLog> logs) {
       return all;
     }
     IncidentLog log = logs.apply(all.clusterId());
-    SavedRanges saved = new SavedRanges(log.history());
+    IncidentHistory history = log.history();
+    SavedRanges saved = new SavedRanges(history);
     return new DiskDifferences(
         all.clusterId(),
         all.tails().stream().filter(tail -> !saved.hold(tail)).toList(),
         all.unread(),
         Optional.of(
             new UnsavedCheck(log, /* journalled= */ false, Optional.empty(), Optional.empty())
-                .inStateFolder()));
+                .nextDirectory(history)));
   }
 
   /**

@@ -120,6 +120,7 @@ public final class WholeLogs {
                 log.to(),
                 log.from());
         ranges.put(range, log);
+        salvager.estimate(range, log.bytes());
       }
     }
 
