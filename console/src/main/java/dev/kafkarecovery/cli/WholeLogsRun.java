@@ -74,10 +74,15 @@ record WholeLogsRun(Environment environment, ConnectionOptions connection, Outpu
     WholeLogs.Result result = saved.result();
     if (result.logs().isEmpty()) {
       output.line("No unsaved record differs between the logs that were read.");
-    } else if (report(result, "differing range", directory, dryRun) > 0 && !dryRun) {
+    } else if (report(result, "differing range", directory, dryRun) > 0
+        && !dryRun
+        && result.failed().isEmpty()) {
       output.line(
           "Once the cluster serves, %s leads to restoring what the leaders lack."
               .formatted(Verb.CHECK.command()));
+    }
+    if (!dryRun && !result.failed().isEmpty()) {
+      output.error("Start no broker yet. " + SaveText.STOPPED);
     }
     return runner.status();
   }

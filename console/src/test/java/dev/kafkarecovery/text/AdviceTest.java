@@ -187,7 +187,7 @@ final class AdviceTest {
             Optional.empty(),
             OptionalLong.empty(),
             Optional.empty(),
-            Optional.empty());
+            OptionalLong.empty());
     assertThat(
             everything(
                 snapshot(

@@ -35,7 +35,8 @@ public record Replica(
    * @param deletedTimestampMs the newest that was read among its records before a live replica's
    *     log start
    * @param closedCleanly present if its disk shows a clean shutdown after its last write
-   * @param keptWrites present if its disk shows that no power cut has taken what was written
+   * @param killedAtMs about when its broker was killed, if its disk rules out a power cut at that
+   *     time
    */
   public record Storage(
       String logDir,
@@ -45,9 +46,9 @@ public record Replica(
       Optional<Boolean> guessed,
       OptionalLong deletedTimestampMs,
       Optional<Boolean> closedCleanly,
-      Optional<Boolean> keptWrites) {
+      OptionalLong killedAtMs) {
 
-    public Storage onDisk(OptionalLong deletedMs, boolean clean, boolean kept) {
+    public Storage onDisk(OptionalLong deletedMs, boolean clean, OptionalLong killedMs) {
       return new Storage(
           logDir,
           sizeBytes,
@@ -56,7 +57,7 @@ public record Replica(
           guessed,
           deletedMs,
           clean ? Optional.of(true) : Optional.empty(),
-          kept ? Optional.of(true) : Optional.empty());
+          killedMs);
     }
 
     public Storage(String logDir, long sizeBytes) {
@@ -68,7 +69,7 @@ public record Replica(
           Optional.empty(),
           OptionalLong.empty(),
           Optional.empty(),
-          Optional.empty());
+          OptionalLong.empty());
     }
   }
 
@@ -148,7 +149,7 @@ public record Replica(
                 place.guessed,
                 place.deletedTimestampMs,
                 place.closedCleanly,
-                place.keptWrites)));
+                place.killedAtMs)));
   }
 
   /** Whether its log was read from a directory that may be an old copy. */
@@ -168,7 +169,7 @@ public record Replica(
                     Optional.of(true),
                     place.deletedTimestampMs(),
                     place.closedCleanly(),
-                    place.keptWrites())));
+                    place.killedAtMs())));
   }
 
   public Replica withRestriction(Optional<Restriction> newRestriction) {

@@ -20,6 +20,7 @@ import dev.kafkarecovery.node.disk.BrokerSite;
 import dev.kafkarecovery.node.disk.DiskCheck;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import dev.kafkarecovery.node.log.BrokerRun;
+import dev.kafkarecovery.node.log.DiskTrouble;
 import dev.kafkarecovery.node.log.LogCoverage;
 import dev.kafkarecovery.node.log.LogFeed;
 import dev.kafkarecovery.node.log.LogVerdict;
@@ -83,7 +84,7 @@ final class BrokerInspection implements AutoCloseable {
   private boolean lockSeen;
   private Optional<LogCoverage> coverage = Optional.empty();
   private boolean endsAtFormat;
-  private boolean diskError;
+  private DiskTrouble trouble = DiskTrouble.NONE;
   private Set<Cause> stuckOn = Set.of();
   private OptionalLong logOwner = OptionalLong.empty();
 
@@ -249,7 +250,7 @@ final class BrokerInspection implements AutoCloseable {
 
   private void tellDisk(BrokerRecovery byLog) {
     FromLog now =
-        new FromLog(byLog.start().faults(), stuckOn, loggedDirectories, logOwner, diskError);
+        new FromLog(byLog.start().faults(), stuckOn, loggedDirectories, logOwner, trouble);
     boolean changed = !now.equals(fromLog) || starting != byLog.comingBack();
     fromLog = now;
     starting = byLog.comingBack();
@@ -294,7 +295,7 @@ final class BrokerInspection implements AutoCloseable {
                 .asOptional()
                 .filter(log -> log.namesOnly(broker.id()));
         coverage = own.flatMap(log -> LogCoverage.of(read.get(), log, Instant.now()));
-        diskError = own.filter(ServerLog::tellsOfDiskError).isPresent();
+        trouble = own.map(ServerLog::diskTrouble).orElse(DiskTrouble.NONE);
         endsAtFormat = own.filter(ServerLog::endsAtFormat).isPresent();
         loggedDirectories = own.map(ServerLog::directories).orElse(List.of());
         List<BrokerRun> runs = own.map(ServerLog::runs).orElse(List.of());

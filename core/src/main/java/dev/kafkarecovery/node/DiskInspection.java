@@ -18,6 +18,7 @@ import dev.kafkarecovery.node.disk.DiskCheck;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import dev.kafkarecovery.node.disk.NodeLayout;
 import dev.kafkarecovery.node.log.BrokerRun;
+import dev.kafkarecovery.node.log.DiskTrouble;
 import dev.kafkarecovery.node.log.LogFeed;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,16 +52,15 @@ final class DiskInspection {
    * @param stuckOn see {@link BrokerRun#stuckOn}
    * @param directories the log directories that it last named; may be empty
    * @param owner see {@link LogFeed#owner}
-   * @param diskError see {@link dev.kafkarecovery.node.log.ServerLog#tellsOfDiskError}
    */
   record FromLog(
       List<StartFault> faults,
       Set<Cause> stuckOn,
       List<String> directories,
       OptionalLong owner,
-      boolean diskError) {
+      DiskTrouble trouble) {
     static final FromLog NOTHING =
-        new FromLog(List.of(), Set.of(), List.of(), OptionalLong.empty(), /* diskError= */ false);
+        new FromLog(List.of(), Set.of(), List.of(), OptionalLong.empty(), DiskTrouble.NONE);
   }
 
   DiskInspection(int node, BrokerDisks disks, StartInspector.Clusters clusters) {
@@ -163,8 +163,10 @@ final class DiskInspection {
 
   /** Compares the disk with the cluster, and rehearses the remedies. */
   Diagnosis diagnose(NodeDisk disk, FromLog log) throws IOException, InterruptedException {
-    if (log.diskError()) {
+    if (log.trouble() == DiskTrouble.IO_ERROR) {
       disk.forgetSegments();
+    } else if (log.trouble() == DiskTrouble.DAMAGE) {
+      disk.suspectDamage();
     }
     Optional<Cluster> cluster = open(() -> disks.with(List.of(disk)));
     try {

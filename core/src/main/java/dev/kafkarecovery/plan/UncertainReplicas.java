@@ -4,14 +4,19 @@ import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** Finds the replicas whose logs were not read, or may lack records that they once had. */
 final class UncertainReplicas {
+  /** Too short for a host to boot and its broker to serve again. */
+  private static final Duration SAME_OUTAGE = Duration.ofSeconds(20);
+
   private UncertainReplicas() {}
 
   /**
@@ -106,10 +111,19 @@ final class UncertainReplicas {
     // Losing the leader begins one epoch.
     boolean wroteThem =
         partition.ledLastBy(stopped.broker()) && partition.leaderEpoch() <= newer.lastEpoch() + 1;
+    // A broker that served long after they were written may have lost them in an earlier crash.
+    long killedMs =
+        stopped
+            .storage()
+            .map(Replica.Storage::killedAtMs)
+            .orElse(OptionalLong.empty())
+            .orElse(Long.MAX_VALUE);
+    boolean killedMeanwhile =
+        killedMs - SAME_OUTAGE.toMillis() <= newer.lastTimestampMs().orElse(-1);
     return !wroteThem
         && stopped.state() == Replica.State.ON_DISK
         && stopped.flaws().isEmpty()
-        && stopped.storage().flatMap(Replica.Storage::keptWrites).isPresent();
+        && killedMeanwhile;
   }
 
   /**

@@ -152,6 +152,7 @@ final class AdvisorTest {
   void killed_follower_needs_only_a_save_of_the_tail_that_it_never_had() {
     cluster.put(
         partition("followed", 0).alive(1, "0:12").killed(3, "0:10").isr(3).passedOn(1),
+        partition("outlived", 0).alive(1, "0:12").writtenAt(1).killed(3, "0:10").isr(3).passedOn(1),
         partition("led", 0).alive(1, "0:12").killed(3, "0:10").isr(3),
         partition("power-cut", 0).alive(1, "0:12").onDisk(3, "0:10").isr(3).passedOn(1),
         partition("committed", 0)
@@ -165,7 +166,7 @@ final class AdvisorTest {
 
     assertThat(verdict.risk(StartRisk.Kind.TRUNCATES_OTHERS).orElseThrow().partitions())
         .extracting(TopicPartition::topic)
-        .containsExactlyInAnyOrder("led", "power-cut", "committed");
+        .containsExactlyInAnyOrder("outlived", "led", "power-cut", "committed");
     assertThat(verdict.unsaved())
         .extracting(tail -> List.of(tail.id().topic(), tail.broker(), tail.from(), tail.to()))
         .containsExactly(List.of("followed", 1, 10L, 12L));
@@ -385,7 +386,7 @@ final class AdvisorTest {
                 Optional.empty(),
                 OptionalLong.empty(),
                 Optional.empty(),
-                Optional.empty()));
+                OptionalLong.empty()));
     cluster.put(
         partition("a", 0)
             .alive(1, "0:10")

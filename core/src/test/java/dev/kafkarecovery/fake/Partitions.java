@@ -84,7 +84,9 @@ public final class Partitions {
                         .map(
                             place ->
                                 place.onDisk(
-                                    OptionalLong.empty(), /* clean= */ false, /* kept= */ true))));
+                                    OptionalLong.empty(),
+                                    /* clean= */ false,
+                                    OptionalLong.of(SOME_TIME_MS)))));
   }
 
   /** As if the controller had made so many dead brokers the leader after the last write. */

@@ -10,6 +10,7 @@ import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.node.disk.LocalDisks;
 import dev.kafkarecovery.node.disk.NodeDisk;
+import dev.kafkarecovery.node.log.DiskTrouble;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -42,7 +43,7 @@ final class DiskInspectionTest {
     StartFault effect = Causes.NO_QUORUM.fault("");
     var log =
         new DiskInspection.FromLog(
-            List.of(own, effect), Set.of(), List.of(), OptionalLong.empty(), false);
+            List.of(own, effect), Set.of(), List.of(), OptionalLong.empty(), DiskTrouble.NONE);
 
     assertThat(inspection.diagnose(disk, log).faults()).containsExactly(own);
     assertThat(inspection.diagnoseUnread(log, List.of()).faults()).containsExactly(own);

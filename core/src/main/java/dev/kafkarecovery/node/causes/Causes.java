@@ -36,6 +36,7 @@ public final class Causes {
   public static final Cause SILENT_FORMAT = named("silent-format");
   public static final Cause SIGKILL = named("sigkill");
   public static final Cause IO_ERROR = named("io-error");
+  public static final Cause DAMAGED_LOG = named("damaged-log");
   public static final Cause PORT = named("port");
   public static final Cause QUORUM_REPLACED = named("quorum-replaced");
   public static final Cause ID_IN_USE = named("id-in-use");

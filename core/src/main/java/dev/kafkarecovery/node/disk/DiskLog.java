@@ -231,7 +231,7 @@ final class DiskLog {
         Optional.empty(),
         OptionalLong.empty(),
         Optional.empty(),
-        Optional.empty());
+        OptionalLong.empty());
   }
 
   /** The signs so far that it held more than can be read. Each names a file. */

@@ -52,7 +52,7 @@ final class LogFlawCollector {
   private final NavigableMap<Long, Long> timestamps = new ConcurrentSkipListMap<>();
   private volatile Optional<LogFlaw> missingStart = Optional.empty();
   private volatile boolean shutDown;
-  private volatile boolean keptWrites;
+  private volatile boolean merelyKilled;
 
   LogFlawCollector(
       TopicPartition id, DiskFile folder, DirectoryCheckpoints checkpoints, SegmentCache cache) {
@@ -79,9 +79,12 @@ final class LogFlawCollector {
     return shutDown;
   }
 
-  /** Whether its broker was merely killed or shut down, so that the log has all that it wrote. */
-  boolean keptWrites() {
-    return keptWrites && !cache.diskFailed() && !cache.damageSeen();
+  /** When its broker last served, if it was then merely killed. */
+  OptionalLong killedAtMs() {
+    Optional<Instant> served = checkpoints.highWatermarks().written();
+    boolean shown =
+        merelyKilled && served.isPresent() && !cache.diskFailed() && !cache.damageSeen();
+    return shown ? OptionalLong.of(served.get().toEpochMilli()) : OptionalLong.empty();
   }
 
   /** Keeps the time of a batch that was read. */
@@ -148,7 +151,7 @@ final class LogFlawCollector {
 
   /** Checks what the listing and the checkpoints show. */
   void check(ReplicaLog log, SegmentFiles segments, Checkpoint epochs) throws IOException {
-    keptWrites = !mayLackWrites(segments.present().lastEntry().getValue());
+    merelyKilled = !closedCleanly() && !mayLackWrites(segments.present().lastEntry().getValue());
     checkFiles(log, segments);
     if (epochs.offsets().isEmpty() && !log.epochs().isEmpty()) {
       checkWithoutEpochs(log, segments);

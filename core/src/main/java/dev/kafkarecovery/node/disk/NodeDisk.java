@@ -202,6 +202,11 @@ public record NodeDisk(
     stopped().logs().map(DiskLog::cache).distinct().forEach(SegmentCache::forget);
   }
 
+  /** Has this run and later ones take damage for possible, since its log tells of some. */
+  public void suspectDamage() {
+    stopped().logs().map(DiskLog::cache).distinct().forEach(SegmentCache::sawDamage);
+  }
+
   /** Verifies the segments of these partitions that a start would recover. Blocks. */
   public RecoveryDamage recoveryDamage(Collection<TopicPartition> partitions) {
     List<DiskLog> logs = stopped().current(partitions);

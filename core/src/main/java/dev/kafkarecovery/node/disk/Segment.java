@@ -339,6 +339,10 @@ final class Segment implements AutoCloseable {
     }
     OffsetIndex.Entry entry =
         offset == Long.MAX_VALUE ? index.last() : index.search(offset, size, indexEntries);
+    ValidBatch next = offset == Long.MAX_VALUE ? null : following(entry.position(), offset);
+    if (next != null) {
+      return next;
+    }
     // After a power cut the last entries can point to pages that were never written.
     for (long back = WINDOW; entry.position() > 0; back *= 4) {
       ValidBatch batch = at(entry.position());
@@ -348,6 +352,20 @@ final class Segment implements AutoCloseable {
       entry = index.search(offset, (int) Math.max(0, entry.position() - back), entry.count());
     }
     return first();
+  }
+
+  /**
+   * The intact batch that begins with an offset, if it follows the one at this position. A tail's
+   * index entry is that of the batch before it, which may be large.
+   */
+  private @Nullable ValidBatch following(int position, long offset) throws IOException {
+    ByteBuffer bytes = bytes(position, BatchHeader.BYTES);
+    BatchHeader before = BatchHeader.parse(bytes, position);
+    if (before == null || !plausible(bytes, 0, position) || before.nextOffset() != offset) {
+      return null;
+    }
+    ValidBatch next = at(before.end());
+    return next != null && next.batch().baseOffset() == offset ? next : null;
   }
 
   /** Where reading can go on behind these batches, which {@link #read} has given. */

@@ -111,7 +111,7 @@ record StoppedBroker(List<DirectoryLogs> disks) {
                 Optional.of(
                     folder
                         .storage()
-                        .onDisk(deleted, folder.plain().shutDown(), folder.plain().keptWrites())));
+                        .onDisk(deleted, folder.plain().shutDown(), folder.plain().killedAtMs())));
     for (LogFlaw flaw : flaws) {
       described = described.withFlaw(flaw);
     }

@@ -61,7 +61,9 @@ public final class BrokerRun {
   private boolean dead;
   private double died;
   private String failedDirectory = "";
-  private boolean diskError;
+
+  /** Of all its signs, also of those that it has outlived. */
+  private final Set<Cause> everSeen = new HashSet<>();
 
   BrokerRun(double second) {
     began = second;
@@ -180,7 +182,9 @@ public final class BrokerRun {
   }
 
   void sign(LoggedFault fault, long message, boolean warning, double second) {
-    diskError |= fault.cause().equals(Causes.IO_ERROR);
+    if (!warning || fault.cause().equals(Causes.IO_ERROR)) {
+      everSeen.add(fault.cause());
+    }
     // What fails while a broker shuts down is not why it does.
     if (dead() && second - died > 5 && !signs.isEmpty()) {
       return;
@@ -201,9 +205,17 @@ public final class BrokerRun {
     failedDirectory = LogSecrets.inPath(path) ? "" : path;
   }
 
-  /** Whether it has told of an I/O error, even if it went on. */
-  boolean loggedDiskError() {
-    return diskError;
+  /**
+   * The words of an I/O error depend on the host, so a failed directory without another cause
+   * counts as one.
+   */
+  DiskTrouble diskTrouble() {
+    boolean otherCause =
+        everSeen.stream().anyMatch(cause -> outlastsStart(cause) && !cause.is(Trait.SIDE_EFFECT));
+    if (everSeen.contains(Causes.IO_ERROR) || (!failedDirectory.isEmpty() && !otherCause)) {
+      return DiskTrouble.IO_ERROR;
+    }
+    return everSeen.contains(Causes.DAMAGED_LOG) ? DiskTrouble.DAMAGE : DiskTrouble.NONE;
   }
 
   RunErrors errors() {

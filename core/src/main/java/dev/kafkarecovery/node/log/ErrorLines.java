@@ -33,7 +33,7 @@ final class ErrorLines {
 
   private static final Pattern FAILED_DIRECTORY =
       Pattern.compile(
-          "(?:Stopping serving logs in dir|Stopping serving replicas in dir|Error while loading log dir) "
+          "(?:Stopping serving logs in dir|Stopping serving replicas in dir|Error while loading log dir|Error while appending records to \\S+ in dir) "
               + ServerLog.LAST_PATH);
 
   private static final String MAIN_FAILED = "Exception in thread \"main\"";

@@ -8,12 +8,12 @@ import java.util.Optional;
 
 /** Until when a broker's log shows that it had no disk error. */
 public record LogCoverage(Instant end) {
-  /** A broker without work logs little. */
-  private static final Duration QUIET = Duration.ofHours(1);
+  /** How long a running broker may log nothing. */
+  private static final Duration QUIET = Duration.ofMinutes(10);
 
-  /** Empty if this is no broker's log, or if it tells of such an error. */
+  /** Empty if the log is not of the time when the broker served, or tells of trouble. */
   public static Optional<LogCoverage> of(LogFeed.Reading reading, ServerLog log, Instant now) {
-    if (!log.recognized() || log.tellsOfDiskError()) {
+    if (!log.showsService() || log.diskTrouble() != DiskTrouble.NONE) {
       return Optional.empty();
     }
     // A copy of a log is newer than its lines.

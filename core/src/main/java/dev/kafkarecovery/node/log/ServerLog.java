@@ -161,13 +161,21 @@ public final class ServerLog {
     return List.of();
   }
 
-  /** Whether the last process that served, or a later one, has met an I/O error. */
-  public boolean tellsOfDiskError() {
-    boolean any = false;
+  /** The worst that the last process that served, or a later one, has met. */
+  public DiskTrouble diskTrouble() {
+    DiskTrouble worst = DiskTrouble.NONE;
     for (BrokerRun run : runs()) {
-      any = run.loggedDiskError() || (any && run.stage() != Stage.STARTED);
+      if (run.stage() == Stage.STARTED || run.diskTrouble().compareTo(worst) > 0) {
+        worst = run.diskTrouble();
+      }
     }
-    return any;
+    return worst;
+  }
+
+  /** Whether it has lines of a process that served, and not only of starts that came to nothing. */
+  boolean showsService() {
+    return recognized()
+        && (!whole || runs().stream().anyMatch(run -> run.stage() == Stage.STARTED));
   }
 
   /** The node IDs that its lines name. */

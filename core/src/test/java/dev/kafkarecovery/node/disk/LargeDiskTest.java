@@ -186,7 +186,7 @@ final class LargeDiskTest {
         Files.writeString(cache, Files.readString(cache).replace(" ", " 1"));
       }
     }
-    assertThat(replica()).isEqualTo(first);
+    assertThat(replica().log()).isEqualTo(first.log());
     assertThat(bytes).isEqualTo(uncached);
   }
 
@@ -227,11 +227,11 @@ final class LargeDiskTest {
     Files.write(
         log.file(0, "log"), ByteBuffer.wrap(next).putLong(0, 3).array(), StandardOpenOption.APPEND);
     assertThat(replica().state()).isEqualTo(Replica.State.ON_DISK);
-    assertThat(replica().storage().orElseThrow().keptWrites()).isPresent();
+    assertThat(replica().storage().orElseThrow().killedAtMs()).isPresent();
 
     boot = new Boot("second", /* wroteFile= */ false);
     assertThat(replica().state()).isEqualTo(Replica.State.ON_DISK_DAMAGED);
-    assertThat(replica().storage().orElseThrow().keptWrites()).isEmpty();
+    assertThat(replica().storage().orElseThrow().killedAtMs()).isEmpty();
   }
 
   @ParameterizedTest
@@ -330,5 +330,23 @@ final class LargeDiskTest {
     }
     assertThat((double) (received() - before) / ((known.endOffset() - from) * log.batchBytes()))
         .isBetween(1.0, 1.1);
+  }
+
+  @Test
+  void batch_before_a_tail_is_not_fetched() throws IOException {
+    log(MEGABYTE, 1, 5);
+    LogFolder read = disk().logs(ID).get(0);
+    ReplicaLog known = read.log().orElseThrow();
+    // With several records in a batch, the index has no entry for a tail's first offset.
+    try (RandomAccessFile index =
+        new RandomAccessFile(read.path().resolve("%020d.index".formatted(0)).toFile(), "rw")) {
+      index.setLength(3L * OffsetIndex.ENTRY_BYTES);
+    }
+    DiskLog log = disk().logs(ID).get(0).diskLog().orElseThrow();
+    long before = received();
+
+    assertThat(log.chunk(known, 4, 1).batches().getLong(0)).isEqualTo(4);
+
+    assertThat(received() - before).isBetween(1_000_000L, 1_200_000L);
   }
 }

@@ -383,10 +383,10 @@ final class ServerLogTest {
 
   @ParameterizedTest
   @CsvSource({
-    "Rolled new log segment, 10, true",
-    "Rolled new log segment, 3000, false",
+    "Rolled new log segment, 5, true",
+    "Rolled new log segment, 45, false",
     "Rolled new log segment, -3000, false",
-    "ERROR java.io.IOException: Input/output error, 10, false"
+    "ERROR java.io.IOException: Input/output error, 5, false"
   })
   void log_rules_out_a_disk_error_only_for_its_own_time(
       String message, int servedMinutesLater, boolean expected) {
@@ -415,5 +415,33 @@ final class ServerLogTest {
     assertThat(read(log, 20, disk(true)).comingBack()).isFalse();
     assertThat(read(log + line(0, 25, "Rolled"), 0, disk(true)).comingBack()).isFalse();
     assertThat(read(log, 2, disk(false)).comingBack()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "java.io.IOException: Eingabe-/Ausgabefehler, in dir /d, IO_ERROR",
+    "java.io.IOException: I/O error, '', IO_ERROR",
+    "java.io.IOException: No space left on device, in dir /d, NONE",
+    "org.apache.kafka.common.errors.CorruptRecordException: Found record size 0, '', DAMAGE"
+  })
+  void trouble_of_the_disk_is_known_by_what_failed(
+      String exception, String place, DiskTrouble expected) {
+    String error =
+        line(0, 9, "Error while appending records to t-1 " + place).replace("INFO", "ERROR");
+    NodeLogs logs =
+        Logs.read(
+            start(0, 0, 1, 1) + line(0, 5, "Kafka Server started") + error + exception + "\n");
+    assertThat(logs.of(3).asOptional().orElseThrow().diskTrouble()).isEqualTo(expected);
+  }
+
+  @Test
+  void log_of_a_later_start_rules_out_no_disk_error() {
+    NodeLogs logs = Logs.read(line(0, 0, LAUNCH) + line(0, 2, SHUT_DOWN));
+    assertThat(
+            LogCoverage.of(
+                new LogFeed.Reading(logs, Duration.ZERO),
+                logs.of(3).asOptional().orElseThrow(),
+                Instant.now()))
+        .isEmpty();
   }
 }
