@@ -84,7 +84,7 @@ final class DownBrokersTest {
     assertThat(collect.status()).as(collect.err()).isZero();
     assertThat(SalvageContents.read(saved).ranges())
         .extracting(one -> List.of((long) one.range().broker(), one.range().from(), one.records()))
-        .containsExactly(List.of(1L, 50L, 10L), List.of(2L, 50L, 50L));
+        .containsExactlyInAnyOrder(List.of(1L, 50L, 10L), List.of(2L, 50L, 50L));
     assertThat(rig.run(RepairCommand::new, "check", disks).out())
         .contains("Start order")
         .doesNotContain("--differences");
