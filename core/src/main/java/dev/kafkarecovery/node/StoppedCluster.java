@@ -63,6 +63,8 @@ public record StoppedCluster(
     Map<Integer, String> hosts = new TreeMap<>();
     Stream.concat(named.stream(), disks.nodes().stream()).forEach(id -> hosts.put(id, ""));
     boolean noneNamed = hosts.isEmpty();
+    // A console has also opened the disks of brokers that only its last snapshot named.
+    disks.brokers().forEach(id -> hosts.put(id, ""));
     List<String> problems = new ArrayList<>();
     for (Map.Entry<String, CompletableFuture<Set<Integer>>> host : disks.discover().entrySet()) {
       String name =

@@ -102,6 +102,10 @@ public final class ReplacedKeysCheck implements Check {
           keys = searched;
         } else if (overdue) {
           close(write.get(), found);
+        } else if (!searched.complete()) {
+          found.limit(
+              "Not ruled out: a late batch of an interrupted restore. The search did not finish for",
+              List.of(id));
         }
       }
       if (unsettled || !left.isEmpty()) {
