@@ -218,7 +218,7 @@ public final class Collector {
                 Optional.of(history),
                 unsaved,
                 context().log().unfinishedRuns(),
-                Optional.of(comparison.nextDirectory(history))));
+                Optional.of(comparison.nextDirectory())));
     return unsaved;
   }
 

@@ -18,4 +18,9 @@ public record SalvageTarget(Path directory, boolean folderPerRun, boolean bestEf
     return UnfinishedSave.in(root)
         .orElseGet(() -> root.resolve(JournalFolder.stamp(log.now()) + "-0"));
   }
+
+  /** Lets the next step name this directory, should its save stay unfinished. */
+  public static void remember(Path directory, IncidentLog log) {
+    UnfinishedSave.begins(log.journals().folder(), log.clusterId(), directory);
+  }
 }

@@ -151,7 +151,7 @@ public record UnsavedCheck(
       // Or this run's own sum would count them as lost.
       history.addUnjournalled(log.now(), List.of(new IncidentEvent.Unsaved(found, List.of())));
     }
-    Path directory = folder.orElseGet(() -> nextDirectory(history));
+    Path directory = folder.orElseGet(this::nextDirectory);
     long bytes =
         LogTail.longest(unsettled).stream().mapToLong(tail -> tail.bytes().orElse(0)).sum();
     return new UnsavedRecords(
@@ -237,9 +237,9 @@ public record UnsavedCheck(
   /**
    * The salvage directory for the next save: an unfinished one, or else one beside the journals.
    */
-  public Path nextDirectory(IncidentHistory history) {
+  public Path nextDirectory() {
     Path root = log.journals().folder().resolve("salvage").resolve(log.clusterId());
-    return UnfinishedSave.among(history.salvage().directories())
+    return UnfinishedSave.last(log.journals().folder(), log.clusterId())
         .orElseGet(() -> SalvageTarget.runFolder(root, log));
   }
 }

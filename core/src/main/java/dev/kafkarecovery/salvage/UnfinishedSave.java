@@ -4,6 +4,7 @@ import dev.kafkarecovery.common.DebugLog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +16,7 @@ import java.util.stream.Stream;
 /** Marks a salvage directory whose save can be continued, so that the next save goes there. */
 public final class UnfinishedSave {
   private static final String MARK = "unfinished";
+  private static final String LAST = ".last-save-";
 
   /** An older mark belongs to an earlier incident. */
   private static final Duration KEPT = Duration.ofDays(3);
@@ -31,8 +33,31 @@ public final class UnfinishedSave {
     }
   }
 
+  /**
+   * Notes in the state folder where a save begins, since the operator may have chosen any place.
+   */
+  public static void begins(Path stateFolder, String clusterId, Path directory) {
+    try {
+      PrivateFiles.createDirectories(stateFolder);
+      Files.writeString(
+          PrivateFiles.createIfMissing(stateFolder.resolve(LAST + clusterId)),
+          directory.toAbsolutePath().toString());
+    } catch (IOException | InvalidPathException e) {
+      DebugLog.failure("noting a salvage directory", e);
+    }
+  }
+
+  /** The directory in which the cluster's last save began, if it is still marked. */
+  public static Optional<Path> last(Path stateFolder, String clusterId) {
+    try {
+      return among(List.of(Path.of(Files.readString(stateFolder.resolve(LAST + clusterId)))));
+    } catch (IOException | InvalidPathException e) {
+      return Optional.empty();
+    }
+  }
+
   /** The one of these directories that was marked last. */
-  public static Optional<Path> among(List<Path> directories) {
+  private static Optional<Path> among(List<Path> directories) {
     long since = Instant.now().minus(KEPT).toEpochMilli();
     return directories.stream()
         .filter(directory -> markedAt(directory) > since)

@@ -2,13 +2,13 @@ package dev.kafkarecovery.check.quorum;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.journal.IncidentEvent;
-import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.SavedRanges;
 import dev.kafkarecovery.node.DiskDifferences;
 import dev.kafkarecovery.node.DiskReplicas;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.NodeDisk;
+import dev.kafkarecovery.operation.SalvageTarget;
 import dev.kafkarecovery.operation.UnsavedCheck;
 import dev.kafkarecovery.operation.salvage.WholeLogs;
 import dev.kafkarecovery.salvage.SalvageException;
@@ -35,15 +35,14 @@ public record DifferingLogs(Function<String, IncidentLog> logs) {
       return all;
     }
     IncidentLog log = logs.apply(all.clusterId());
-    IncidentHistory history = log.history();
-    SavedRanges saved = new SavedRanges(history);
+    SavedRanges saved = new SavedRanges(log.history());
     return new DiskDifferences(
         all.clusterId(),
         all.tails().stream().filter(tail -> !saved.hold(tail)).toList(),
         all.unread(),
         Optional.of(
             new UnsavedCheck(log, /* journalled= */ false, Optional.empty(), Optional.empty())
-                .nextDirectory(history)));
+                .nextDirectory()));
   }
 
   /**
@@ -83,6 +82,9 @@ public record DifferingLogs(Function<String, IncidentLog> logs) {
             broker -> notCompared.accept("a log of broker %d cannot be read".formatted(broker)));
     try (Salvager salvager =
         new Salvager(directory, found.clusterId(), BrokerDisks.of(read)::readLog)) {
+      if (write) {
+        SalvageTarget.remember(directory, logs.apply(found.clusterId()));
+      }
       WholeLogs.Result result = WholeLogs.copy(found.tails(), salvager, write, stop);
       String place = directory.toAbsolutePath().toString();
       logs.apply(found.clusterId())

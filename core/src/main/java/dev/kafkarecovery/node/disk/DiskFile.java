@@ -61,7 +61,7 @@ record DiskFile(Host host, Path path) {
 
   /** Whether a broker holds Kafka's lock on this directory. */
   boolean locked() throws IOException {
-    return host.locked(path.resolve(".lock"));
+    return host.locked(path.resolve(KafkaFiles.LOCK));
   }
 
   /** The same directory, read through {@link Host#tree}. */

@@ -262,7 +262,7 @@ final class DiskLog {
           skipped = true;
           damage.add("damaged: " + file.getValue());
           if (!segment.onlyTorn()) {
-            RecoveredSegments.sawDamage(file.getValue(), cache);
+            RecoveredSegments.sawDamage(file.getValue(), segment.firstDamage(), cache);
           }
         }
         if (first != null) {

@@ -31,6 +31,8 @@ final class KafkaFiles {
       Pattern.compile(
           "[^\\n]*:\\s+\\d{1,9}\\r?\\n[^\\n]*:\\s+(?!A{22})([\\w-]{22})(?:[\\r\\n](?s:.*))?");
 
+  static final String LOCK = ".lock";
+
   private KafkaFiles() {}
 
   static boolean folder(String name) {
@@ -76,7 +78,7 @@ final class KafkaFiles {
   /** The files at the top of a log directory. */
   static boolean file(String name) {
     return CHECKPOINTS.contains(name)
-        || List.of(MetaProperties.FILE, ".lock", CLEAN_SHUTDOWN, "bootstrap.checkpoint")
+        || List.of(MetaProperties.FILE, LOCK, CLEAN_SHUTDOWN, "bootstrap.checkpoint")
             .contains(name);
   }
 

@@ -37,7 +37,10 @@ record RecoveredSegments(NavigableMap<Long, DiskFile> files, long bytes, Segment
   /**
    * Takes damage that a save has met, which withdraws an earlier finding that the file is intact.
    */
-  static void sawDamage(DiskFile file, SegmentCache cache) throws IOException {
+  static void sawDamage(DiskFile file, long offset, SegmentCache cache) throws IOException {
+    long earlier =
+        cache.get(SegmentCache.Fact.DAMAGE_MET, file).map(numbers -> numbers[0]).orElse(offset);
+    cache.put(SegmentCache.Fact.DAMAGE_MET, file, Math.min(earlier, offset));
     if (cache
         .get(SegmentCache.Fact.VERIFIED, file)
         .filter(numbers -> numbers.length > 0 && numbers[0] == INTACT)
@@ -45,6 +48,17 @@ record RecoveredSegments(NavigableMap<Long, DiskFile> files, long bytes, Segment
       cache.put(SegmentCache.Fact.VERIFIED, file);
     }
     cache.sawDamage();
+  }
+
+  /** The first offset at which a save has met damage. A verification may find an earlier one. */
+  OptionalLong damageMet() throws IOException {
+    for (DiskFile file : files.values()) {
+      Optional<long[]> met = cache.get(SegmentCache.Fact.DAMAGE_MET, file);
+      if (met.isPresent()) {
+        return OptionalLong.of(met.get()[0]);
+      }
+    }
+    return OptionalLong.empty();
   }
 
   /** How much {@link #firstDamage} has yet to read at most. */

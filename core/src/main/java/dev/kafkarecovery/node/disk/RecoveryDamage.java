@@ -62,6 +62,7 @@ public record RecoveryDamage(
     boolean remote = logs.stream().anyMatch(log -> log.folder().host().remote());
     long budget = Long.getLong(BUDGET, remote ? REMOTE_BUDGET : LOCAL_BUDGET);
     boolean possible = false;
+    Map<TopicPartition, Long> offsets = new ConcurrentHashMap<>();
     Map<TopicPartition, Long> unverified = new TreeMap<>();
     Set<TopicPartition> unreadable = new ConcurrentSkipListSet<>();
     Map<Host, List<Work>> byHost = new HashMap<>();
@@ -79,6 +80,7 @@ public record RecoveryDamage(
         budget -= cost <= budget ? cost : 0;
         if (left > 0) {
           unverified.merge(log.id(), left, Long::sum);
+          segments.damageMet().ifPresent(at -> offsets.merge(log.id(), at, Math::min));
           possible |= log.plain().mayLackWrites(segments.files().lastEntry().getValue());
         } else if (cost > 0) {
           byHost
@@ -89,7 +91,7 @@ public record RecoveryDamage(
         unreadable.add(log.id());
       }
     }
-    Map<TopicPartition, Long> offsets = new ConcurrentHashMap<>();
+
     byHost.forEach(
         (host, all) ->
             host.batch(

@@ -40,6 +40,7 @@ final class SegmentCache {
     LOG_END,
     INDEX_ENTRIES,
     SOUND_TIME_INDEX,
+    DAMAGE_MET,
     VERIFIED
   }
 

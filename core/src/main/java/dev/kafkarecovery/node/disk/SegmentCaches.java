@@ -24,7 +24,7 @@ import java.util.UUID;
 final class SegmentCaches {
   private static final Duration KEPT = Duration.ofDays(7);
   private static final String SUFFIX = ".segments";
-  private static final Duration SHORTEST_START = Duration.ofSeconds(1);
+  private static final Duration SHORTEST_START = Duration.ofMillis(500);
 
   /**
    * A copy that takes longer nearly always has segments that are much newer than its high
@@ -85,12 +85,18 @@ final class SegmentCaches {
     if (inUse.compareTo(LONG_USE) >= 0) {
       return false;
     }
-    for (Host.Stat entry : directory.list().values()) {
-      if (entry.directory() && entry.modified().isBefore(formatted)) {
+    // A broker takes its lock a while after the format, and before it writes any log. A copy takes
+    // no time between two small files.
+    DiskFile lock = directory.resolve(KafkaFiles.LOCK);
+    Instant started = lock.exists() ? lock.stat().modified() : formatted;
+    for (Map.Entry<String, Host.Stat> entry : directory.list().entrySet()) {
+      boolean ofPartition =
+          entry.getValue().directory() && !entry.getKey().equals(MetadataFolder.NAME);
+      if (ofPartition && entry.getValue().modified().isBefore(started)) {
         return true;
       }
     }
-    return inUse.compareTo(SHORTEST_START) < 0;
+    return started.isBefore(formatted.plus(SHORTEST_START));
   }
 
   private synchronized SegmentCache named(String name, Boot boot) {

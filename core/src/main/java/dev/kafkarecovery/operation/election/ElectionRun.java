@@ -77,6 +77,9 @@ final class ElectionRun implements AutoCloseable {
                           target.folderPerRun() || target.bestEffort()
                               ? new Salvager(target.directory(), clusterId, logs)
                               : Salvager.open(target.directory(), clusterId, logs)));
+      target
+          .filter(named -> !named.folderPerRun())
+          .ifPresent(named -> SalvageTarget.remember(named.directory(), context.log()));
     } catch (RuntimeException e) {
       change.close();
       throw e;

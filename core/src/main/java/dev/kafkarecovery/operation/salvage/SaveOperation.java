@@ -18,6 +18,7 @@ import dev.kafkarecovery.operation.NotStartedException;
 import dev.kafkarecovery.operation.Operation;
 import dev.kafkarecovery.operation.Outcome;
 import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.operation.SalvageTarget;
 import dev.kafkarecovery.plan.RecordSaver;
 import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.salvage.LogSource;
@@ -122,6 +123,7 @@ public final class SaveOperation
         };
     try (Salvager salvager =
         NotStartedException.guarding(() -> Salvager.open(directory, before.clusterId(), logs))) {
+      SalvageTarget.remember(directory, context.log());
       // The outages tell which incident the records belong to.
       journal(context.log().sightings(before.partitions()));
       findElections(before);

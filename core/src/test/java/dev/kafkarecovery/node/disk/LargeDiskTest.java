@@ -235,13 +235,22 @@ final class LargeDiskTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 20})
-  void copy_without_its_times_does_not_pass_for_a_killed_disk(int seconds) throws IOException {
+  @CsvSource({
+    "20, 20, 10, SEGMENTS_NOT_VERIFIED",
+    "20, 5, 10, SEGMENTS_NOT_VERIFIED",
+    "20, 15, 10, DISK_ERROR_UNKNOWN"
+  })
+  void copy_without_its_times_does_not_pass_for_a_killed_disk(
+      int metaAge, int lockAge, int folderAge, StartRisk.Kind expected) throws IOException {
     LargeLog log = log(MEGABYTE, 2, 10);
+    Instant now = Instant.now();
     Files.setLastModifiedTime(
-        directory.resolve(MetaProperties.FILE), FileTime.from(Instant.now().minusSeconds(seconds)));
-    Files.setLastModifiedTime(log.folder, FileTime.from(Instant.now().minusSeconds(2L * seconds)));
-    assertThat(risks()).containsExactly(StartRisk.Kind.SEGMENTS_NOT_VERIFIED);
+        directory.resolve(MetaProperties.FILE), FileTime.from(now.minusSeconds(metaAge)));
+    Files.setLastModifiedTime(
+        Files.createFile(directory.resolve(KafkaFiles.LOCK)),
+        FileTime.from(now.minusSeconds(lockAge)));
+    Files.setLastModifiedTime(log.folder, FileTime.from(now.minusSeconds(folderAge)));
+    assertThat(risks()).containsExactly(expected);
   }
 
   @Test
@@ -297,7 +306,9 @@ final class LargeDiskTest {
     LogFolder read = disk().logs(ID).get(0);
     assertThat(read.diskLog().orElseThrow().chunk(read.log().orElseThrow(), 14, 1).startOffset())
         .isEqualTo(15);
-    assertThat(risks()).containsExactly(StartRisk.Kind.SEGMENTS_NOT_VERIFIED);
+    assertThat(disk().recoveryDamage(List.of(ID)).offsets()).containsEntry(ID, 14L);
+    assertThat(risks())
+        .containsExactly(StartRisk.Kind.UNUSUAL_LOG, StartRisk.Kind.SEGMENTS_NOT_VERIFIED);
   }
 
   @Test
