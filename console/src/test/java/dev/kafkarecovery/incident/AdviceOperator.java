@@ -154,6 +154,10 @@ final class AdviceOperator {
         return true;
       }
       if (advice.hasSteps() && isNew(advice.verdict() + " for broker " + broker, printed)) {
+        if (broker == cluster.id
+            && output.text().contains("Correct the mount or the configuration")) {
+          correctNodeId();
+        }
         if (follow(broker, advice) && advice.start() && start(broker)) {
           waiting.remove(Integer.valueOf(broker));
           attempts.clear();
@@ -287,6 +291,16 @@ final class AdviceOperator {
       transcript.run("The remedy is run again.", command, variables);
     }
     return succeeded;
+  }
+
+  /** Where the product has not found the settings, it cannot name the line. */
+  private void correctNodeId() throws Exception {
+    Path file = cluster.disks.settingsFile();
+    Files.writeString(
+        file,
+        Files.readString(file).replaceAll("(?m)^(node|broker)\\.id=.*", "$1.id=" + cluster.id));
+    repairs.add("node ID");
+    steps.add("correct the ID");
   }
 
   /** The node has one file of settings, by whichever path the advice names it. */

@@ -76,8 +76,8 @@ import org.junit.jupiter.api.io.TempDir;
  * printed steps that save or elect for that node. It starts a broker only on a verdict to start,
  * also one at a risk. It attends to one broker and asks again, until there is no new step. Only
  * then does it supply the disk of an unread peer. Of prose, it follows only {@code Set KEY=VALUE in
- * FILE}. It accepts an offer to verify first after a power cut or with damaged segments, and
- * otherwise in half of the incidents.
+ * FILE} and the advice to correct a configured node ID. It accepts an offer to verify first after a
+ * power cut or with damaged segments, and otherwise in half of the incidents.
  *
  * <p>An incident fails if a step that was taken is printed again with the same verdict, repairs,
  * leaders and ISRs, or if two brokers are each kept down for the other. A step that only asks for
