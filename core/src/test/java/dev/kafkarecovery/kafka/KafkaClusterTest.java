@@ -22,6 +22,8 @@ import dev.kafkarecovery.kafka.FakePort.Listener;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.UnknownHostException;
 import java.time.Clock;
 import java.time.Duration;
@@ -300,12 +302,16 @@ final class KafkaClusterTest {
   @Test
   void broker_that_restarts_is_asked_until_the_time_is_up() throws Exception {
     broker(1, healthy());
-    ports.put(2, FakePort.refusing());
+    // A bound socket refuses connections, and keeps other tests from taking its port.
+    Socket reserved = new Socket();
+    reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+    ports.put(2, reserved.getLocalPort());
     CompletableFuture<Void> restarted =
         CompletableFuture.runAsync(
             () -> {
               try {
                 TimeUnit.MILLISECONDS.sleep(1_500);
+                reserved.close();
                 broker(2, healthy());
               } catch (IOException | InterruptedException e) {
                 throw new IllegalStateException(e);
@@ -313,9 +319,9 @@ final class KafkaClusterTest {
             });
     try (KafkaCluster cluster = cluster(1)) {
       ClusterSnapshot snapshot = cluster.snapshot(Targets.ALL_OFFLINE, Duration.ofSeconds(20));
-      assertThat(logs(snapshot, 0).get(2).isKnown()).isTrue();
+      restarted.join();
+      assertThat(logs(snapshot, 0).get(2).why()).isEmpty();
     }
-    restarted.join();
   }
 
   @Test
