@@ -89,10 +89,10 @@ final class LogFlawCollector {
 
   /** Keeps the time of a batch that was read. */
   void sample(BatchHeader batch) {
-    timestamps.put(batch.baseOffset(), batch.maxTimestamp());
+    timestamps.merge(batch.baseOffset(), batch.maxTimestamp(), Math::max);
   }
 
-  /** Of the batches that were read between two offsets. */
+  /** The newest time of the flushed segments, and of the batches read, between two offsets. */
   OptionalLong newestTimestamp(long from, long to) {
     return timestamps.subMap(from, Math.max(from, to)).values().stream()
         .mapToLong(Long::longValue)
@@ -292,16 +292,20 @@ final class LogFlawCollector {
    */
   private void checkTimeIndex(long base, long next, long lastTimestampMs) throws IOException {
     DiskFile index = SegmentFiles.file(folder, base, "timeindex");
-    if (!flushed(next)
-        || lastTimestampMs <= 0
-        || !index.exists()
-        || cache.get(SegmentCache.Fact.SOUND_TIME_INDEX, index).isPresent()) {
+    if (!flushed(next) || lastTimestampMs <= 0 || !index.exists()) {
       return;
     }
-    if (lastEntry(index, 12).filter(entry -> entry.getLong(0) == 0).isPresent()) {
+    Optional<long[]> cached = cache.get(SegmentCache.Fact.NEWEST_TIMESTAMP, index);
+    long newest =
+        cached.isPresent()
+            ? cached.get()[0]
+            : lastEntry(index, 12).map(entry -> entry.getLong(0)).orElse(lastTimestampMs);
+    if (newest == 0) {
       damage(base, index + " ends in zeros");
     } else {
-      cache.put(SegmentCache.Fact.SOUND_TIME_INDEX, index);
+      cache.put(SegmentCache.Fact.NEWEST_TIMESTAMP, index, newest);
+      // Producers set the timestamps, so the last batch need not be the newest.
+      timestamps.merge(next - 1, newest, Math::max);
     }
   }
 

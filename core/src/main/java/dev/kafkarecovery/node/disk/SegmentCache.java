@@ -39,7 +39,7 @@ final class SegmentCache {
     CLOSED_END,
     LOG_END,
     INDEX_ENTRIES,
-    SOUND_TIME_INDEX,
+    NEWEST_TIMESTAMP,
     DAMAGE_MET,
     VERIFIED
   }
