@@ -4,11 +4,14 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.cluster.LogChunk;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -235,6 +238,42 @@ final class StartVerdictTest {
     assertThat(broker.verdict()).isEqualTo("SAFE");
   }
 
+  @ParameterizedTest
+  @CsvSource({"0:120 2:200, 0", "0:110 2:200, 1"})
+  void tail_is_settled_if_the_leader_has_the_part_that_is_not_saved(String leaderNow, int open)
+      throws IOException {
+    DiskFolder.Log log =
+        broker
+            .put(
+                partition("orders", 0)
+                    .alive(1, "0:100")
+                    .alive(2, "0:120")
+                    .onDisk(3, "0:150")
+                    .elr(3)
+                    .lastKnownElr(1, 2)
+                    .highWatermark(1, 0)
+                    .highWatermark(2, 0))
+            .fill(0, 150);
+    assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
+    assertThat(unsaved(broker.check())).contains("orders-0 on broker 3, offsets 100 to 149");
+    byte[] batches = Files.readAllBytes(log.segment());
+    broker.rig.fake.logs(
+        (id, node, offset, most) -> Observed.known(new LogChunk(ByteBuffer.wrap(batches), 0, 150)));
+    Rig.Run elected =
+        broker.rig.verb("elect", "--all-offline-partitions", "--lost-brokers=3", "--yes");
+    assertThat(elected.status()).as(elected.err()).isZero();
+
+    broker.rig.fake.put(
+        partition("orders", 0)
+            .alive(1, leaderNow)
+            .alive(2, leaderNow)
+            .onDisk(3, "0:150")
+            .leader(2)
+            .isr(1, 2));
+
+    assertThat(unsaved(broker.check("--log-dirs=" + broker.disk.directory))).hasSize(open);
+  }
+
   @Test
   void differences_are_unsaved_until_a_leader_has_them() throws IOException {
     broker
@@ -269,6 +308,25 @@ final class StartVerdictTest {
 
     broker.rig.fake.policies.put(
         "orders", new TopicPolicy(false, false, false, OptionalLong.empty(), OptionalLong.empty()));
+    assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
+  }
+
+  @Test
+  void segment_is_as_new_as_its_time_index_says() throws IOException {
+    DiskFolder.Log log =
+        broker
+            .put(partition("orders", 0).alive(2, 200, "0:200 2:300").dead(3).leader(2).isr(2))
+            .fill(0, 100)
+            .roll()
+            .fill(0, 150);
+    Files.write(
+        log.folder.resolve("%020d.timeindex".formatted(0)),
+        ByteBuffer.allocate(12).putLong(Long.MAX_VALUE / 2).putInt(50).array());
+    Files.writeString(broker.file("recovery-point-offset-checkpoint"), "0\n1\norders 0 100\n");
+    broker.rig.fake.policies.put(
+        "orders",
+        new TopicPolicy(false, false, false, OptionalLong.of(60_000), OptionalLong.empty()));
+
     assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
   }
 
@@ -418,13 +476,7 @@ final class StartVerdictTest {
         "orders",
         new TopicPolicy(false, false, false, OptionalLong.of(retentionMs), OptionalLong.empty()));
 
-    Rig.Run run =
-        broker.rig.run(
-            SalvageCommand::new,
-            "collect",
-            "@saved",
-            "--dry-run",
-            "--log-dirs=3=" + broker.disk.directory);
+    Rig.Run run = rehearseSave();
 
     assertThat(run.out().contains("orders-0")).as(run.out() + run.err()).isEqualTo(saved);
   }
@@ -439,14 +491,17 @@ final class StartVerdictTest {
     Files.createFile(second.directory.resolve("recovery-point-offset-checkpoint"));
     broker.configure("broker", broker.disk.directory, second.directory);
 
-    Rig.Run run =
-        broker.rig.run(
-            SalvageCommand::new,
-            "collect",
-            "@saved",
-            "--dry-run",
-            "--log-dirs=3=" + broker.disk.directory);
+    Rig.Run run = rehearseSave();
     assertThat(run.out()).as(run.err()).containsPattern("orders-0 +3 +100 +150");
+  }
+
+  private Rig.Run rehearseSave() {
+    return broker.rig.run(
+        SalvageCommand::new,
+        "collect",
+        "@saved",
+        "--dry-run",
+        "--log-dirs=3=" + broker.disk.directory);
   }
 
   @Test

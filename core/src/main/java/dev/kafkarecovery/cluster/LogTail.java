@@ -74,6 +74,24 @@ public record LogTail(
     return new LinkedHashSet<>(byEnd.values());
   }
 
+  /** Whether this tail is the end of the log that a snapshot has from its broker's disk. */
+  public boolean endsDiskLogOf(PartitionState partition) {
+    Optional<ReplicaLog> log =
+        partition
+            .replica(broker)
+            .filter(Replica::onDisk)
+            .flatMap(replica -> replica.log().asOptional());
+    return topicId.equals(partition.topicId())
+        && log.isPresent()
+        && log.get().endOffset() == to
+        && mayEndIn(OptionalInt.of(log.get().lastEpoch()));
+  }
+
+  /** Returns this tail without the records before an offset. */
+  public LogTail startingAt(long offset) {
+    return new LogTail(id, topicId, broker, Math.max(from, offset), to, epoch, bytes);
+  }
+
   /** Whether the partition's leader has these records. */
   public boolean keptByLeaderOf(PartitionState partition) {
     Optional<ReplicaLog> led = partition.log(partition.leader().orElse(-1));

@@ -17,6 +17,7 @@ import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.journal.SavedRanges;
 import dev.kafkarecovery.journal.UnsavedLedger;
 import dev.kafkarecovery.plan.ExternalElection;
+import dev.kafkarecovery.plan.ReplicaDifferences;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.Salvager;
 import dev.kafkarecovery.salvage.UnfinishedSave;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,7 +35,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -112,22 +113,29 @@ public record UnsavedCheck(
       Map<Integer, List<LogTail>> removed,
       Consumer<FileException> notJournalled) {
     UnsavedLedger ledger = history.unsaved();
+    if (ledger.open().isEmpty() && removed.values().stream().allMatch(List::isEmpty)) {
+      return UnsavedRecords.NONE.withUnread(electedUnread(history).keySet());
+    }
     Set<LogTail> tails = new LinkedHashSet<>(ledger.open());
-    tails.removeAll(keptByLeaders(tails));
+    SavedRanges ranges = new SavedRanges(history);
+    Set<LogTail> undecided = new HashSet<>(tails);
+    removed.values().forEach(undecided::addAll);
+    undecided.removeIf(tail -> ranges.hold(tail) || ledger.isDismissed(tail));
+    Map<TopicPartition, PartitionState> led = withLeaders(undecided);
+    tails.removeIf(tail -> led.containsKey(tail.id()) && tail.keptByLeaderOf(led.get(tail.id())));
     // Another broker's log is at risk only if this one starts, so that is no finding.
     Set<LogTail> ofFollowers = new HashSet<>();
     removed.forEach(
         (broker, seen) ->
             seen.forEach(tail -> (tail.broker() == broker ? tails : ofFollowers).add(tail)));
-    if (ledger.open().isEmpty() && tails.isEmpty() && ofFollowers.isEmpty()) {
-      return UnsavedRecords.NONE.withUnread(electedUnread(history).keySet());
-    }
-    SavedRanges ranges = new SavedRanges(history);
+
     List<LogTail> unsettled = new ArrayList<>();
     Set<LogTail> settled = new HashSet<>();
     Set<LogTail> dismissed = new HashSet<>();
     for (LogTail tail : Stream.concat(tails.stream(), ofFollowers.stream()).toList()) {
-      if (ranges.hold(tail)) {
+      PartitionState partition = tails.contains(tail) ? led.get(tail.id()) : null;
+      if (ranges.hold(
+          partition == null ? tail : ReplicaDifferences.beyondLeader(tail, partition))) {
         settled.add(tail.range());
       } else if (ledger.isDismissed(tail)) {
         settled.add(tail.range());
@@ -163,37 +171,29 @@ public record UnsavedCheck(
         Salvager.cannotTake(directory, bytes));
   }
 
-  /** Those of the tails that the present leader has after all. */
-  private Set<LogTail> keptByLeaders(Set<LogTail> open) {
-    Map<TopicPartition, List<LogTail>> undecided =
-        open.stream()
-            .filter(tail -> tail.epoch().isPresent())
-            .collect(Collectors.groupingBy(LogTail::id));
-    Set<LogTail> kept = new HashSet<>();
-    if (undecided.isEmpty() || cluster.isEmpty()) {
-      return kept;
+  /** Reads those partitions of the tails that have a leader, which may have their records. */
+  private Map<TopicPartition, PartitionState> withLeaders(Set<LogTail> tails) {
+    Set<TopicPartition> ids = new HashSet<>();
+    tails.stream().filter(tail -> tail.epoch().isPresent()).forEach(tail -> ids.add(tail.id()));
+    Map<TopicPartition, PartitionState> led = new HashMap<>();
+    if (ids.isEmpty() || cluster.isEmpty()) {
+      return led;
     }
     try {
-      Set<TopicPartition> led = new HashSet<>(undecided.keySet());
-      led.removeAll(cluster.get().offline(LIMIT).keySet());
-      if (led.isEmpty()) {
-        return kept;
-      }
-      for (PartitionState partition :
-          cluster
-              .get()
-              .snapshot(Targets.of(led).with(Targets.Disks.IN_BACKGROUND), LIMIT)
-              .partitions()) {
-        undecided.getOrDefault(partition.id(), List.of()).stream()
-            .filter(tail -> tail.keptByLeaderOf(partition))
-            .forEach(kept::add);
+      ids.removeAll(cluster.get().offline(LIMIT).keySet());
+      if (!ids.isEmpty()) {
+        cluster
+            .get()
+            .snapshot(Targets.of(ids).with(Targets.Disks.IN_BACKGROUND), LIMIT)
+            .partitions()
+            .forEach(partition -> led.put(partition.id(), partition));
       }
     } catch (ClusterException e) {
       DebugLog.failure("looking for unsaved records on the leaders", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return kept;
+    return led;
   }
 
   /** For each broker, the partitions that were elected without its log, which is not saved yet. */

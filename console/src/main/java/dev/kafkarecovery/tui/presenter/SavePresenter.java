@@ -5,6 +5,7 @@ import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.DiskContents;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.journal.SalvageLedger;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.election.LeaderOperation;
@@ -39,7 +40,8 @@ public final class SavePresenter {
   private static final Duration REFRESH = Duration.ofMinutes(1);
 
   /** What a comparison depends on. */
-  private record Basis(Map<Integer, DiskContents> disks, int offline, Set<Integer> lost) {}
+  private record Basis(
+      Map<Integer, DiskContents> disks, int offline, Set<Integer> lost, List<LogTail> unsaved) {}
 
   /**
    * A comparison of the disks with the leaders.
@@ -61,6 +63,9 @@ public final class SavePresenter {
   private final BrokerDisks disks;
   private final SegmentPresenter segments;
   private boolean comparing;
+
+  /** The stopped brokers whose disks can be compared, also while elections come first. */
+  private Set<Integer> withDisks = Set.of();
 
   private Optional<Basis> basis = Optional.empty();
   private Instant due = Instant.MIN;
@@ -84,6 +89,7 @@ public final class SavePresenter {
   public void see(ClusterSnapshot snapshot) {
     Map<Integer, DiskContents> stopped = new TreeMap<>(disks.listing().contents());
     stopped.keySet().removeIf(id -> snapshot.broker(id).filter(Broker::live).isPresent());
+    withDisks = stopped.keySet();
     // Elections come first, and save what they truncate.
     boolean early =
         !console.state().decisions().isEmpty()
@@ -93,7 +99,13 @@ public final class SavePresenter {
       basis = Optional.empty();
     } else {
       Set<Integer> lost = Set.copyOf(console.state().lostBrokers());
-      basis = Optional.of(new Basis(stopped, snapshot.partitions().size(), lost));
+      basis =
+          Optional.of(
+              new Basis(
+                  stopped,
+                  snapshot.partitions().size(),
+                  lost,
+                  console.state().advice().unsaved().open()));
     }
     // A move saves the disks too.
     boolean settled =
@@ -186,12 +198,14 @@ public final class SavePresenter {
     if (running.isPresent()) {
       return List.of(running.get().get());
     }
-    if (basis.isEmpty()) {
+    boolean advised =
+        !Collections.disjoint(withDisks, console.state().advice().nodesTo(Action.SAVE));
+    if (basis.isEmpty() && !advised) {
       return List.of();
     }
     Optional<Compared> known = current();
     if (known.isEmpty()) {
-      String title = "Look for unsaved records on " + Words.brokers(basis.get().disks().keySet());
+      String title = "Look for unsaved records on " + Words.brokers(withDisks);
       return List.of(
           trouble.isEmpty()
               ? StepRow.of(

@@ -262,11 +262,7 @@ public final class DiskComparison {
   }
 
   private static boolean stillOnDisk(LogTail tail, @Nullable PartitionState partition) {
-    return partition != null
-        && partition.topicId().equals(tail.topicId())
-        && partition.replica(tail.broker()).filter(Replica::onDisk).isPresent()
-        && partition.log(tail.broker()).orElseThrow().endOffset() == tail.to()
-        && tail.mayEndIn(OptionalInt.of(partition.log(tail.broker()).orElseThrow().lastEpoch()));
+    return partition != null && tail.endsDiskLogOf(partition);
   }
 
   /** The removal that saves this tail too. Without a next leader, the tail's broker stands in. */
