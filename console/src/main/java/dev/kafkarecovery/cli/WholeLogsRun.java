@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.salvage.WholeLogs;
+import dev.kafkarecovery.salvage.UnfinishedSave;
 import dev.kafkarecovery.text.DifferencesText;
 import dev.kafkarecovery.text.RestoreText;
 import dev.kafkarecovery.text.SaveText;
@@ -82,7 +83,11 @@ record WholeLogsRun(Environment environment, ConnectionOptions connection, Outpu
               .formatted(Verb.CHECK.command()));
     }
     if (!dryRun && !result.failed().isEmpty()) {
-      output.error("Start no broker yet. " + SaveText.STOPPED);
+      output.error(
+          "Start no broker yet. "
+              + (UnfinishedSave.canContinue(directory)
+                  ? SaveText.STOPPED
+                  : "Save again, into a new directory."));
     }
     return runner.status();
   }

@@ -56,6 +56,11 @@ public final class UnfinishedSave {
     }
   }
 
+  /** Whether a repeated save would continue in this directory. */
+  public static boolean canContinue(Path directory) {
+    return among(List.of(directory)).isPresent();
+  }
+
   /** The one of these directories that was marked last. */
   private static Optional<Path> among(List<Path> directories) {
     long since = Instant.now().minus(KEPT).toEpochMilli();

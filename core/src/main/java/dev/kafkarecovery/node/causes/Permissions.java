@@ -3,6 +3,7 @@ package dev.kafkarecovery.node.causes;
 import dev.kafkarecovery.cluster.FileOperation;
 import dev.kafkarecovery.host.Host;
 import dev.kafkarecovery.node.causes.Cause.Trait;
+import dev.kafkarecovery.node.disk.KafkaFiles;
 import dev.kafkarecovery.node.disk.LogFolder;
 import dev.kafkarecovery.node.disk.StorageDirectory;
 import java.nio.file.Path;
@@ -140,7 +141,9 @@ record Permissions(Path path, long user, Path denied, int count, List<FileOperat
       if (stat.directory()) {
         return 7;
       }
-      return name.equals(".lock") || name.endsWith(".log") || name.endsWith("index") ? 6 : 4;
+      return name.equals(KafkaFiles.LOCK) || name.endsWith(".log") || name.endsWith("index")
+          ? 6
+          : 4;
     }
   }
 

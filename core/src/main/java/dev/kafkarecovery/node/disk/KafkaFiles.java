@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Whether Kafka can load a name or a file. It accepts some that are not whole. */
-final class KafkaFiles {
+public final class KafkaFiles {
   static final String RECOVERY_POINTS = "recovery-point-offset-checkpoint";
   static final String HIGH_WATERMARKS = "replication-offset-checkpoint";
   static final String LOG_STARTS = "log-start-offset-checkpoint";
@@ -31,7 +31,7 @@ final class KafkaFiles {
       Pattern.compile(
           "[^\\n]*:\\s+\\d{1,9}\\r?\\n[^\\n]*:\\s+(?!A{22})([\\w-]{22})(?:[\\r\\n](?s:.*))?");
 
-  static final String LOCK = ".lock";
+  public static final String LOCK = ".lock";
 
   private KafkaFiles() {}
 
