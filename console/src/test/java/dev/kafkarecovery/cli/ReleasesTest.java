@@ -48,6 +48,7 @@ final class ReleasesTest {
   private static final int SERVER_THREADS = 16;
 
   private static ServerSocket metrics;
+  private static List<ReleaseCase> allCases;
 
   @TempDir private Path folder;
 
@@ -120,7 +121,7 @@ final class ReleasesTest {
   @MethodSource("dev.kafkarecovery.cli.ReleaseCase#releases")
   void every_file_has_a_case(Path release) throws IOException {
     List<ReleaseCase> cases =
-        allCases().stream().filter(one -> one.release().equals(release)).toList();
+        allCases.stream().filter(one -> one.release().equals(release)).toList();
     for (String file : files(release)) {
       assertThat(cases).as(file).anyMatch(one -> one.line().contains(file));
     }
@@ -142,13 +143,14 @@ final class ReleasesTest {
     }
   }
 
-  private static List<ReleaseCase> allCases() throws IOException {
-    return Stream.concat(cases().stream(), ReleaseCase.read("produce.txt").stream()).toList();
+  @BeforeAll
+  static void read_cases() throws IOException {
+    allCases = Stream.concat(cases().stream(), ReleaseCase.read("produce.txt").stream()).toList();
   }
 
   private void assertOptionsAreUsed(String tool, Pattern listing, Path help) throws IOException {
     List<String> used = new ArrayList<>();
-    for (ReleaseCase one : allCases()) {
+    for (ReleaseCase one : allCases) {
       String command = one.columns().get(0).replace("$B", "--bootstrap-server");
       if (command.contains(tool + " ")) {
         used.addAll(List.of(command.split(" ", -1)));
