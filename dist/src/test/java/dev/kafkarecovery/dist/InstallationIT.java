@@ -29,6 +29,7 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -290,6 +291,7 @@ final class InstallationIT {
   }
 
   @Test
+  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
   void class_archive_covers_an_election_that_has_not_run_yet() throws Exception {
     String cache = "XDG_CACHE_HOME=" + folder.resolve("tmp/cache");
     Run prepared = tool(List.of(cache), "kafka-recovery", "prepare");

@@ -23,6 +23,12 @@ final class Jvm {
   private static final List<String> SMALL =
       List.of("-Xmx800m", "-Xmn150m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
+  /**
+   * Huge pages save page faults, which are costly in virtual machines. Only Linux has the option.
+   */
+  private static final List<String> HUGE_PAGES =
+      List.of("-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UseTransparentHugePages", "-Xlog:disable");
+
   private Jvm() {}
 
   /** A JVM that runs a class of a Kafka release and logs to a file, with nothing on its stdin. */
@@ -31,6 +37,7 @@ final class Jvm {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(SMALL);
+    command.addAll(HUGE_PAGES);
     if (KafkaDistribution.usesLog4j2(jars)) {
       command.add("-Dlog4j2.configurationFile=" + Jvm.class.getResource("log4j2-node.properties"));
     } else {

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The lab leaves no processes or files behind. */
@@ -23,6 +24,7 @@ class CleanUpIT {
   @TempDir private Path parent;
 
   @Test
+  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
   void sigterm_while_brokers_start_leaves_no_process_and_no_folder() throws Exception {
     Path dir = parent.resolve("lab");
     Process up = fork("up", "--scenario", "none", "--brokers", "1", "--dir", dir.toString());

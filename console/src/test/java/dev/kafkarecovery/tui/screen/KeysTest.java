@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -25,7 +26,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** What keys do, as claims. */
 class KeysTest {
@@ -44,8 +45,20 @@ class KeysTest {
     return show(Scene.MAIN).press(LEDGER).press(keys);
   }
 
+  /** The scenes that are one key away from a change; with {@code -Drecovery.long=true}, all. */
+  static Set<Scene> scenes() {
+    return Boolean.getBoolean("recovery.long")
+        ? EnumSet.allOf(Scene.class)
+        : EnumSet.of(
+            Scene.MAIN,
+            Scene.BEGIN_ANEW,
+            Scene.REVIEW_WITHOUT_LOSS,
+            Scene.REVIEW_WITH_LOSS,
+            Scene.REPAIR_REVIEW);
+  }
+
   @ParameterizedTest
-  @EnumSource
+  @MethodSource("scenes")
   void every_key_does_something_or_says_why_not_and_none_alone_elects(Scene scene) {
     for (Binding binding : show(scene).bindings()) {
       Key key = binding.keys().get(0);
