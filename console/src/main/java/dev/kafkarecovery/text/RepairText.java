@@ -22,6 +22,9 @@ import java.util.stream.Stream;
 
 /** The changes, progress and results of repairs in words. */
 public final class RepairText {
+  public static final String NO_LONGER_NEEDED =
+      "This step is no longer needed: a new check has not found its problem.";
+
   private RepairText() {}
 
   /** A line for each change that would be sent. */

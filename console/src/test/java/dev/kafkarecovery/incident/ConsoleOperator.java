@@ -3,6 +3,7 @@ package dev.kafkarecovery.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.lab.Lab;
+import dev.kafkarecovery.text.RepairText;
 import dev.kafkarecovery.tui.screen.ScreenWords;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,9 +78,17 @@ record ConsoleOperator(Shell shell) {
         .await(
             "a question",
             screen ->
-                (CONSENT.matcher(screen).find() || screen.contains("Press y"))
+                (CONSENT.matcher(screen).find()
+                        || screen.contains("Press y")
+                        || screen.contains(RepairText.NO_LONGER_NEEDED))
                     && !screen.contains(" ..."));
     String review = shell.screen();
+    if (review.contains(RepairText.NO_LONGER_NEEDED)) {
+      // Running clients can end a problem by themselves, as a consumer that detects a truncation
+      // does.
+      shell.press("Escape");
+      return "";
+    }
     if (review.contains("╭─ Elect")) {
       assertThat(ScreenWords.of(review)).as(review).isLessThanOrEqualTo(80);
     }

@@ -22,6 +22,7 @@ import dev.kafkarecovery.check.transactions.TransactionsRepair;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.text.RateText;
 import dev.kafkarecovery.text.RepairReview;
+import dev.kafkarecovery.text.RepairText;
 import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.tui.widget.App;
@@ -117,9 +118,19 @@ record RepairReviews(
   /** Checks the cluster first. Blocks. */
   Repair propose(FindingKind<?> kind, RepairRequest request, String only)
       throws InterruptedException {
-    Collector collector = console.state().collector();
-    Findings found = request.narrowed(collector.check(Collector.Scope.of(request)), kind, only);
-    return collector.propose(found, request, disks.listing().partitions());
+    return propose(check(request), kind, request, only);
+  }
+
+  private Repair propose(Findings found, FindingKind<?> kind, RepairRequest request, String only)
+      throws InterruptedException {
+    return console
+        .state()
+        .collector()
+        .propose(request.narrowed(found, kind, only), request, disks.listing().partitions());
+  }
+
+  private Findings check(RepairRequest request) throws InterruptedException {
+    return console.state().collector().check(Collector.Scope.of(request));
   }
 
   /**
@@ -133,7 +144,8 @@ record RepairReviews(
 
   private Supplier<Screen> prepare(FindingKind<?> kind, RepairRequest request, String only)
       throws InterruptedException {
-    Repair repair = propose(kind, request, only);
+    Findings found = check(request);
+    Repair repair = propose(found, kind, request, only);
     RepairReview review;
     Function<Advice, List<Step>> earlier;
     Runnable apply;
@@ -159,8 +171,10 @@ record RepairReviews(
       apply = () -> agreed.accept(kind, review, Optional.empty());
     }
     Review shown = review.on(console.connection().name());
+    boolean solved = !found.has(kind) && !request.mayMissWork(found);
     Optional<String> nothing =
-        repair.planned() == 0 ? Optional.of("Nothing can be changed now.") : Optional.empty();
+        Optional.of(solved ? RepairText.NO_LONGER_NEEDED : "Nothing can be changed now.")
+            .filter(any -> repair.planned() == 0);
     return () ->
         operations.consent(
             shown.warning(console.state().warnings(earlier)),

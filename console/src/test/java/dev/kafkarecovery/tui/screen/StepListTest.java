@@ -11,6 +11,7 @@ import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.Advised;
+import dev.kafkarecovery.text.RepairText;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +46,14 @@ final class StepListTest {
     console.press("c", "y");
 
     assertThat(console.cluster.state(ORDERS).assignment()).containsOnly(1, 2);
+  }
+
+  @Test
+  void a_review_says_that_a_group_has_rewound_by_itself() {
+    ConsoleRig console = withConfirmedMove();
+    console.cluster.repairs().committed("billing", ORDERS, 0);
+
+    assertThat(console.press("c").text()).contains(RepairText.NO_LONGER_NEEDED);
   }
 
   @Test
