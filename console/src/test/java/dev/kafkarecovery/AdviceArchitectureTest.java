@@ -81,6 +81,8 @@ final class AdviceArchitectureTest {
         .doNotBelongToAnyOf(Collector.class, ClusterCheck.class)
         .and()
         .doNotHaveSimpleName("CheckInputReader")
+        .and()
+        .doNotHaveSimpleName("SourceList")
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(

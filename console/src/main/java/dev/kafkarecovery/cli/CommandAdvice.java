@@ -50,13 +50,27 @@ final class CommandAdvice {
       @Nullable Path journal,
       Output output,
       Set<Integer> lost) {
+    this(environment, connection, disks, journal, output, lost, Optional.empty());
+  }
+
+  /**
+   * @param missingJournal the journal, if this command was to read it and it does not exist
+   */
+  CommandAdvice(
+      Environment environment,
+      ConnectionOptions connection,
+      BrokerDisks disks,
+      @Nullable Path journal,
+      Output output,
+      Set<Integer> lost,
+      Optional<Path> missingJournal) {
     this.environment = environment;
     this.connection = connection;
     this.disks = disks;
     this.journal = journal;
     this.output = output;
     this.lost = lost;
-    collector = new Collector(disks);
+    collector = new Collector(disks, connection.named(missingJournal));
     last = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(lost));
   }
 
@@ -72,22 +86,19 @@ final class CommandAdvice {
     CommandAdvice sources =
         new CommandAdvice(environment, connection, disks, journal, output, Set.of());
     var unusedSaved = sources.selectSavedSources(config, context.log().clusterId());
-    var unused = sources.connect(context, /* throughShells= */ false);
+    var unused = sources.connect(context);
     return sources;
   }
 
   /**
    * Reads on a connection of its own, for a command that does not use the disks and must not fail
    * because of them. Empty if that fails, or the command was told to stop.
-   *
-   * @param throughShells see {@link #connect}
    */
   static Optional<Advice> separately(
       Environment environment,
       ConnectionOptions connection,
       ConfigFile config,
       Contexts contexts,
-      boolean throughShells,
       Output output)
       throws InterruptedException {
     if (environment.stop().requested()) {
@@ -106,7 +117,7 @@ final class CommandAdvice {
                 contexts.journals().chosen().orElse(null),
                 context,
                 output);
-        var unused = sources.connect(context, throughShells);
+
         return Optional.of(sources.readAll(Collector.Scope.CONFIRMED));
       }
     } catch (ClusterException | UsageException e) {
@@ -129,7 +140,7 @@ final class CommandAdvice {
       Output output)
       throws InterruptedException {
     String options = connection.withAllSources(contexts.journals().chosen().orElse(null));
-    separately(environment, connection, config, contexts, /* throughShells= */ true, output)
+    separately(environment, connection, config, contexts, output)
         .ifPresent(advice -> AdviceStepText.lines(advice, options).forEach(output::error));
   }
 
@@ -151,11 +162,11 @@ final class CommandAdvice {
   }
 
   /**
-   * @param throughShells whether to search remote files for elections by others. A change must not
-   *     wait for the files that the check before it has searched
+   * Turns to the cluster that has answered; gives its context with the files to search for
+   * elections.
    */
-  RecoveryContext connect(RecoveryContext opened, boolean throughShells) {
-    RecoveryContext context = opened.searching(connection.electionSources(disks, throughShells));
+  RecoveryContext connect(RecoveryContext opened) {
+    RecoveryContext context = opened.searching(connection.electionSources(disks));
     var unused = collector.connect(context, connection.errorLog(disks));
     return context;
   }

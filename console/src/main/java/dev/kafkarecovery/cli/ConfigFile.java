@@ -387,13 +387,18 @@ final class ConfigFile implements IDefaultValueProvider {
         && !variables.getOrDefault(JsonVersion.VARIABLE, "").isBlank()) {
       return variables.get(JsonVersion.VARIABLE);
     }
+    return value(name).orElse(null);
+  }
+
+  /** The value of a setting for the chosen cluster, or else for all clusters. */
+  Optional<String> value(String name) {
     String own = PREFIX + cluster + "." + name;
     String key = values.containsKey(own) ? own : name;
     String value = values.getOrDefault(key, "");
     if (value.isEmpty()) {
-      return null;
+      return Optional.empty();
     }
     used.add(key);
-    return value;
+    return Optional.of(value);
   }
 }

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.advice.NamedSources;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
@@ -39,6 +40,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -50,6 +52,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * How to reach the cluster, and who tells of brokers that do not serve yet: a picocli mixin. What
@@ -123,6 +126,8 @@ final class ConnectionOptions {
   private final DebugLogOption debugLog = new DebugLogOption();
 
   @Mixin private final LegacyOptions.Connection legacy = new LegacyOptions.Connection();
+
+  @Spec private @Nullable CommandSpec spec;
 
   /** The files that were read: a second time a pipe would be empty. */
   private final Map<Path, Properties> files = new HashMap<>();
@@ -364,8 +369,24 @@ final class ConnectionOptions {
   }
 
   /** Where elections by others are looked for. */
-  ElectionSources electionSources(BrokerDisks disks, boolean throughShells) {
-    return new ElectionTraceReader(hosts::logs, disks, hosts.metadataLogs(), throughShells);
+  ElectionSources electionSources(BrokerDisks disks) {
+    return new ElectionTraceReader(hosts::logs, disks, hosts.metadataLogs());
+  }
+
+  /**
+   * Also has the configured salvage directory, for the commands that a verb without that option
+   * prints.
+   */
+  NamedSources named(Optional<Path> missingJournal) {
+    CommandSpec command = Objects.requireNonNull(spec).commandLine().getCommandSpec();
+    Optional<Path> salvage =
+        Optional.ofNullable(command.findOption("--salvage-dir"))
+            .map(option -> option.<Path>getValue())
+            .or(() -> ConfigFile.of(command).value("salvage-dir").map(Path::of));
+    return new NamedSources(
+        hosts::logs,
+        missingJournal,
+        salvage.filter(directory -> !directory.toString().equals("none")));
   }
 
   HostOptions hosts() {

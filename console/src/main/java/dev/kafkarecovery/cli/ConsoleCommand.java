@@ -147,11 +147,10 @@ public final class ConsoleCommand extends VerbCommand {
                   refusal,
                   lostBrokers.ids(),
                   disks,
+                  connection.named(Optional.empty()),
                   connection.errorLog(disks),
                   (live, id) ->
-                      contexts
-                          .open(live, id)
-                          .searching(connection.electionSources(disks, /* throughShells= */ true)),
+                      contexts.open(live, id).searching(connection.electionSources(disks)),
                   saved.isPresent()
                       ? listener -> Optional.empty()
                       : new ConfiguredSources(

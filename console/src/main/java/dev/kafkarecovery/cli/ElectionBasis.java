@@ -58,8 +58,7 @@ record ElectionBasis(
       Reading reading,
       Output output)
       throws InterruptedException {
-    RecoveryContext context =
-        sources.connect(opened, /* throughShells= */ reading == Reading.ESTIMATES);
+    RecoveryContext context = sources.connect(opened);
     Collector collector = sources.collector();
     ClusterSnapshot snapshot = context.log().lastSeen().withLastSeen(seen, targets);
     collector.take(snapshot);

@@ -294,7 +294,7 @@ final class ElectionOutput {
       new FindingsOutput(advice.get(), sources.options(), tools).sentences().forEach(output::error);
     } else {
       new FindingsOutput(advice.get(), sources.options(), tools)
-          .print(output, /* details= */ false, Optional.empty());
+          .print(output, /* details= */ false);
     }
   }
 

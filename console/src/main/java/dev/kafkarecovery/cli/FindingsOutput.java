@@ -110,12 +110,8 @@ record FindingsOutput(Advice advice, Findings findings, String connection, Kafka
     return rows;
   }
 
-  /**
-   * The table, the verdict and the next command.
-   *
-   * @param incomplete why no all-clear may be printed
-   */
-  void print(Output output, boolean details, Optional<String> incomplete) {
+  /** Prints the table, the verdict and the next steps. */
+  void print(Output output, boolean details) {
     List<FindingText> texts = texts();
     if (!texts.isEmpty()) {
       TextTable table =
@@ -135,20 +131,13 @@ record FindingsOutput(Advice advice, Findings findings, String connection, Kafka
         printDetails(output, text);
       }
     }
-    boolean otherStepsLeft = findings.finished() && !advice.steps().isEmpty();
-    if (incomplete.isEmpty() || !findings.applicationsWork()) {
-      output.line(
-          otherStepsLeft ? FindingText.UNFINISHED : FindingText.verdict(findings.summaries()));
-    }
+    output.line(FindingText.verdict(advice));
     if (details) {
       findings.report().ifPresent(report -> output.lines(new ReportText(report, "").records()));
       FindingText.limit(findings).ifPresent(output::line);
       FindingText.leftOut(findings).ifPresent(output::line);
     }
-    incomplete.ifPresent(output::line);
-    if (incomplete.isEmpty() || !advice.steps().isEmpty()) {
-      AdviceStepText.lines(advice, connection).forEach(output::line);
-    }
+    AdviceStepText.lines(advice, connection).forEach(output::line);
   }
 
   private void printDetails(Output output, FindingText text) {

@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.stream.Stream;
@@ -130,13 +129,6 @@ final class HostOptions {
 
   boolean any() {
     return !shellCommands.isEmpty() || !logFiles.isEmpty() || !logCommands.isEmpty();
-  }
-
-  /** The nodes that have a shell or a log of their own. */
-  Set<Integer> namedNodes() {
-    Set<Integer> nodes = new TreeSet<>(logs().named());
-    nodes.addAll(parse(SourceAddresses.Kind.SHELL, shellCommands).named().keySet());
-    return nodes;
   }
 
   BrokerShells shells() {

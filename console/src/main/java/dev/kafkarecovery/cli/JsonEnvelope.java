@@ -37,6 +37,7 @@ final class JsonEnvelope {
       int exitStatus,
       Optional<String> error,
       Optional<String> clusterId,
+      Optional<Advice.Status> status,
       Optional<List<StepRow>> steps,
       Optional<List<StoppedNode>> stoppedNodes,
       Optional<Net> netResult,
@@ -80,7 +81,7 @@ final class JsonEnvelope {
   private final Verb verb;
   private final Output output;
   private boolean due;
-  private boolean allRead = true;
+
   private Optional<Advice> advice = Optional.empty();
   private Supplier<String> connection = () -> "";
   private Optional<IncidentReport> report = Optional.empty();
@@ -111,10 +112,6 @@ final class JsonEnvelope {
   /** A change begins, after which the earlier steps and verdicts may be wrong. */
   synchronized void forgetAdvice() {
     advice = Optional.empty();
-  }
-
-  synchronized void sourceUnread() {
-    allRead = false;
   }
 
   synchronized void reported(IncidentReport whole) {
@@ -156,6 +153,7 @@ final class JsonEnvelope {
         status,
         error,
         clusterId,
+        advice.map(Advice::status),
         advice.map(this::steps),
         advice.map(JsonEnvelope::stoppedNodes),
         incident.map(this::net),
@@ -233,7 +231,7 @@ final class JsonEnvelope {
             && allCounted(internal)
             && !offline.unknown()
             && incident.unread().isEmpty()
-            && allRead
+            && advice.filter(Advice::allRead).isPresent()
             && advice.filter(JsonEnvelope::allSearched).isPresent();
     return new Net(
         new RecordTotalsText(net).brief(internal, offline),

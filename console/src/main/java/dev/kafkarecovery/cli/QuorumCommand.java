@@ -133,9 +133,7 @@ final class QuorumCommand extends VerbCommand {
   private void askAdvisor(QuorumAdvice quorum, BrokerDisks disks, Contexts contexts, Output output)
       throws InterruptedException {
     if (quorum.evidence().cluster().isPresent()) {
-      var unused =
-          CommandAdvice.separately(
-              environment, connection, config(), contexts, /* throughShells= */ false, output);
+      var unused = CommandAdvice.separately(environment, connection, config(), contexts, output);
     } else {
       var unused =
           new CommandAdvice(environment, connection, disks, journal, output, Set.of())

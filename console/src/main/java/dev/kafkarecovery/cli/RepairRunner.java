@@ -80,8 +80,7 @@ final class RepairRunner {
 
   final List<String> warnings = new CopyOnWriteArrayList<>();
   volatile String clusterId = "";
-  boolean journalMissing;
-  private volatile Optional<String> incomplete = Optional.empty();
+
   private volatile Optional<Advice> checked = Optional.empty();
   private volatile List<RepairResult> changes = List.of();
 
@@ -135,8 +134,7 @@ final class RepairRunner {
           new CommandAdvice(environment, connection, disks, journal, output, lost);
       RecoveryContext context =
           sources.connect(
-              runner.admit(context(environment, cluster, sources, salvage, output), connection),
-              /* throughShells= */ false);
+              runner.admit(context(environment, cluster, sources, salvage, output), connection));
       if (what.isPresent()) {
         context.log().journals().check();
       }
@@ -269,7 +267,6 @@ final class RepairRunner {
         .map(JournalText::missing)
         .ifPresent(
             notice -> {
-              journalMissing = true;
               warnings.add(notice);
               output.error(notice);
             });
@@ -280,30 +277,24 @@ final class RepairRunner {
     return connection.clusterName().isEmpty() ? clusterId : connection.clusterName();
   }
 
-  /** This run gives no all-clear, for this reason. */
-  void incomplete(String why) {
-    incomplete = Optional.of(why);
-    warnings.add(why);
-  }
-
-  /** The released programs go by the findings alone. */
-  boolean applicationsWork(Advice advice, Environment environment) {
-    return environment.released()
-        ? advice.findings().orElseThrow().applicationsWork()
-        : advice.applicationsWork() && incomplete.isEmpty();
-  }
-
-  boolean finished(Advice advice, Environment environment) {
-    return applicationsWork(advice, environment)
-        && advice.findings().orElseThrow().finished()
-        && (environment.released() || advice.steps().isEmpty());
+  /** The status for the exit code and the JSON. The older programs go by the findings alone. */
+  static Advice.Status status(Advice advice, Environment environment) {
+    if (!environment.released()) {
+      return advice.status();
+    }
+    Findings found = advice.findings().orElseThrow();
+    if (!found.applicationsWork()) {
+      return Advice.Status.BLOCKED;
+    }
+    return found.finished() ? Advice.Status.DONE : Advice.Status.STEPS_REMAIN;
   }
 
   void show(Advice advice, Output output, boolean details) {
     checked = Optional.of(advice);
     advice.findings().flatMap(FindingText::limit).ifPresent(warnings::add);
+    AdviceStepText.unread(advice).ifPresent(warnings::add);
     new FindingsOutput(advice, connection.withAllSources(journal), connection.kafkaTools())
-        .print(output, details, incomplete);
+        .print(output, details);
   }
 
   Output output(Environment environment) {
@@ -332,8 +323,8 @@ final class RepairRunner {
         clusterId,
         status,
         dryRun(),
-        checked.map(advice -> applicationsWork(advice, environment)),
-        checked.map(advice -> finished(advice, environment)),
+        checked.map(advice -> status(advice, environment).applicationsWork()),
+        checked.map(advice -> status(advice, environment) == Advice.Status.DONE),
         checked.map(
             advice ->
                 new FindingsOutput(advice, options, connection.kafkaTools()).rows(environment)),

@@ -71,9 +71,7 @@ final class ReportCommand extends VerbCommand {
       CommandAdvice sources =
           new CommandAdvice(environment, run.connection, disks, run.journal, output, Set.of());
       RecoveryContext context =
-          sources.connect(
-              run.context(environment, cluster, sources, Optional.empty(), output),
-              /* throughShells= */ true);
+          sources.connect(run.context(environment, cluster, sources, Optional.empty(), output));
       Advice advice = sources.readAll(Collector.Scope.CONFIRMED);
       Findings found = advice.findings().orElseThrow();
       run.journalBrokers(context, found, found.health().downBrokers(), output);

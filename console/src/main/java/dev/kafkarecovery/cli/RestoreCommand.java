@@ -172,8 +172,7 @@ final class RestoreCommand extends VerbCommand {
 
       RestoreProposal proposal = review(context, salvage, options, scans, runner, output);
       if (partOfRecovery) {
-        CommandAdvice.separately(
-                environment, connection, config(), contexts, /* throughShells= */ false, output)
+        CommandAdvice.separately(environment, connection, config(), contexts, output)
             .ifPresent(
                 advice ->
                     AdviceStepText.warnings(advice, advice.beforeRestore()).forEach(output::error));

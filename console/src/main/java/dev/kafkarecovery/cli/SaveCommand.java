@@ -142,7 +142,7 @@ final class SaveCommand extends VerbCommand {
       RecoveryContext context =
           (dryRun ? readOnly : readOnly.neverReadOnly())
               .open(cluster, snapshot.clusterId())
-              .searching(connection.electionSources(disks, /* throughShells= */ false));
+              .searching(connection.electionSources(disks));
       Journals.notices(context.log()).forEach(output::error);
       int status = ExitStatus.FINE;
       boolean tiered = segments != null || !context.log().history().salvage().tiered().isEmpty();

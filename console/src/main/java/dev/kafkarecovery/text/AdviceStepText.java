@@ -2,14 +2,13 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.SourceReading;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.Stage;
-import dev.kafkarecovery.check.elections.ElectionCheck;
-import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.NodePod;
@@ -19,8 +18,8 @@ import dev.kafkarecovery.plan.OfflineCase;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /** A step of the advisor in words, the same in the console and in every command. */
 public record AdviceStepText(Advice advice, Step step) {
@@ -42,15 +41,10 @@ public record AdviceStepText(Advice advice, Step step) {
    */
   public static List<String> lines(Advice advice, String connection, boolean hasPlan) {
     List<String> lines = new ArrayList<>();
+    unread(advice).filter(any -> advice.cluster().isPresent()).ifPresent(lines::add);
     String lead = "Next: ";
     for (Step step : advice.upcoming()) {
-      if (advice.overtakesSkip(step)) {
-        List<String> skip =
-            decisions(advice, finding -> finding.is(GroupCheck.WILL_REPEAT), connection);
-        if (!lines.containsAll(skip)) {
-          lines.addAll(skip);
-        }
-      }
+
       lines.add(lead + new AdviceStepText(advice, step).sentence());
       lead = "Then: ";
       if (hasPlan && step.action() == Action.ELECT) {
@@ -68,24 +62,31 @@ public record AdviceStepText(Advice advice, Step step) {
             .flatMap(found -> found.incident().continuedBy(found.health().cluster()))
             .isPresent();
     if (lines.isEmpty() && afterIncident) {
-      Findings found = advice.findings().orElseThrow();
-      lines.addAll(decisions(advice, finding -> finding.step().repair().isPresent(), connection));
-      lines.add(
-          ElectionCheck.mayHideElections(found)
-              ? "No step is known, but other partitions may have been elected too: "
-                  + Verb.CHECK.command(connection)
-              : "No required step is left. For what was lost: " + Verb.REPORT.command(connection));
+      lines.addAll(decisions(advice, connection));
+      lines.add("No required step is left. For what was lost: " + Verb.REPORT.command(connection));
     }
     return lines;
   }
 
+  /** Names the sources that failed, since their step comes last and may not be printed yet. */
+  public static Optional<String> unread(Advice advice) {
+    return advice.failedSources().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "This check is incomplete. Not read, or not in full: %s."
+                .formatted(failedSources(advice)));
+  }
+
+  private static String failedSources(Advice advice) {
+    return Words.few(advice.failedSources().stream().map(AdviceStepText::name).distinct().toList());
+  }
+
   /** The repairs that are no step, because they are the operator's choice. */
-  private static List<String> decisions(
-      Advice advice, Predicate<Finding<?>> offered, String connection) {
+  private static List<String> decisions(Advice advice, String connection) {
     Findings found = advice.findings().orElseThrow();
     List<String> lines = new ArrayList<>();
     for (Finding<?> finding : found.all()) {
-      if (offered.test(finding)) {
+      if (finding.step().repair().isPresent()) {
         FindingStepText optional = new FindingStepText(finding.step(), found);
         lines.add(
             "Your decision: %s: %s.".formatted(optional.label(), FindingText.problem(finding)));
@@ -139,6 +140,9 @@ public record AdviceStepText(Advice advice, Step step) {
     }
     if (step.action() == Action.HOLD_POD) {
       sentences.add(PodText.IF_REFUSED);
+    }
+    if (step.action() == Action.READ_SOURCES) {
+      sentences.add("Correct its option, or leave that out if the source is gone for good.");
     }
     if (step.action() == Action.RESTORE_HOLD) {
       sentences.add("A new pod starts by itself, so take the next steps at once.");
@@ -248,6 +252,9 @@ public record AdviceStepText(Advice advice, Step step) {
               : "check the connection, or add the disks of the stopped brokers";
       case FINDING -> repair(step.finding().orElseThrow().step());
       case RESTORE_ORDER -> "restore the replica order";
+      case END_HOLD -> "remove or release " + pods();
+      case READ_SOURCES -> "make %s readable".formatted(failedSources(advice));
+      case SEARCH_ELECTIONS -> "search for other elections";
       case RESUME_OPERATOR -> "resume " + PodText.pausedOwners(advice.paused());
     };
   }
@@ -300,7 +307,34 @@ public record AdviceStepText(Advice advice, Step step) {
       case FINDING -> FindingText.problem(step.finding().orElseThrow());
       case RESTORE_ORDER -> "an earlier run has changed it. Wait if that run is still going on";
       case RESUME_OPERATOR -> "it is still paused";
+      case END_HOLD -> "Kubernetes does not start a held pod";
+      case READ_SOURCES -> "more steps or losses may show there";
+      case SEARCH_ELECTIONS ->
+          "other partitions may have been elected too, and their groups would skip records";
       case DECLARE_LOST, AWAIT_ELECTIONS, CHECK -> "";
+    };
+  }
+
+  /** Why each source of {@link Action#READ_SOURCES} failed, where that is known. */
+  public List<String> failures() {
+    List<String> lines = new ArrayList<>();
+    for (SourceReading source : advice.failedSources()) {
+      if (!source.detail().isEmpty() && source.kind() != SourceReading.Kind.JOURNAL) {
+        lines.add("%s: %s.".formatted(Words.capital(name(source)), source.detail()));
+      }
+    }
+    return lines;
+  }
+
+  private static String name(SourceReading source) {
+    String owner = source.node() == SourceReading.NO_NODE ? "" : " of node " + source.node();
+    return switch (source.kind()) {
+      case METADATA -> "the metadata of all topics";
+      case METADATA_LOG -> "the metadata log" + owner;
+      case SERVER_LOG -> "the server log" + owner;
+      case DISK -> "the disk" + owner;
+      case PROGRESS -> "the state" + owner;
+      case JOURNAL -> "the journal " + source.detail();
     };
   }
 
@@ -339,6 +373,9 @@ public record AdviceStepText(Advice advice, Step step) {
     if (step.action() == Action.START_UNCOMPARED) {
       String first = advice.controllersRan() ? "" : "the controllers have to run too; ";
       return first + "an unread broker comes first if it stopped later";
+    }
+    if (step.stage() == Stage.UNREAD) {
+      return "an election went without %s logs, which may have unsaved records".formatted(its());
     }
     if (advice.onlyElectedUnread(step.nodes())) {
       return "it must not start before its disk is compared";
@@ -409,7 +446,7 @@ public record AdviceStepText(Advice advice, Step step) {
   }
 
   private List<NodePod> podList() {
-    return step.nodes().stream().map(node -> advice.start(node).pod().orElseThrow()).toList();
+    return step.nodes().stream().map(node -> advice.pod(node).orElseThrow()).toList();
   }
 
   private String its() {

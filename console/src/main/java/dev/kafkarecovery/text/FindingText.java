@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.Severity;
@@ -16,6 +17,8 @@ import java.util.Set;
 public record FindingText(Finding<?> finding, String effect, List<String> details) {
   private static final String CLEAR =
       "No blocking problem found (checked: leaders, minimum ISR, coordinators, offsets, transactions)";
+  private static final String AFFECTED = "Applications are still affected.";
+  private static final String UNKNOWN = "It is unknown whether applications work.";
   public static final String UNFINISHED = CLEAR + ", but the recovery is not finished.";
 
   /**
@@ -52,6 +55,16 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
   }
 
   /** The all-clear, or why there is none. */
+  public static String verdict(Advice advice) {
+    return switch (advice.status()) {
+      case BLOCKED -> AFFECTED;
+      case INCOMPLETE -> UNKNOWN;
+      case STEPS_REMAIN -> UNFINISHED;
+      case DONE -> verdict(advice.findings().orElseThrow().summaries());
+    };
+  }
+
+  /** The verdict of a check of which only the findings are known, as in a journal. */
   public static String verdict(List<FindingSummary> findings) {
     Set<Severity> found = EnumSet.noneOf(Severity.class);
     for (FindingSummary finding : findings) {
@@ -61,10 +74,10 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
               .orElse(Severity.UNKNOWN));
     }
     if (found.contains(Severity.BLOCKING)) {
-      return "Applications are still affected.";
+      return AFFECTED;
     }
     if (found.contains(Severity.UNKNOWN)) {
-      return "It is unknown whether applications work.";
+      return UNKNOWN;
     }
     if (found.contains(Severity.PENDING)) {
       return UNFINISHED;

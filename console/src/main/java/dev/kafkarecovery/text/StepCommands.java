@@ -3,7 +3,9 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.Stage;
+import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.NodePod;
@@ -68,6 +70,12 @@ public record StepCommands(Advice advice, Step step, String connection) {
     for (int node : advice.unverified(step).keySet()) {
       all.add(line("To verify first", checkAgain() + " --verify-disks " + node));
     }
+    if (advice.overtakesSkip(step)) {
+      Findings found = advice.findings().orElseThrow();
+      all.add(
+          new FindingStepText(found.get(GroupCheck.WILL_REPEAT).orElseThrow().step(), found)
+              .instruction(connection));
+    }
     all.addAll(ofAction());
     return all;
   }
@@ -80,6 +88,21 @@ public record StepCommands(Advice advice, Step step, String connection) {
       case START -> thenCheck(forPods(PodText::release));
       case RESUME_OPERATOR ->
           PodText.resume(advice.paused()).stream().map(Instruction::of).toList();
+      case END_HOLD ->
+          run(
+              "Before a release, for the verdict on its start and the commands",
+              Verb.CHECK.command());
+      case READ_SOURCES ->
+          thenCheck(
+              new AdviceStepText(advice, step)
+                  .failures().stream().map(Instruction::remark).toList());
+      case SEARCH_ELECTIONS ->
+          List.of(
+              line(
+                  "With METADATA set to a running node's __cluster_metadata-0, or a copy",
+                  Verb.CHECK.command("--metadata-log \"${METADATA:?}\"")),
+              Instruction.remark(
+                  "--broker-shell finds it too. With ZooKeeper, add the controller's --broker-log."));
       case ADD_READER -> run("Run", Verb.READERS.command());
       case KEEP_ALL_DOWN, START_CONTROLLERS ->
           run("For the steps with KRaft", Verb.QUORUM.command());

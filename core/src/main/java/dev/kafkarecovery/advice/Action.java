@@ -52,7 +52,13 @@ public enum Action {
   /** The step that a finding names. */
   FINDING,
   RESTORE_ORDER,
-  RESUME_OPERATOR;
+  /** The pod of a node that nobody is told to start is still held. */
+  END_HOLD,
+  RESUME_OPERATOR,
+  /** A source that the operator named could not be read. */
+  READ_SOURCES,
+  /** The incident has an election by others, and no source shows whether there are more. */
+  SEARCH_ELECTIONS;
 
   public boolean starts() {
     return this == START || this == START_AT_RISK || this == START_UNCOMPARED;

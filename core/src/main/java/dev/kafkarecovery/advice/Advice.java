@@ -3,6 +3,7 @@ package dev.kafkarecovery.advice;
 import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.RepairRequest;
+import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.replicas.MoveRequest;
@@ -36,6 +37,23 @@ import java.util.TreeSet;
 
 /** What the {@link Advisor} has concluded, with the facts that its wording needs. */
 public final class Advice {
+  /**
+   * How far the recovery is. The console's "Done", the status of a check and its JSON all come from
+   * it.
+   */
+  public enum Status {
+    /** No step is left. */
+    DONE,
+    STEPS_REMAIN,
+    /** Nothing is seen to block applications, but something was not read. */
+    INCOMPLETE,
+    BLOCKED;
+
+    public boolean applicationsWork() {
+      return this == DONE || this == STEPS_REMAIN;
+    }
+  }
+
   private final Evidence evidence;
   private final Set<Integer> lost;
   private final Map<Integer, StartAdvice> nodes;
@@ -94,11 +112,34 @@ public final class Advice {
     return steps;
   }
 
-  /** Whether nothing blocks applications and nothing is unknown, by findings that are current. */
-  public boolean applicationsWork() {
-    return findings().filter(Findings::applicationsWork).isPresent()
-        && partitions.decisions().isEmpty()
-        && steps.stream().noneMatch(step -> step.action() == Action.CHECK);
+  public Status status() {
+    boolean anyBlocking =
+        findings().stream()
+            .flatMap(found -> found.all().stream())
+            .anyMatch(finding -> finding.severity() == Severity.BLOCKING);
+    if (anyBlocking || !partitions.decisions().isEmpty()) {
+      return Status.BLOCKED;
+    }
+    if (findings().filter(Findings::applicationsWork).isEmpty() || !allRead()) {
+      return Status.INCOMPLETE;
+    }
+    return steps.isEmpty() ? Status.DONE : Status.STEPS_REMAIN;
+  }
+
+  /** Whether the findings are current, and every source and replica that they need was read. */
+  public boolean allRead() {
+    return failedSources().isEmpty()
+        && evidence.beingRead().isEmpty()
+        && steps.stream()
+            .noneMatch(
+                step ->
+                    step.action() == Action.CHECK
+                        || (step.stage() == Stage.UNREAD && step.finding().isEmpty()));
+  }
+
+  /** The sources of {@link Action#READ_SOURCES}. */
+  public List<SourceReading> failedSources() {
+    return new ClosingSteps(evidence, lost).failedSources();
   }
 
   /** The nodes of all steps with one of these actions, in the order of the steps. */

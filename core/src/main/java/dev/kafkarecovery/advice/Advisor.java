@@ -45,7 +45,7 @@ import java.util.Set;
  *   <li>Repair what the checks have found, stage by stage, passing over steps that have to wait.
  *       Any other stopped broker returns just before its replicas would be moved, since both let
  *       producers resume. While the findings are unknown, the step is to check.
- *   <li>Resume the Kubernetes operator.
+ *   <li>End the holds and pauses on Kubernetes. Read what could not be read ({@link ClosingSteps}).
  * </ol>
  *
  * <p>While no broker answers, the first item is followed by: save what differs between the disks;
@@ -66,7 +66,9 @@ public final class Advisor {
             && Verdicts.basis(evidence).equals(Verdicts.basis(earlier.evidence()));
     Map<Integer, StartAdvice> nodes =
         sameVerdicts ? earlier.nodes() : Verdicts.of(evidence, choices.lost());
-    return advise(evidence, choices, nodes, earlier.partitions());
+    Advice advice = advise(evidence, choices, nodes, earlier.partitions());
+    AdviceLog.changes(earlier, advice);
+    return advice;
   }
 
   private static Advice advise(
@@ -95,6 +97,7 @@ public final class Advisor {
         steps.addAll(ofNodes.bringBack());
         steps.addAll(PartitionSteps.of(evidence, nodes, partitions.groups()));
         addCleanUp(evidence, partitions, steps);
+        new ClosingSteps(evidence, choices.lost()).addTo(steps);
       }
       steps.sort(
           Comparator.comparing(Step::stage)
@@ -159,7 +162,15 @@ public final class Advisor {
         outOfDate |= partitions.groups().isEmpty();
       } else if (finding.is(ControllerCheck.NO_CONTROLLER)) {
         outOfDate |= evidence.controllerResponds();
-      } else if (finding.step().action() != FindingAction.COLLECT && !finding.optional()) {
+      } else if (finding.step().action() == FindingAction.COLLECT) {
+        boolean inVerdicts = steps.stream().anyMatch(step -> step.action() == Action.SAVE);
+        Set<Integer> live = evidence.cluster().asOptional().orElseThrow().liveIds();
+        boolean anyStopped =
+            evidence.unsaved().open().stream().anyMatch(tail -> !live.contains(tail.broker()));
+        if (anyStopped && !inVerdicts) {
+          steps.add(Step.of(finding));
+        }
+      } else if (!finding.optional()) {
         steps.add(Step.of(finding));
       }
     }

@@ -20,6 +20,8 @@ import dev.kafkarecovery.host.kubernetes.Pods;
 import dev.kafkarecovery.journal.Declarations;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.IncidentLog;
+import dev.kafkarecovery.journal.IncidentReport;
+import dev.kafkarecovery.journal.RecordTotals;
 import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
@@ -76,6 +78,7 @@ public final class Collector {
   }
 
   private final BrokerDisks disks;
+  private final NamedSources named;
   private volatile ErrorLog errorLog = ErrorLog.NONE;
   private volatile @Nullable RecoveryContext context;
   private volatile @Nullable ClusterCheck check;
@@ -86,8 +89,16 @@ public final class Collector {
   private volatile Observed<Findings> findings = notRead();
   private volatile boolean remoteSegmentsOpen;
 
+  private volatile boolean recordsMissing;
+  private volatile boolean verdictsAwaited;
+
   public Collector(BrokerDisks disks) {
+    this(disks, NamedSources.NONE);
+  }
+
+  public Collector(BrokerDisks disks, NamedSources named) {
     this.disks = disks;
+    this.named = named;
   }
 
   private static <T> Observed<T> notRead() {
@@ -96,7 +107,24 @@ public final class Collector {
 
   public Evidence evidence() {
     List<NodePod> pods = disks.pods().map(Pods::all).orElse(List.of());
-    return new Evidence(cluster, stopped, nodes, journals, findings, remoteSegmentsOpen, pods);
+    Map<Integer, BrokerRecovery> latest = nodes;
+    Observed<Findings> found = findings;
+    SourceList sources = new SourceList(disks, named);
+    cluster.asOptional().ifPresent(sources::addCluster);
+    found.asOptional().ifPresent(sources::addSearches);
+    for (Broker node : stoppedNodes()) {
+      sources.addNode(node.id(), latest.get(node.id()), verdictsAwaited);
+    }
+    return new Evidence(
+        cluster,
+        stopped,
+        latest,
+        journals,
+        found,
+        remoteSegmentsOpen,
+        recordsMissing,
+        sources.readings(),
+        pods);
   }
 
   /**
@@ -191,6 +219,7 @@ public final class Collector {
             READ_LIMIT);
     nodes =
         watch.awaitAll(node -> patience != Patience.ESTIMATES || estimated(node), ESTIMATE_LIMIT);
+    verdictsAwaited = patience != Patience.FIRST_ANSWER;
   }
 
   private static boolean silent(BrokerRecovery node) {
@@ -243,11 +272,12 @@ public final class Collector {
     ClusterCheck current = Objects.requireNonNull(check);
     try {
       Findings found = run(current, scope);
+      Optional<RecordTotals> net = found.report().map(IncidentReport::net);
       boolean anyTiered = !found.incident().salvage().tiered().isEmpty();
       remoteSegmentsOpen =
           ElectionCheck.segmentsUnlisted(found)
-              || (anyTiered
-                  && found.report().filter(report -> report.net().needsRemoteCopy()).isPresent());
+              || (anyTiered && net.filter(RecordTotals::needsRemoteCopy).isPresent());
+      recordsMissing = net.filter(sum -> sum.unknown() || sum.lost() > 0).isPresent();
       findings = Observed.known(found);
       return found;
     } catch (RuntimeException e) {

@@ -14,6 +14,8 @@ import dev.kafkarecovery.plan.UnsavedRecords;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * All that the {@link Advisor} knows. Only the {@link Collector} constructs it.
@@ -23,6 +25,8 @@ import java.util.Optional;
  * @param nodes the logs, disks, gauges and pods of the nodes that do not serve. A node without an
  *     entry was not read, and its verdict says so
  * @param remoteSegmentsOpen whether the last check found lost records in remote storage
+ * @param recordsMissing whether the last check found records lost, or could not count them
+ * @param sources how far each one was read
  * @param pods of all nodes, also those that serve; empty outside Kubernetes
  */
 public record Evidence(
@@ -32,6 +36,8 @@ public record Evidence(
     Observed<JournalState> journals,
     Observed<Findings> findings,
     boolean remoteSegmentsOpen,
+    boolean recordsMissing,
+    List<SourceReading> sources,
     List<NodePod> pods) {
 
   /** Those that are known. A verdict says so if there may be more. */
@@ -46,6 +52,17 @@ public record Evidence(
   BrokerStart start(int node) {
     BrokerRecovery known = nodes.get(node);
     return known == null ? BrokerStart.NONE : known.start();
+  }
+
+  /** The nodes whose named disks have yet to be read. */
+  Set<Integer> beingRead() {
+    Set<Integer> ids = new TreeSet<>();
+    for (SourceReading source : sources) {
+      if (source.state() == SourceReading.State.SKIPPED) {
+        ids.add(source.node());
+      }
+    }
+    return ids;
   }
 
   boolean starting(int node) {

@@ -64,6 +64,7 @@ final class Verdicts {
                         journals.unsaved(),
                         journals.complete(),
                         journals.history().map(IncidentHistory::saves))));
+    basis.add(evidence.beingRead());
     for (int node : nodes(evidence)) {
       BrokerStart start = evidence.start(node);
       basis.add(List.of(node, start.verdict(), start.remedy(), start.faults(), start.pending()));
@@ -104,7 +105,9 @@ final class Verdicts {
     BrokerStart start = evidence.start(node);
     UnsavedRecords unsaved = evidence.unsaved();
     StartRisk.Kind missing =
-        start.pending() ? StartRisk.Kind.BEING_READ : StartRisk.Kind.DISK_NOT_READ;
+        start.pending() || evidence.beingRead().contains(node)
+            ? StartRisk.Kind.BEING_READ
+            : StartRisk.Kind.DISK_NOT_READ;
     StartVerdict verdict = start.verdict().orElse(StartVerdict.of(missing, ""));
     boolean notCompared = verdict.has(StartRisk.Kind.DISK_NOT_READ) || start.running();
     Optional<ClusterSnapshot> cluster = evidence.cluster().asOptional();

@@ -87,7 +87,7 @@ final class RandomForeignElections {
         given.contains(Evidence.METADATA_LOG)
             ? List.of(lab.metadataLog(Lab.CONTROLLER_ID))
             : List.of();
-    return new ElectionTraceReader(() -> files, disks, metadata, false);
+    return new ElectionTraceReader(() -> files, disks, metadata);
   }
 
   /** Searches with each kind of evidence alone, and without a journal; adds what is wrong. */

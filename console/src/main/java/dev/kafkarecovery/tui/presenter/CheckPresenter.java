@@ -63,7 +63,6 @@ public final class CheckPresenter {
       Findings findings,
       List<FindingRow> steps,
       List<String> done,
-      String verdict,
       Optional<String> limit,
       boolean salvageMissing,
       Optional<Result> result) {
@@ -177,7 +176,6 @@ public final class CheckPresenter {
         findings,
         steps,
         report.map(ReportText::changes).orElse(List.of()),
-        FindingText.verdict(findings.summaries()),
         FindingText.limit(findings),
         findings.evidence(UnfinishedCheck.NOT_RESTORED).stream()
             .anyMatch(saved -> !Files.isDirectory(saved.directory())),
@@ -237,7 +235,8 @@ public final class CheckPresenter {
         .flatMap(
             checked ->
                 Stream.concat(
-                    Stream.of("", "At the last check: " + checked.verdict()),
+                    Stream.of(
+                        "", "At the last check: " + FindingText.verdict(console.state().advice())),
                     checked.steps().stream().map(step -> "- " + step.problem())))
         .toList();
   }
@@ -267,26 +266,19 @@ public final class CheckPresenter {
         .orElse(0L);
   }
 
-  /** Why the last check does not show that nothing is left to do; empty if it does. */
-  public Optional<String> uncertainty() {
+  /** Why the last check may no longer hold; empty if it is recent. */
+  public Optional<String> outdated() {
     if (trouble.isPresent()) {
       return Optional.of("the check failed: " + trouble.get());
     }
-    Findings found = findings().orElse(null);
-    boolean outdated = !endedAt.plus(OLD).isAfter(console.app().clock().instant()) || overtaken();
-    if (found == null || found.has(ReplicaCheck.OFFLINE) || outdated) {
-      return Optional.of("checking ...");
-    }
-    if (!found.finished()) {
-      return last.map(Checked::verdict);
-    }
-    return found.history().anyElection() ? FindingText.unsearched(found) : Optional.empty();
+    boolean recent = last.isPresent() && endedAt.plus(OLD).isAfter(console.app().clock().instant());
+    return recent ? Optional.empty() : Optional.of("checking ...");
   }
 
   /** What was checked, and what was not. */
   public List<String> coverage() {
     List<String> lines = new ArrayList<>();
-    last.map(Checked::verdict).ifPresent(lines::add);
+    lines.add(FindingText.verdict(console.state().advice()));
     last.flatMap(Checked::limit).ifPresent(lines::add);
     return lines;
   }

@@ -220,7 +220,13 @@ public final class SavePresenter {
     if (comparison.proposal().unsaved().isEmpty()) {
       return List.of();
     }
-    return List.of(operations.withFailure(unsavedRow(comparison, () -> review(comparison))));
+    StepRow row = unsavedRow(comparison, () -> review(comparison));
+    if (console.state().advice().steps().stream().noneMatch(row::takes)) {
+      // A disk that gets no verdict can still be saved, as with the verb.
+      return List.of(
+          row.showing(StepRow.State.OPTIONAL, row.cost(), OptionalDouble.empty(), List.of()));
+    }
+    return List.of(operations.withFailure(row));
   }
 
   /** Whether each volume is still needed, unless the brokers are simply to be started. */

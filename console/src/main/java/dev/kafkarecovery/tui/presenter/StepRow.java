@@ -67,7 +67,9 @@ public record StepRow(
     return switch (step.action()) {
       case FINDING ->
           key.equals(step.finding().orElseThrow().kind().code())
-              || (key.equals(RepairPresenter.MOVE) && step.movesReplicas());
+              || (key.equals(RepairPresenter.MOVE) && step.movesReplicas())
+              || (key.equals(SavePresenter.KEY)
+                  && step.finding().orElseThrow().is(UnfinishedCheck.UNSAVED_RECORDS));
       case SAVE ->
           key.equals(SavePresenter.KEY) || key.equals(UnfinishedCheck.UNSAVED_RECORDS.code());
       case SAVE_DIFFERENCES -> key.equals(DifferencesPresenter.KEY);
@@ -75,11 +77,5 @@ public record StepRow(
       case RESTORE_ORDER -> key.startsWith(OrderPresenter.KEY);
       default -> false;
     };
-  }
-
-  /** Whether it is about records that are not known to be saved. */
-  public boolean saves() {
-    return List.of(SavePresenter.KEY, SegmentPresenter.KEY, UnfinishedCheck.UNSAVED_RECORDS.code())
-        .contains(key);
   }
 }

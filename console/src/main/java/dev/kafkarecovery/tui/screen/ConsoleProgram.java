@@ -1,5 +1,6 @@
 package dev.kafkarecovery.tui.screen;
 
+import dev.kafkarecovery.advice.NamedSources;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.common.DebugLog;
@@ -71,6 +72,7 @@ public final class ConsoleProgram {
       Optional<String> readOnly,
       Set<Integer> lostBrokers,
       BrokerDisks disks,
+      NamedSources named,
       ErrorLog errorLog,
       BiFunction<Cluster, String, RecoveryContext> contexts,
       ProgressSources progress,

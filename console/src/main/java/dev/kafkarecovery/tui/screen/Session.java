@@ -82,7 +82,7 @@ final class Session {
   Session(App app, ConsoleProgram.Setup setup, Executor threads) {
     this.app = app;
     this.setup = setup;
-    state = new ConsoleState(new Collector(setup.disks()));
+    state = new ConsoleState(new Collector(setup.disks(), setup.named()));
     jobs = new Jobs(app, threads, this::failed);
     connection =
         new Connection(

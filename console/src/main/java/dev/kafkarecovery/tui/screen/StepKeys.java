@@ -20,6 +20,7 @@ final class StepKeys {
           RESTORE_HOLD,
           AWAIT_VOTER,
           RESUME_OPERATOR,
+          END_HOLD,
           STOP_STARTING,
           START,
           START_AT_RISK,
@@ -34,7 +35,7 @@ final class StepKeys {
           READ_DISK ->
           Optional.of('f');
       case SUPPLY_DIRS -> Optional.of('r');
-      case CHECK -> Optional.of('p');
+      case CHECK, SEARCH_ELECTIONS -> Optional.of('p');
       case AWAIT_ANSWER -> Optional.of('d');
       case DECLARE_LOST -> Optional.of('b');
       case AWAIT_LEADER -> Optional.of('o');
@@ -48,6 +49,7 @@ final class StepKeys {
           ELECT,
           RECREATE,
           AWAIT_ELECTIONS,
+          READ_SOURCES,
           RESTORE_ORDER ->
           Optional.empty();
     };

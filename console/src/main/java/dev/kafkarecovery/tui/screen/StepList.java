@@ -103,12 +103,7 @@ final class StepList {
     items.addAll(
         current,
         rows.stream().filter(row -> row.state() == StepRow.State.RUNNING).map(Item::of).toList());
-    // An election saves what it truncates.
-    if (holds
-        && advice.cluster().isPresent()
-        && advice.steps().stream().noneMatch(step -> step.action() == Action.ELECT)) {
-      addSaves(rows);
-    }
+
     if (items.size() == current) {
       uncertainty().ifPresent(row -> items.add(Item.of(row)));
     }
@@ -167,7 +162,12 @@ final class StepList {
               .toString();
       words.add(
           new Item(
-              StepRow.of(key, StepRow.State.OPEN, text.what(), cost, examples(step)),
+              StepRow.of(
+                  key,
+                  StepRow.State.OPEN,
+                  text.what(),
+                  cost,
+                  step.action() == Action.READ_SOURCES ? text.failures() : examples(step)),
               Optional.of(step),
               caveat.strip()));
     }
@@ -217,32 +217,7 @@ final class StepList {
     return item;
   }
 
-  /**
-   * A comparison of disks or segments can be ahead of the advice, and precedes the restore. Records
-   * that it has found precede a start too.
-   */
-  private void addSaves(List<StepRow> rows) {
-    List<Item> saves =
-        rows.stream()
-            .filter(row -> row.saves() && row.state() != StepRow.State.RUNNING)
-            .map(Item::of)
-            .toList();
-    boolean found = saves.stream().anyMatch(save -> save.row().review().isPresent());
-    int place = current;
-    while (place < items.size()
-        && items
-            .get(place)
-            .step()
-            .filter(
-                step ->
-                    step.stage().compareTo(Stage.RESTORE) >= 0 || (found && step.action().starts()))
-            .isEmpty()) {
-      place++;
-    }
-    items.addAll(place, saves);
-  }
-
-  /** What could hide a step. */
+  /** Why the screen cannot say "Done" although it lists no step: the advice may have passed. */
   private Optional<StepRow> uncertainty() {
     Advice advice = session.state().advice();
     if (session.saved()) {
@@ -251,18 +226,12 @@ final class StepList {
     if (!session.live()) {
       return unknown("Wait for the cluster to answer", "what is shown may have passed");
     }
-    if (!session.whole()) {
-      return unknown("Check the partitions that cannot be seen", "d shows why");
-    }
-    boolean settling =
-        !advice.steps().isEmpty()
-            || !session.state().decisions().isEmpty()
-            || session.operations().running()
-            || advice.recovery().values().stream().anyMatch(node -> node.start().pending());
-    Optional<String> why = session.checks().uncertainty();
-    return settling || why.isPresent()
-        ? unknown("Check whether applications work", why.orElse("checking ..."))
-        : Optional.empty();
+    Optional<String> why = session.checks().outdated();
+    boolean done =
+        advice.status() == Advice.Status.DONE && why.isEmpty() && !session.operations().running();
+    return done
+        ? Optional.empty()
+        : unknown("Check whether applications work", why.orElse("checking ..."));
   }
 
   private static Optional<StepRow> unknown(String title, String why) {

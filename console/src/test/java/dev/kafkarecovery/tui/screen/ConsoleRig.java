@@ -4,6 +4,7 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.advice.NamedSources;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerRecovery.State;
@@ -144,6 +145,7 @@ class ConsoleRig implements Display {
             Optional.of(readOnly).filter(why -> !why.isEmpty()),
             Set.of(),
             BrokerDisks.none(),
+            NamedSources.NONE,
             ErrorLog.NONE,
             (opened, id) ->
                 new RecoveryContext(

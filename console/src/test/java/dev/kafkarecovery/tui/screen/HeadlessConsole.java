@@ -2,6 +2,7 @@ package dev.kafkarecovery.tui.screen;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.cluster.ClusterException;
@@ -98,6 +99,9 @@ public final class HeadlessConsole {
 
   /** Moves the cursor to the row with these words. */
   public String select(String row) {
+    if (!rig.session.state().advice().nodesTo(Action.AWAIT_VERDICT).isEmpty()) {
+      awaitFirstReadings();
+    }
     String screen = settled();
     for (int moves = 0;
         screen.lines().noneMatch(line -> line.contains("▶") && line.contains(row));

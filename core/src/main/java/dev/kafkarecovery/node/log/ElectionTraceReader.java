@@ -72,23 +72,15 @@ public final class ElectionTraceReader implements ElectionSources {
   private final Supplier<ServerLogSources> logs;
   private final BrokerDisks disks;
   private final List<Path> metadataLogs;
-  private final boolean throughShells;
 
   private Optional<Reading> last = Optional.empty();
   private StorageTraces directories = StorageTraces.NONE;
   private Deadline nextListing = Deadline.after(Duration.ZERO);
 
-  /**
-   * Reads nothing yet. The console can change the logs' sources.
-   *
-   * @param throughShells whether to search the files that nobody named, which can take long
-   */
+  /** Reads nothing yet. The console can change the logs' sources. */
   public ElectionTraceReader(
-      Supplier<ServerLogSources> logs,
-      BrokerDisks disks,
-      List<Path> metadataLogs,
-      boolean throughShells) {
-    this.throughShells = throughShells;
+      Supplier<ServerLogSources> logs, BrokerDisks disks, List<Path> metadataLogs) {
+
     this.logs = logs;
     this.disks = disks;
     this.metadataLogs = metadataLogs;
@@ -150,7 +142,7 @@ public final class ElectionTraceReader implements ElectionSources {
     List<Search> listings = new ArrayList<>();
     for (Broker broker : health.cluster().brokers()) {
       int node = broker.id();
-      boolean readable = disks.hasShell(node) ? throughShells : disks.nodes().contains(node);
+      boolean readable = disks.hasShell(node) || disks.nodes().contains(node);
       if (readable && broker.live() && !health.silent().contains(node)) {
         listings.add(
             start(
@@ -183,7 +175,7 @@ public final class ElectionTraceReader implements ElectionSources {
     List<Search> searches = new ArrayList<>();
     for (int node : nodes) {
       Broker broker = health.cluster().broker(node).orElse(Broker.unknown(node));
-      if (logs.get().covers(node) || hasShell(node)) {
+      if (logs.get().covers(node) || disks.hasShell(node)) {
         searches.add(start(Source.LOG, node, () -> log(broker)));
       }
     }
@@ -208,7 +200,7 @@ public final class ElectionTraceReader implements ElectionSources {
                 broker ->
                     broker.live()
                         && !health.silent().contains(broker.id())
-                        && hasShell(broker.id()))
+                        && disks.hasShell(broker.id()))
             .limit(BROKERS_TRIED)
             .toList();
     for (Broker broker : reachable) {
@@ -225,15 +217,11 @@ public final class ElectionTraceReader implements ElectionSources {
     for (Map.Entry<Integer, BrokerSite> disk : disks.metadataSites().entrySet()) {
       int node = disk.getKey();
       BrokerSite site = disk.getValue();
-      if (!anyCurrent(found) && (throughShells || !site.host().remote())) {
+      if (!anyCurrent(found)) {
         stopped.add(start(Source.METADATA_LOG, node, () -> metadataLog(site, node, health)));
       }
     }
     return ElectionTraces.join(List.of(found, await(stopped)));
-  }
-
-  private boolean hasShell(int node) {
-    return throughShells && disks.hasShell(node);
   }
 
   private static boolean anyCurrent(ElectionTraces found) {

@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Observed.Unknown;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
+import dev.kafkarecovery.common.Ticker;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -30,6 +31,7 @@ import java.util.function.Predicate;
  */
 public final class RecoveryWatch implements AutoCloseable {
   private static final Duration TICK = Duration.ofMillis(250);
+  private static final long SHORTEST_PAUSE_MS = 10;
 
   /** Beyond the deadline, so that a source can give its own, better reason. */
   private static final Duration GRACE = Duration.ofMillis(500);
@@ -116,6 +118,7 @@ public final class RecoveryWatch implements AutoCloseable {
   public synchronized Map<Integer, BrokerRecovery> await(
       Predicate<BrokerRecovery> enough, Duration timeLimit) throws InterruptedException {
     Deadline end = Deadline.after(timeLimit);
+    long begun = System.nanoTime();
     while (!latest.keySet().equals(brokers.keySet())
         || !latest.values().stream().allMatch(enough)) {
       if (end.remaining().compareTo(PUBLISHING) < 0 && anyBeingRead(enough, timeLimit)) {
@@ -124,7 +127,11 @@ public final class RecoveryWatch implements AutoCloseable {
       if (end.passed()) {
         break;
       }
-      wait(Math.max(1, Math.min(end.remainingMs(), TICK.toMillis())));
+      // A local disk is read long before the next regular tick, and an election may wait for it.
+      timer.execute(this::tick);
+      long pauseMs =
+          Math.min(TICK.toMillis(), SHORTEST_PAUSE_MS + Ticker.SYSTEM.since(begun).toMillis() / 4);
+      wait(Math.max(1, Math.min(end.remainingMs(), pauseMs)));
     }
     return latest;
   }

@@ -1,0 +1,80 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.tui.screen.HeadlessConsole;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Whatever keeps a check from its all-clear is a step, in every verb and in the console. */
+final class OneStatusTest {
+  @TempDir private Path folder;
+  private OperationRig rig;
+
+  @BeforeEach
+  void start() throws IOException {
+    rig = new OperationRig(folder);
+    rig.cluster.put(partition("orders", 0).alive(1, "0:10").leader(1).isr(1));
+  }
+
+  private JsonNode ask(String verb) {
+    return rig.tools.verb(verb + " --output json").tree();
+  }
+
+  private static List<String> actions(JsonNode document) {
+    return document.get("steps").findValuesAsText("action");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "check",
+        "partitions",
+        "repair offsets --yes",
+        "elect --all-offline-partitions --yes"
+      })
+  void a_named_log_that_cannot_be_read_is_a_step(String verb) {
+    assertThat(ask(verb).get("status").asText()).isEqualTo("DONE");
+
+    JsonNode document = ask(verb + " --broker-log=1=@missing.log");
+
+    assertThat(document.get("status").asText()).isEqualTo("INCOMPLETE");
+    assertThat(actions(document)).containsExactly("READ_SOURCES");
+  }
+
+  @Test
+  void the_console_is_not_done_either() {
+    HeadlessConsole console = rig.console("--broker-log=1=@missing.log");
+
+    assertThat(console.advice().status()).isEqualTo(Advice.Status.INCOMPLETE);
+    assertThat(console.currentStep().map(Step::action)).hasValue(Action.READ_SOURCES);
+    console.stopWatching();
+  }
+
+  @Test
+  void an_unread_replica_that_was_moved_away_has_to_be_given_up_by_name() {
+    rig.cluster.put(partition("orders", 0).alive(1, "0:10").dead(3).isr(3));
+    assertThat(rig.recover().status()).isZero();
+    rig.cluster.change(
+        new TopicPartition("orders", 0),
+        state -> state.withReplicas(state.replicas().subList(0, 1)));
+
+    JsonNode document = ask("check");
+
+    assertThat(document.get("exitStatus").asInt()).isEqualTo(1);
+    assertThat(actions(document)).containsExactly("READ_DISK", "DECLARE_LOST");
+    assertThat(actions(ask("partitions --lost-brokers 3"))).isEmpty();
+  }
+}
