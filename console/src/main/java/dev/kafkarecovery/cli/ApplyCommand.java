@@ -113,25 +113,34 @@ class ApplyCommand extends VerbCommand {
       if (config().anyClusterHasShell()) {
         var unused = connection.hosts().select(config(), cluster.clusterId(READ_TIMEOUT));
       }
-      ClusterSnapshot seen =
-          SlowBrokers.await(
-              cluster, cluster.snapshot(targets, READ_TIMEOUT), targets, READ_TIMEOUT, output);
-      if (plan.clusterId().filter(id -> !id.equals(seen.clusterId())).isPresent()) {
+      ClusterSnapshot first =
+          sources.orWithoutCluster(
+              () ->
+                  SlowBrokers.await(
+                      cluster,
+                      cluster.snapshot(targets, READ_TIMEOUT),
+                      targets,
+                      READ_TIMEOUT,
+                      output));
+      if (plan.clusterId().filter(id -> !id.equals(first.clusterId())).isPresent()) {
         throw new UsageException(
             "%s is a plan for cluster %s, but this is %s"
-                .formatted(file, plan.clusterId().get(), seen.clusterId()));
+                .formatted(file, plan.clusterId().get(), first.clusterId()));
       }
-      RecoveryContext context = elections.admit(options.context(environment, cluster, seen));
+      RecoveryContext context =
+          sources.connect(elections.admit(options.context(environment, cluster, first)));
+      ClusterSnapshot seen =
+          sources.remembersDisks() ? cluster.snapshot(targets, READ_TIMEOUT) : first;
       context.log().lastSeen().learn(plan);
-      var unused = sources.selectSavedSources(config(), seen.clusterId());
-      boolean atOnce = options.yes() && !options.dryRun();
-      // A pod has to be held even then, and Kubernetes has told of it already.
-      boolean readsNodes = !atOnce || connection.kubernetes().isPresent();
+      var unused = sources.selectSavedSources(config(), first.clusterId());
+
       ElectionBasis basis;
-      try (RecoveryWatch watch = readsNodes ? sources.watch(known -> {}) : null) {
+      try (RecoveryWatch watch = sources.watch(known -> {})) {
         ElectionBasis.Reading reading =
-            atOnce ? ElectionBasis.Reading.AT_ONCE : ElectionBasis.Reading.ALL;
-        basis = ElectionBasis.read(sources, context, seen, targets, watch, reading, output);
+            ElectionBasis.Reading.beforeElection(options, /* waits= */ false);
+        basis =
+            ElectionBasis.read(sources, context, seen, targets, watch, reading, output)
+                .asTyped(sources);
       }
       ClusterSnapshot snapshot = basis.snapshot();
       List<Decision> decisions = basis.advice().partitions().decide(snapshot, plan.declaredLost());

@@ -9,12 +9,16 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.progress.InvalidOptionException;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
 import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.operation.RememberedDisks;
+import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.text.AdviceLine;
 import dev.kafkarecovery.text.AdviceStepText;
+import dev.kafkarecovery.text.JournalText;
 import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.Verb;
@@ -39,6 +43,7 @@ final class CommandAdvice {
   private final Set<Integer> lost;
   private final Collector collector;
   private Advice last;
+  private boolean remembersDisks;
 
   /**
    * @param lost the brokers that the options declare lost
@@ -82,7 +87,8 @@ final class CommandAdvice {
       BrokerDisks disks,
       @Nullable Path journal,
       RecoveryContext context,
-      Output output) {
+      Output output)
+      throws InterruptedException {
     CommandAdvice sources =
         new CommandAdvice(environment, connection, disks, journal, output, Set.of());
     var unusedSaved = sources.selectSavedSources(config, context.log().clusterId());
@@ -165,17 +171,59 @@ final class CommandAdvice {
    * Turns to the cluster that has answered; gives its context with the files to search for
    * elections.
    */
-  RecoveryContext connect(RecoveryContext opened) {
+  RecoveryContext connect(RecoveryContext opened) throws InterruptedException {
     RecoveryContext context = opened.searching(connection.electionSources(disks));
     var unused = collector.connect(context, connection.errorLog(disks));
+    if (!environment.released()) {
+      RememberedDisks remembered = collector.openRememberedDisks();
+      remembered
+          .failed()
+          .forEach((disk, why) -> output.error(JournalText.diskNotResumed(disk, why)));
+      remembersDisks = !remembered.opened().isEmpty();
+      disks
+          .directories()
+          .forEach(
+              (directory, broker) -> {
+                if (remembered.opened().contains(broker)) {
+                  output.error(
+                      "The disk of broker %d is read as before: %s".formatted(broker, directory));
+                }
+              });
+    }
     return context;
+  }
+
+  /** Whether {@link #connect} has opened disks, so that earlier snapshots lack their logs. */
+  boolean remembersDisks() {
+    return remembersDisks;
+  }
+
+  /** Whether any file is known in which a check could find elections by others. */
+  boolean hasFiles() {
+    return hasNodeSource() || !connection.hosts().metadataLogs().isEmpty();
+  }
+
+  private boolean hasNodeSource() {
+    return connection.hasNodeSource() || !disks.nodes().isEmpty();
+  }
+
+  /**
+   * Journals the lost brokers and the disks of a verb for later ones. The older programs neither
+   * give nor take them.
+   */
+  void remember() {
+    try {
+      if (!environment.released()) {
+        collector.remember(lost);
+      }
+    } catch (FileException e) {
+      output.error(JournalText.notRecorded(e));
+    }
   }
 
   /** Null if no source tells of the brokers that do not serve. The caller closes it. */
   @Nullable RecoveryWatch watch(Consumer<Map<Integer, BrokerRecovery>> listener) {
-    return connection.hasNodeSource()
-        ? connection.recoveryWatch(environment, disks, listener)
-        : null;
+    return hasNodeSource() ? connection.recoveryWatch(environment, disks, listener) : null;
   }
 
   /** By what has been read so far. */
@@ -207,7 +255,7 @@ final class CommandAdvice {
     return last;
   }
 
-  /** The same if only the brokers are lost that the options name, as an election assumes. */
+  /** The advice if only the brokers are lost that the options name. */
   Advice adviceAsTyped() {
     return advise(lost);
   }
@@ -217,6 +265,7 @@ final class CommandAdvice {
     try (RecoveryWatch watch = watch(known -> {})) {
       var unused = collector.readAll(watch, scope);
     }
+    remember();
     return advice();
   }
 
@@ -246,10 +295,12 @@ final class CommandAdvice {
   /** Prints all that is known while no broker answers, and gives those lines. */
   List<String> withoutCluster() throws InterruptedException {
     try (RecoveryWatch watch = watch(known -> {})) {
+      collector.forgetCluster();
       if (watch == null) {
+        // The JSON gets the step. For a person, the error of the connection says more.
+        var unused = advice();
         return List.of();
       }
-      collector.forgetCluster();
       collector.readJournals(connection.stopped(disks), Journals.store(journal, environment));
       collector.readNodes(watch, Collector.Patience.ESTIMATES);
     }
@@ -260,6 +311,19 @@ final class CommandAdvice {
     lines.add("");
     lines.addAll(next(advice));
     return print(lines);
+  }
+
+  /**
+   * Runs a first reading of the cluster. If that fails, the steps that remain are printed before
+   * its error.
+   */
+  <T> T orWithoutCluster(BackgroundTask.Task<T> reading) throws InterruptedException {
+    try {
+      return reading.run();
+    } catch (ClusterException e) {
+      var unused = withoutCluster();
+      throw e;
+    }
   }
 
   /** Prints the verdict on each stopped node, and gives those lines. */

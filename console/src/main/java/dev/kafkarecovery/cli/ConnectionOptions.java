@@ -297,9 +297,26 @@ final class ConnectionOptions {
     return environment.clusters().open(properties(), addOns(), disks, environment.clock());
   }
 
-  /** The disks of stopped brokers. */
-  BrokerDisks disks(Environment environment) {
-    return disks(environment, BrokerDisks.Running.REFUSED, hosts);
+  /**
+   * The disks for a change or a save. The directories of a broker that serves are passed over, so
+   * that the same options work after its start. Those of one that only runs are refused, since
+   * their records could not be saved.
+   */
+  BrokerDisks disks(Environment environment) throws InterruptedException {
+    BrokerDisks disks = disks(environment, BrokerDisks.Running.DEFERRED, hosts);
+    if (disks.anyRunning()) {
+      disks.requireStoppedExcept(servingBrokers(environment));
+    }
+    return disks;
+  }
+
+  private Set<Integer> servingBrokers(Environment environment) throws InterruptedException {
+    if (!namesCluster()) {
+      return Set.of();
+    }
+    try (Cluster cluster = open(environment, BrokerDisks.none())) {
+      return cluster.snapshot(Targets.of(Set.of()), Collector.READ_LIMIT).liveIds();
+    }
   }
 
   /** The same for a command that only looks, so that it can be repeated after a start. */

@@ -1,7 +1,9 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Targets;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,14 +39,29 @@ record ElectionBasis(
 
   /** How much is read besides the command's partitions. */
   enum Reading {
-    /** For {@code --yes}: nothing may delay the elections. */
-    AT_ONCE,
-    /** For {@code --yes} with {@code --wait}, which holds back what starting brokers bring. */
-    VERDICTS,
-    /** Somebody reads the output, and no change waits for it. */
-    ESTIMATES,
-    /** The same before a change, whose review warns of the findings that come first. */
-    ALL
+    /**
+     * For an unattended election that may lose nothing. No warning depends on it, so its closing
+     * check gives them all.
+     */
+    LOSSLESS,
+    /**
+     * For other unattended elections: all that a review warns of, and no estimate of a log
+     * recovery.
+     */
+    UNATTENDED,
+    /** For the JSON of the older programs, which has no steps. */
+    NO_STEPS,
+    ALL;
+
+    /** Returns what is read before an election with these options. */
+    static Reading beforeElection(RunOptions options, boolean waits) {
+      if (!options.yes()) {
+        return ALL;
+      }
+      return options.maxLoss().equals(OptionalLong.of(0)) && !waits && !options.dryRun()
+          ? LOSSLESS
+          : UNATTENDED;
+    }
   }
 
   /**
@@ -51,32 +69,40 @@ record ElectionBasis(
    */
   static ElectionBasis read(
       CommandAdvice sources,
-      RecoveryContext opened,
+      RecoveryContext context,
       ClusterSnapshot seen,
       Targets targets,
       @Nullable RecoveryWatch watch,
       Reading reading,
       Output output)
       throws InterruptedException {
-    RecoveryContext context = sources.connect(opened);
+
     Collector collector = sources.collector();
     ClusterSnapshot snapshot = context.log().lastSeen().withLastSeen(seen, targets);
     collector.take(snapshot);
-    if (targets.listed().isPresent() && reading != Reading.AT_ONCE) {
+    // Without files or an earlier election, a check finds nothing that an election could harm.
+    boolean atOnce =
+        reading == Reading.LOSSLESS
+            || (reading == Reading.UNATTENDED
+                && context.readOnly().isEmpty()
+                && !sources.hasFiles()
+                && !context.history().repairs().anyElection());
+    if (targets.listed().isPresent() && !atOnce) {
       collector.readPartitions();
     }
     if (watch != null) {
       collector.readNodes(
           watch,
           switch (reading) {
-            case AT_ONCE -> Collector.Patience.FIRST_ANSWER;
-            case VERDICTS -> Collector.Patience.VERDICTS;
-            case ESTIMATES, ALL -> Collector.Patience.ESTIMATES;
+            case LOSSLESS -> Collector.Patience.FIRST_ANSWER;
+            case UNATTENDED -> Collector.Patience.VERDICTS;
+            case NO_STEPS, ALL -> Collector.Patience.ESTIMATES;
           });
     }
     IncidentHistory history =
         collector.readJournals(failure -> output.error(JournalText.notRecorded(failure)));
-    if (reading == Reading.ALL) {
+    sources.remember();
+    if (!atOnce && reading != Reading.NO_STEPS && needsCheck(sources.advice())) {
       var unused = sources.withFindings();
     }
     return new ElectionBasis(
@@ -84,7 +110,22 @@ record ElectionBasis(
         snapshot,
         history,
         context.log().lastSeen().choices(snapshot, history),
-        sources.adviceAsTyped());
+        sources.advice());
+  }
+
+  /** A watch reads again and again, and checks only when brokers or leaders have come or gone. */
+  private static boolean needsCheck(Advice advice) {
+    int offline = advice.partitions().decisions().size();
+    return advice
+            .findings()
+            .filter(found -> found.evidence(ReplicaCheck.OFFLINE).size() == offline)
+            .isEmpty()
+        || advice.steps().stream().anyMatch(step -> step.action() == Action.CHECK);
+  }
+
+  /** Returns this basis without the lost brokers that only the journals name. */
+  ElectionBasis asTyped(CommandAdvice sources) {
+    return new ElectionBasis(context, snapshot, history, choices, sources.adviceAsTyped());
   }
 
   /** Later reviews are compared with the leaders of this plan. */

@@ -248,7 +248,7 @@ final class ElectionOutput {
   }
 
   /** The released JSON has no place for steps, so its reader does not wait for a check. */
-  private boolean printsSteps() {
+  boolean printsSteps() {
     return options.format() != Output.Format.json || !environment.released();
   }
 

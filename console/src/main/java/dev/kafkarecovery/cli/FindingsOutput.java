@@ -114,12 +114,8 @@ record FindingsOutput(Advice advice, Findings findings, String connection, Kafka
   void print(Output output, boolean details) {
     List<FindingText> texts = texts();
     if (!texts.isEmpty()) {
-      TextTable table =
-          new TextTable()
-              .column("PROBLEM", Align.LEFT)
-              .column("EFFECT", Align.LEFT)
-              .column("NEXT STEP", Align.LEFT);
-      texts.forEach(text -> table.row(text.problem(), text.effect(), step(text.finding()).label()));
+      TextTable table = new TextTable().column("PROBLEM", Align.LEFT).column("EFFECT", Align.LEFT);
+      texts.forEach(text -> table.row(text.problem(), text.effect()));
       output.line("");
       output.table(table);
       output.line("");

@@ -61,6 +61,9 @@ final class RecoveryRun {
   /** Partitions whose remote segments need no copy any more. */
   private Set<TopicPartition> copied = Set.of();
 
+  /** The lost brokers of the options, and of the journals once those are read. */
+  private Set<Integer> lost;
+
   RecoveryRun(
       RecoveryRequest request,
       Environment environment,
@@ -77,6 +80,7 @@ final class RecoveryRun {
     this.report = report;
     this.elections = elections;
     mode = request.mode();
+    lost = request.lostBrokers();
     targets = request.target().map(TargetOptions::targets).orElse(Targets.ALL_OFFLINE);
   }
 
@@ -168,25 +172,30 @@ final class RecoveryRun {
   }
 
   private ElectionBasis.Reading reading() {
-    if (options.yes() && !options.dryRun() && mode.changesLeaders()) {
-      return request.waitLimit().isEmpty()
-          ? ElectionBasis.Reading.AT_ONCE
-          : ElectionBasis.Reading.VERDICTS;
+    if (mode.changesLeaders()) {
+      return ElectionBasis.Reading.beforeElection(options, request.waitLimit().isPresent());
     }
-    if (options.yes() || mode == Mode.WATCH_LOG_RECOVERY) {
-      return ElectionBasis.Reading.VERDICTS;
+    if (mode == Mode.WATCH_LOG_RECOVERY) {
+      return ElectionBasis.Reading.UNATTENDED;
     }
-    return mode.changesLeaders() ? ElectionBasis.Reading.ALL : ElectionBasis.Reading.ESTIMATES;
+    return elections.printsSteps() ? ElectionBasis.Reading.ALL : ElectionBasis.Reading.NO_STEPS;
   }
 
-  private int onSnapshot(Cluster cluster, CommandAdvice sources, ClusterSnapshot seen)
+  private int onSnapshot(Cluster cluster, CommandAdvice sources, ClusterSnapshot first)
       throws InterruptedException {
     SourceWarnings warnings = new SourceWarnings(output);
+    RecoveryContext opened = options.context(environment, cluster, first);
+    RecoveryContext context =
+        sources.connect(mode.changesLeaders() ? elections.admit(opened) : opened);
+    ClusterSnapshot seen =
+        sources.remembersDisks() ? cluster.snapshot(targets, request.timeLimit()) : first;
     try (@Nullable RecoveryWatch watch = sources.watch(warnings)) {
-      RecoveryContext opened = options.context(environment, cluster, seen);
-      RecoveryContext context = mode.changesLeaders() ? elections.admit(opened) : opened;
-      ElectionBasis basis =
+      ElectionBasis read =
           ElectionBasis.read(sources, context, seen, targets, watch, reading(), output);
+      // Empty replicas give up whole partitions, so their brokers have to be named each time.
+      ElectionBasis basis =
+          environment.released() || mode.recreates() ? read.asTyped(sources) : read;
+      lost = basis.advice().lost();
       LogRecoveryRun logRecovery = new LogRecoveryRun(environment, options, output, sources);
       if (mode == Mode.SHOW_LOG_RECOVERY) {
         int status = logRecovery.once(basis);
@@ -247,9 +256,7 @@ final class RecoveryRun {
         .withNames(Journals.leftUndone(basis.advice(), options.journal(), connection))
         .forEach(output::error);
     elections.warn(Journals.notices(context.log(), basis.history()));
-    elections.warn(
-        Journals.declaredEarlier(basis.history(), snapshot, request.lostBrokers()).stream()
-            .toList());
+    elections.warn(Journals.declaredEarlier(basis.history(), snapshot, lost).stream().toList());
     if (asked.isEmpty()) {
       return;
     }
@@ -265,7 +272,7 @@ final class RecoveryRun {
   }
 
   private List<Decision> decide(ClusterSnapshot snapshot, Advice advice) {
-    return advice.partitions().decide(snapshot, request.lostBrokers()).stream()
+    return advice.partitions().decide(snapshot, lost).stream()
         // What keeps whole applications from working comes first.
         .sorted(Comparator.comparing((Decision decision) -> !decision.id().internal()))
         .toList();
@@ -283,8 +290,7 @@ final class RecoveryRun {
         && snapshot.brokers().stream()
             .anyMatch(
                 broker ->
-                    broker.needsProgressSource(Optional.empty())
-                        && !request.lostBrokers().contains(broker.id()))) {
+                    broker.needsProgressSource(Optional.empty()) && !lost.contains(broker.id()))) {
       output.line(LogRecoveryText.NEEDS_SOURCE);
     }
     if (request.logRecoveryTable()) {
@@ -292,7 +298,10 @@ final class RecoveryRun {
       output.line("");
     }
     if (!decisions.isEmpty() && options.format() != Output.Format.json) {
-      output.table(PartitionReport.summary(decisions, recovery));
+      output.table(
+          request.snapshotFile().isPresent()
+              ? PartitionReport.summary(decisions, recovery)
+              : PartitionReport.causes(decisions));
       if (request.detail() != Detail.SUMMARY) {
         output.line("");
         output.table(PartitionReport.replicas(decisions, recovery, environment.clock().instant()));
@@ -358,7 +367,7 @@ final class RecoveryRun {
   }
 
   private RecoveryPlan plan(ClusterSnapshot snapshot, List<Decision> decisions) {
-    return ElectionOperation.plan(snapshot, decisions, request.lostBrokers(), Map.of(), Map.of());
+    return ElectionOperation.plan(snapshot, decisions, lost, Map.of(), Map.of());
   }
 
   private void change(
@@ -398,8 +407,7 @@ final class RecoveryRun {
     }
     if (mode.recreates() && !environment.stop().requested()) {
       EmptyReplicasOperation empty =
-          EmptyReplicasOperation.propose(
-              context, snapshot, decisions, request.lostBrokers(), Map.of());
+          EmptyReplicasOperation.propose(context, snapshot, decisions, lost, Map.of());
       ElectionProposal proposal = empty.withClients();
       if (proposal.partitions().isEmpty()) {
         output.line(StatusText.NOTHING_TO_RECREATE);

@@ -134,7 +134,10 @@ final class RepairRunner {
           new CommandAdvice(environment, connection, disks, journal, output, lost);
       RecoveryContext context =
           sources.connect(
-              runner.admit(context(environment, cluster, sources, salvage, output), connection));
+              runner.admit(
+                  sources.orWithoutCluster(
+                      () -> context(environment, cluster, sources, salvage, output)),
+                  connection));
       if (what.isPresent()) {
         context.log().journals().check();
       }
@@ -293,6 +296,7 @@ final class RepairRunner {
     checked = Optional.of(advice);
     advice.findings().flatMap(FindingText::limit).ifPresent(warnings::add);
     AdviceStepText.unread(advice).ifPresent(warnings::add);
+    AdviceStepText.undeclared(advice).ifPresent(warnings::add);
     new FindingsOutput(advice, connection.withAllSources(journal), connection.kafkaTools())
         .print(output, details);
   }

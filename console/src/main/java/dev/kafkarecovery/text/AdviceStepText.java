@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** A step of the advisor in words, the same in the console and in every command. */
 public record AdviceStepText(Advice advice, Step step) {
@@ -66,6 +67,24 @@ public record AdviceStepText(Advice advice, Step step) {
       lines.add("No required step is left. For what was lost: " + Verb.REPORT.command(connection));
     }
     return lines;
+  }
+
+  /** Warns if the command of a move would give up stopped brokers that nobody has declared lost. */
+  public static Optional<String> undeclared(Advice advice) {
+    Set<Integer> brokers = new TreeSet<>();
+    for (Step step : advice.steps()) {
+      if (step.finding().flatMap(found -> found.step().repair()).orElse(null)
+          instanceof MoveRequest move) {
+        brokers.addAll(move.lost());
+      }
+    }
+    brokers.retainAll(advice.nodes().keySet());
+    brokers.removeAll(advice.lost());
+    return brokers.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "The command of the move gives up %s, which nobody has declared lost. A broker that returns deletes the moved replicas."
+                .formatted(Words.brokers(brokers)));
   }
 
   /** Names the sources that failed, since their step comes last and may not be printed yet. */
@@ -249,7 +268,9 @@ public record AdviceStepText(Advice advice, Step step) {
       case CHECK ->
           advice.cluster().isPresent()
               ? "check whether applications work"
-              : "check the connection, or add the disks of the stopped brokers";
+              : advice.recovery().isEmpty()
+                  ? "check the connection, or add the disks of the stopped brokers"
+                  : "correct any cause that the log shows, and check the node's disk before a start";
       case FINDING -> repair(step.finding().orElseThrow().step());
       case RESTORE_ORDER -> "restore the replica order";
       case END_HOLD -> "remove or release " + pods();
@@ -358,10 +379,10 @@ public record AdviceStepText(Advice advice, Step step) {
             && !advice.lost().containsAll(move.lost());
     return mayReturn
         ? "only if %s will not come back, %s"
-            .formatted(ReplicaFindingText.down(advice.findings().orElseThrow()), label)
+            .formatted(ReplicaFindingText.givenUp(next, advice.findings().orElseThrow()), label)
         : label
             + (next.action() == FindingAction.MOVE
-                ? " off " + ReplicaFindingText.down(advice.findings().orElseThrow())
+                ? " off " + ReplicaFindingText.givenUp(next, advice.findings().orElseThrow())
                 : "");
   }
 

@@ -158,7 +158,8 @@ public final class FindingStepText {
           new StepWords("bring back, or elect", "Run", Optional.of(Verb.PARTITIONS.command()));
       case MOVE ->
           new StepWords(
-              "move replicas", "If %s will not come back".formatted(ReplicaFindingText.down(all)));
+              "move replicas",
+              "If %s will not come back".formatted(ReplicaFindingText.givenUp(step, all)));
       case CONTINUE_MOVE -> new StepWords("continue the move", "Run");
       case LOWER_MIN_ISR -> new StepWords("lower min ISR", "Run");
       case ADVANCE -> new StepWords("advance", "Run");

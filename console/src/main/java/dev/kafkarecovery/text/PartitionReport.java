@@ -63,37 +63,56 @@ public final class PartitionReport {
   }
 
   /** A line for each cause: how many partitions, what electing all of them costs, the next step. */
+  public static TextTable causes(List<Decision> decisions) {
+    TextTable table = causeColumns();
+    byCause(decisions).forEach(group -> table.row(causeCells(group).toArray(String[]::new)));
+    return table;
+  }
+
+  /** The causes with a step for each, for a saved snapshot, whose output ends with no steps. */
   public static TextTable summary(List<Decision> decisions, Map<Integer, BrokerRecovery> recovery) {
-    TextTable table =
-        new TextTable()
-            .column("PARTITIONS", Align.RIGHT)
-            .column("CAUSE", Align.LEFT)
-            .column("NEW LEADER", Align.LEFT)
-            .column("DATA LOSS", Align.LEFT)
-            .column("NEXT STEP", Align.LEFT);
-    Map<OfflineCase, List<Decision>> byCause =
-        decisions.stream().collect(Collectors.groupingBy(OfflineCase::of));
-    List<List<Decision>> groups = new ArrayList<>(byCause.values());
+    TextTable table = causeColumns().column("NEXT STEP", Align.LEFT);
+    for (List<Decision> group : byCause(decisions)) {
+      Decision first = group.get(0);
+      List<String> cells = new ArrayList<>(causeCells(group));
+      cells.add(
+          first.kind() == Kind.UNDECIDED
+              ? "--details shows why"
+              : OfflineCaseText.nextStep(OfflineCase.of(first), recovery));
+      table.row(cells.toArray(String[]::new));
+    }
+    return table;
+  }
+
+  private static TextTable causeColumns() {
+    return new TextTable()
+        .column("PARTITIONS", Align.RIGHT)
+        .column("CAUSE", Align.LEFT)
+        .column("NEW LEADER", Align.LEFT)
+        .column("DATA LOSS", Align.LEFT);
+  }
+
+  private static List<List<Decision>> byCause(List<Decision> decisions) {
+    List<List<Decision>> groups =
+        new ArrayList<>(
+            decisions.stream().collect(Collectors.groupingBy(OfflineCase::of)).values());
     groups.sort(
         Comparator.comparing((List<Decision> group) -> OfflineCase.of(group.get(0)).step())
             .thenComparing(group -> -group.size())
             .thenComparing(group -> group.get(0).id()));
-    for (List<Decision> group : groups) {
-      Decision first = group.get(0);
-      Set<Integer> leaders = new TreeSet<>();
-      group.forEach(decision -> decision.leader().ifPresent(leaders::add));
-      table.row(
-          Words.number(group.size()),
-          OfflineCaseText.cause(OfflineCase.of(first)),
-          leaders.isEmpty() ? "-" : Words.few(leaders.stream().map(String::valueOf).toList()),
-          leaders.isEmpty()
-              ? "-"
-              : LossText.loss(DataLoss.sum(group.stream().map(Decision::loss).toList())),
-          first.kind() == Kind.UNDECIDED
-              ? "--details shows why"
-              : OfflineCaseText.nextStep(OfflineCase.of(first), recovery));
-    }
-    return table;
+    return groups;
+  }
+
+  private static List<String> causeCells(List<Decision> group) {
+    Set<Integer> leaders = new TreeSet<>();
+    group.forEach(decision -> decision.leader().ifPresent(leaders::add));
+    return List.of(
+        Words.number(group.size()),
+        OfflineCaseText.cause(OfflineCase.of(group.get(0))),
+        leaders.isEmpty() ? "-" : Words.few(leaders.stream().map(String::valueOf).toList()),
+        leaders.isEmpty()
+            ? "-"
+            : LossText.loss(DataLoss.sum(group.stream().map(Decision::loss).toList())));
   }
 
   /** Why each partition is decided so. */

@@ -4,6 +4,7 @@ import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck.Affected;
 import dev.kafkarecovery.check.replicas.StalledFollower;
@@ -12,6 +13,7 @@ import dev.kafkarecovery.cluster.TieredReplicas;
 import dev.kafkarecovery.text.FindingTexts.Description;
 import dev.kafkarecovery.text.FindingTexts.KindText;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -284,9 +286,20 @@ final class ReplicaFindingText {
 
   /** {@code broker 4 and log directory /data2 of broker 3}. */
   static String down(Findings all) {
+    return down(all.health().downBrokers(), all);
+  }
+
+  /** The places that the move of this step gives up. */
+  static String givenUp(FindingStep step, Findings all) {
+    return step.repair().orElse(null) instanceof MoveRequest move
+        ? down(move.lost(), all)
+        : down(all);
+  }
+
+  private static String down(Collection<Integer> brokers, Findings all) {
     List<String> places = new ArrayList<>();
     List<Integer> stopped = new ArrayList<>();
-    for (int broker : all.health().downBrokers()) {
+    for (int broker : brokers) {
       List<String> failed = all.offline().failedDirs().get(broker);
       if (failed == null) {
         stopped.add(broker);

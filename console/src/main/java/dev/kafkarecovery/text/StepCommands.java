@@ -116,7 +116,13 @@ public record StepCommands(Advice advice, Step step, String connection) {
               : run("For the steps", Verb.QUORUM.command());
       case SAVE_DIFFERENCES ->
           List.of(
-              line("Run", collect(advice.stopped().differences().directory()) + " --differences"),
+              line(
+                  "Run",
+                  collect(
+                          advice
+                              .newSalvageDirectory()
+                              .or(advice.stopped().differences()::directory))
+                      + " --differences"),
               line("Afterwards", checkAgain()));
       case SAVE -> save();
       case READ_DISK -> readDisks();
@@ -167,11 +173,12 @@ public record StepCommands(Advice advice, Step step, String connection) {
   private List<Instruction> declareLost() {
 
     if (step.nodes().size() == 1) {
-      return run("For its cost and the steps after it", partitions(step.nodes()));
+      return run(
+          "To declare it, and see the cost and the steps after it", partitions(step.nodes()));
     }
     String separator = advice.lost().isEmpty() ? " --lost-brokers " : ",";
     return run(
-        "For its cost and the steps after it, with LOST set to the lost IDs",
+        "To declare it, and see the cost and the steps after it, with LOST set to the lost IDs",
         partitions(List.of()) + separator + "\"${LOST:?}\"");
   }
 
@@ -297,7 +304,7 @@ public record StepCommands(Advice advice, Step step, String connection) {
     return lines;
   }
 
-  /** A check knows only those lost brokers that an election or the console has journalled. */
+  /** A check would lack the lost brokers of a run that could not journal them. */
   private String checkAgain() {
     boolean allLed = advice.cluster().isPresent() && advice.partitions().decisions().isEmpty();
     return advice.lost().isEmpty() || allLed ? Verb.CHECK.command() : partitions(List.of());

@@ -31,14 +31,6 @@ import java.util.stream.Stream;
 final class DrawnIncident {
   static final Set<Integer> STOPPED = Set.of(3, 4);
 
-  /** The commands that print each node's verdict, also while no broker answers. */
-  static final List<String> WITH_VERDICTS =
-      List.of(
-          "kafka-recovery check",
-          "kafka-recovery partitions",
-          "kafka-unclean-recovery.sh --topic t0 --partition 0 --show-replica-info",
-          "kafka-recovery elect --all-offline-partitions --dry-run");
-
   enum Source {
     DISK,
     SEGMENTS,
@@ -57,7 +49,7 @@ final class DrawnIncident {
   private final Map<Integer, DiskFolder> disks = new TreeMap<>();
   private final Set<Integer> given = new TreeSet<>(STOPPED);
   private final Map<Path, byte[]> journals = new HashMap<>();
-  private boolean declaredLost;
+  private final List<String> logs = new ArrayList<>();
   private boolean answers = true;
 
   DrawnIncident(int seed, Path folder) throws IOException {
@@ -70,6 +62,10 @@ final class DrawnIncident {
           read.check(FakeCluster.ID);
           return rig.cluster;
         };
+    if (seed % 8 == 7) {
+      drawServingCluster();
+      return;
+    }
     for (int broker : STOPPED) {
       disks.put(
           broker,
@@ -93,6 +89,13 @@ final class DrawnIncident {
     if (plain) {
       return;
     }
+    if (random.nextInt(3) == 0) {
+      put(partition("theirs", 0).alive(2, "0:100 2:200").leader(2).isr(2), 150, 0);
+      drawElectionByOthers();
+    }
+    if (random.nextInt(4) == 0) {
+      logs.add("--broker-log=3=@missing.log");
+    }
     for (int broker = 3; broker <= 4; broker++) {
       if (random.nextInt(3) == 0) {
         withoutDisk(broker);
@@ -102,6 +105,28 @@ final class DrawnIncident {
     if (fault < 4) {
       fail(List.of(Source.JOURNALS, Source.BROKER, Source.CONTROLLER, Source.CLUSTER).get(fault));
     }
+  }
+
+  /** Every broker serves, so that only a source can stand before the all-clear. */
+  private void drawServingCluster() throws IOException {
+    given.clear();
+    put(partition("t0", 0).alive(1, "0:100").alive(2, "0:100").leader(2).isr(1, 2));
+    if (seed % 16 == 15) {
+      logs.add("--broker-log=1=@missing.log");
+    }
+  }
+
+  /** Only the log of a live broker tells of it, and that lies beside its disk, behind a shell. */
+  private void drawElectionByOthers() throws IOException {
+    TopicPartition id = new TopicPartition("theirs", 0);
+    rig.cluster.change(id, state -> ScenarioState.inEpoch(state, 2));
+    rig.cluster.repairs().committed("readers", id, 150);
+    var unused = new DiskFolder(folder.resolve("host1/disk"), 1, FakeCluster.ID);
+    rig.tools.file(
+        "host1/server.log",
+        "[2026-11-29 11:58:00,000] INFO [QuorumController id=1] UNCLEAN partition change for theirs-0 with topic ID %s: isr: [3] -> [2], leader: -1 -> 2, leaderRecoveryState: RECOVERED -> RECOVERING, leaderEpoch: 1 -> 2, partitionEpoch: 3 -> 4%n"
+            .formatted(rig.cluster.state(id).topicId()));
+    logs.addAll(List.of("--broker-shell=1=env", "--log-dirs=1=@host1/disk"));
   }
 
   private void drawPartition(Partitions partition) throws IOException {
@@ -127,12 +152,15 @@ final class DrawnIncident {
     rig.cluster.topicClient().create(partition.build().id(), partition.build().topicId(), 100);
   }
 
+  /**
+   * The older programs write them, since a verb would also journal the disks that some states leave
+   * out.
+   */
   private void drawJournals() throws IOException {
     switch (seed % KINDS_OF_JOURNAL) {
-      case 0, 1 -> run("kafka-recovery check");
-      case 2 -> run("kafka-recovery save @saved");
+      case 0, 1 -> run("kafka-repair check");
+      case 2 -> run("kafka-salvage collect @saved");
       case 3 -> {
-        declaredLost = true;
         run(
             "kafka-unclean-recovery.sh --topic t0 --partition 0 --automated-recovery --yes --lost-brokers 3");
       }
@@ -141,7 +169,7 @@ final class DrawnIncident {
         Partitions cut = partition("cut", 0).alive(2, "0:100 2:200").dead(3).leader(2).isr(2);
         rig.cluster.put(cut);
         DiskFolder.Log log = disks.get(3).log(cut.build()).fill(0, 150);
-        run("kafka-recovery check");
+        run("kafka-repair check");
         for (Path file : files(log.folder)) {
           Files.delete(file);
         }
@@ -152,10 +180,6 @@ final class DrawnIncident {
     for (Path file : files(folder.resolve("state"))) {
       journals.put(file, Files.readAllBytes(file));
     }
-  }
-
-  boolean lost(int broker) {
-    return declaredLost && broker == 3;
   }
 
   /** The same state, in which this source cannot be read. */
@@ -169,7 +193,7 @@ final class DrawnIncident {
     switch (source) {
       case DISK -> withoutDisk(3 + random.nextInt(2));
       case SEGMENTS -> {
-        for (Path file : files(disks.get(3).directory)) {
+        for (Path file : files(folder.resolve("host3"))) {
           if (file.toString().endsWith(".log")) {
             Files.delete(file);
             Files.createSymbolicLink(file, file);
@@ -206,33 +230,41 @@ final class DrawnIncident {
     }
   }
 
-  /** Those that can run in this state, besides {@link #WITH_VERDICTS}. */
-  List<String> otherCommands() {
-    List<String> commands = new ArrayList<>();
+  /** The verbs that can run in this state, in forms that change nothing. */
+  List<String> verbs() {
+    List<String> verbs =
+        new ArrayList<>(
+            List.of(
+                "check",
+                "partitions",
+                "partitions --topic t0 --partition 0",
+                "brokers",
+                "plan @plan.json --all-offline-partitions --overwrite",
+                "elect --all-offline-partitions --dry-run --yes",
+                "apply --topic t0 --partition 0 --designated-leader 2 --dry-run",
+                "repair %s --dry-run"
+                    .formatted(
+                        List.of(
+                                "offsets",
+                                "transactions",
+                                "min-isr",
+                                "dismiss unsaved",
+                                "replicas --recreate 1")
+                            .get(seed % 5))));
     if (answers) {
-      commands.add("kafka-recovery apply --topic t0 --partition 0 --designated-leader 2 --dry-run");
-      commands.add("kafka-recovery report");
-      commands.add(
-          "kafka-repair %s --dry-run"
-              .formatted(List.of("offsets", "transactions", "min-isr").get(seed % 3)));
-      commands.add("kafka-recovery save segments");
-      commands.add("kafka-recovery brokers");
+      verbs.add("report");
     }
-    if (answers && !given.isEmpty()) {
-      commands.add("kafka-recovery save @more --dry-run");
-    }
-    if (answers && rig.tools.files().stream().anyMatch(name -> name.matches("saved/.*\\.log"))) {
-      commands.add("kafka-recovery restore @saved --into-source-topic --dry-run");
-    }
-    return commands;
+    return verbs;
   }
 
-  /** Gives all that it printed. */
-  String run(String command) throws IOException {
+  /** Runs a verb with JSON output. */
+  Rig.Run ask(String verb) throws IOException {
+    return run("kafka-recovery " + verb + " --output json");
+  }
+
+  private Rig.Run run(String command) throws IOException {
     String[] words = command.split(" ", 2);
-    Rig.Run run =
-        rig.tools.program(words[0], OperationRig.with(words[1].split(" ", -1), sources()));
-    return run.out() + run.err();
+    return rig.tools.program(words[0], OperationRig.with(words[1].split(" ", -1), sources()));
   }
 
   HeadlessConsole console() throws IOException {
@@ -246,9 +278,9 @@ final class DrawnIncident {
     for (Map.Entry<Path, byte[]> journal : journals.entrySet()) {
       Files.write(journal.getKey(), journal.getValue());
     }
-    return given.stream()
-        .map(id -> "--log-dirs=" + id + "=" + disks.get(id).directory)
-        .toArray(String[]::new);
+    List<String> options = new ArrayList<>(logs);
+    given.forEach(id -> options.add("--log-dirs=" + id + "=" + disks.get(id).directory));
+    return options.toArray(String[]::new);
   }
 
   private static List<Path> files(Path directory) throws IOException {

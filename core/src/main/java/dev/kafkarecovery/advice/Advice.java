@@ -473,12 +473,17 @@ public final class Advice {
     return evidence.journals().asOptional().map(JournalState::changedOrders).orElse(List.of());
   }
 
+  /** A salvage directory that has no finished save; empty if the journals were not read. */
+  public Optional<Path> newSalvageDirectory() {
+    return evidence.journals().asOptional().flatMap(JournalState::newDirectory);
+  }
+
   /** Where to save records. */
   public Path salvageDirectory() {
     return evidence
         .salvage()
         .flatMap(SalvageLedger::sharedDirectory)
-        .or(() -> evidence.journals().asOptional().flatMap(JournalState::newDirectory))
+        .or(this::newSalvageDirectory)
         .orElse(Path.of("salvage"));
   }
 }

@@ -18,6 +18,7 @@ import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.host.kubernetes.Pods;
 import dev.kafkarecovery.journal.Declarations;
+import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.IncidentReport;
@@ -27,10 +28,13 @@ import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
 import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.operation.RememberedDisks;
+import dev.kafkarecovery.operation.SalvageTarget;
 import dev.kafkarecovery.operation.UnsavedCheck;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.store.SnapshotFile;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -239,7 +243,8 @@ public final class Collector {
 
   private synchronized UnsavedRecords compareWithJournals(
       IncidentHistory history, Consumer<FileException> notJournalled) {
-    UnsavedCheck comparison = new UnsavedCheck(context());
+    Path next = SalvageTarget.next(context().log(), history, named.salvageDirectory());
+    UnsavedCheck comparison = new UnsavedCheck(context(), next);
     UnsavedRecords unsaved = comparison.run(history, nodes, notJournalled);
     journals =
         Observed.known(
@@ -247,7 +252,7 @@ public final class Collector {
                 Optional.of(history),
                 unsaved,
                 context().log().unfinishedRuns(),
-                Optional.of(comparison.nextDirectory())));
+                Optional.of(next)));
     return unsaved;
   }
 
@@ -257,12 +262,11 @@ public final class Collector {
     IncidentLog log = new IncidentLog(store, clusterId);
     if (!clusterId.isEmpty() && (context == null || cluster.isUnknown(Reason.UNREACHABLE))) {
       IncidentHistory history = log.history();
+      Optional<Path> next = Optional.of(SalvageTarget.next(log, history, named.salvageDirectory()));
       UnsavedRecords unsaved =
-          new UnsavedCheck(log, /* journalled= */ false, Optional.empty(), Optional.empty())
+          new UnsavedCheck(log, /* journalled= */ false, next, Optional.empty())
               .run(history, nodes, failure -> {});
-      journals =
-          Observed.known(
-              new JournalState(Optional.of(history), unsaved, List.of(), Optional.empty()));
+      journals = Observed.known(new JournalState(Optional.of(history), unsaved, List.of(), next));
     }
     stopped = Observed.known(found.with(new DifferingLogs(id -> log).unsaved(found.differences())));
   }
@@ -336,5 +340,47 @@ public final class Collector {
       }
     }
     return lost;
+  }
+
+  /** Opens the disks that the journals name. Blocks. */
+  public RememberedDisks openRememberedDisks() throws InterruptedException {
+    IncidentHistory history = context().history();
+    List<Declarations.Disk> journalled = List.of();
+    if (history.anyDiskSupplied()) {
+      ClusterSnapshot now = context().cluster().snapshot(Targets.of(Set.of()), READ_LIMIT);
+      journalled = history.declarations(now).disks(now);
+    }
+    return RememberedDisks.open(journalled, disks, context().log().clusterId());
+  }
+
+  /**
+   * Journals these lost brokers and the local disks for later runs, as far as they are new. The
+   * cluster and the journals must have been read.
+   *
+   * @throws FileException if the journal cannot be written
+   */
+  public void remember(Set<Integer> lost) {
+    ClusterSnapshot now = cluster.asOptional().orElseThrow();
+    JournalState known = journals.asOptional().orElseThrow();
+    Set<Integer> stopped = new TreeSet<>(known.unsaved().unread());
+    stoppedNodes().forEach(node -> stopped.add(node.id()));
+    stopped.removeAll(now.liveIds());
+    Set<Integer> declared = new TreeSet<>(lost);
+    declared.retainAll(stopped);
+    declared.removeAll(declaredLost());
+    List<IncidentEvent> news = new ArrayList<>(IncidentEvent.Declared.lost(declared));
+    Map<String, Integer> directories = disks.directories();
+    directories.values().retainAll(stopped);
+    known
+        .history()
+        .orElseThrow()
+        .declarations(now)
+        .disks(now)
+        .forEach(disk -> directories.remove(disk.directory()));
+    directories.forEach(
+        (directory, broker) -> news.add(new IncidentEvent.DiskSupplied(broker, directory)));
+    if (!news.isEmpty()) {
+      context().remember(news, List.of());
+    }
   }
 }

@@ -74,6 +74,10 @@ public final class Declarations {
         .toList();
   }
 
+  boolean anyDisk() {
+    return !disks.isEmpty();
+  }
+
   /** The disks of brokers that are not live. */
   public List<Disk> disks(ClusterSnapshot now) {
     return disks.values().stream()

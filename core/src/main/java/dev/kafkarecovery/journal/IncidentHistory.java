@@ -471,6 +471,11 @@ public final class IncidentHistory {
     return continues ? Optional.of(first) : Optional.empty();
   }
 
+  /** Whether {@link #declarations} may have a disk, which can be told without a snapshot. */
+  public boolean anyDiskSupplied() {
+    return declarations.anyDisk();
+  }
+
   /** The declarations as of this snapshot. Those of an incident that is over have ended. */
   public Declarations declarations(ClusterSnapshot now) {
     if (continuedBy(now).isEmpty()) {

@@ -1,9 +1,13 @@
 package dev.kafkarecovery.operation;
 
+import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.file.JournalFolder;
+import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.UnfinishedSave;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Where records are saved before a change truncates them.
@@ -17,6 +21,25 @@ public record SalvageTarget(Path directory, boolean folderPerRun, boolean bestEf
   public static Path runFolder(Path root, IncidentLog log) {
     return UnfinishedSave.in(root)
         .orElseGet(() -> root.resolve(JournalFolder.stamp(log.now()) + "-0"));
+  }
+
+  /**
+   * The directory that a printed command saves to. That is an unfinished one, or else a new run
+   * folder: in the operator's directory, in the one that this incident used last, or beside the
+   * journals.
+   *
+   * @param named by the options or the settings
+   */
+  public static Path next(IncidentLog log, IncidentHistory history, Optional<Path> named) {
+    Path root = log.journals().folder().resolve("salvage").resolve(log.clusterId());
+    for (Path used : history.salvage().directories()) {
+      if (Files.isDirectory(used)) {
+        root = used;
+      }
+    }
+    root = named.orElse(root);
+    Path fresh = runFolder(SalvageContents.isRunFolder(root) ? root.resolveSibling("") : root, log);
+    return UnfinishedSave.last(log.journals().folder(), log.clusterId()).orElse(fresh);
   }
 
   /** Lets the next step name this directory, should its save stay unfinished. */

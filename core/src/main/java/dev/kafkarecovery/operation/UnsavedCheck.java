@@ -20,7 +20,6 @@ import dev.kafkarecovery.plan.ExternalElection;
 import dev.kafkarecovery.plan.ReplicaDifferences;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.Salvager;
-import dev.kafkarecovery.salvage.UnfinishedSave;
 import dev.kafkarecovery.store.FileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,7 +40,7 @@ import java.util.stream.Stream;
  * Finds out which of the records that stopped brokers would remove are still unsaved. It journals
  * them if it may, so that they stay a finding when no disk is given.
  *
- * @param folder the salvage directory to suggest; empty for one beside the journals
+ * @param folder the salvage directory to suggest; empty for {@link SalvageTarget#next}
  */
 public record UnsavedCheck(
     IncidentLog log, boolean journalled, Optional<Path> folder, Optional<Cluster> cluster) {
@@ -49,6 +48,14 @@ public record UnsavedCheck(
 
   /** Nothing records that a broker has served since an election, so an older one is left out. */
   private static final Duration RECENT = Duration.ofDays(3);
+
+  public UnsavedCheck(RecoveryContext context, Path folder) {
+    this(
+        context.log(),
+        context.readOnly().isEmpty(),
+        Optional.of(folder),
+        Optional.of(context.cluster()));
+  }
 
   public UnsavedCheck(RecoveryContext context) {
     this(
@@ -159,7 +166,7 @@ public record UnsavedCheck(
       // Or this run's own sum would count them as lost.
       history.addUnjournalled(log.now(), List.of(new IncidentEvent.Unsaved(found, List.of())));
     }
-    Path directory = folder.orElseGet(this::nextDirectory);
+    Path directory = folder.orElseGet(() -> SalvageTarget.next(log, history, Optional.empty()));
     long bytes =
         LogTail.longest(unsettled).stream().mapToLong(tail -> tail.bytes().orElse(0)).sum();
     return new UnsavedRecords(
@@ -232,14 +239,5 @@ public record UnsavedCheck(
         logs.computeIfAbsent(broker, any -> new HashSet<>()).add(id);
       }
     }
-  }
-
-  /**
-   * The salvage directory for the next save: an unfinished one, or else one beside the journals.
-   */
-  public Path nextDirectory() {
-    Path root = log.journals().folder().resolve("salvage").resolve(log.clusterId());
-    return UnfinishedSave.last(log.journals().folder(), log.clusterId())
-        .orElseGet(() -> SalvageTarget.runFolder(root, log));
   }
 }

@@ -1,21 +1,18 @@
 package dev.kafkarecovery.tui.presenter;
 
 import dev.kafkarecovery.cluster.Cluster;
-import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.journal.Declarations;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.operation.RememberedDisks;
 import dev.kafkarecovery.operation.ResumedIncident;
 import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.text.JournalText;
-import java.io.UncheckedIOException;
-import java.nio.file.InvalidPathException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -25,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -72,20 +68,12 @@ public final class ResumePresenter {
     List<String> problems =
         new ArrayList<>(earlier.unread().stream().map(JournalText::unread).toList());
     context.log().journals().missing().map(JournalText::missing).ifPresent(problems::add);
-    Set<Integer> given = disks.brokers();
-    Set<Integer> opened = new TreeSet<>();
-    for (Declarations.Disk disk : earlier.disks()) {
-      try {
-        if (!given.contains(disk.broker())) {
-          opened.add(disks.add(disk.broker() + "=" + disk.directory(), snapshot.clusterId()));
-        }
-      } catch (ClusterException | InvalidPathException | UncheckedIOException e) {
-        problems.add(JournalText.diskNotResumed(disk, String.valueOf(e.getMessage())));
-      }
-    }
+    RememberedDisks remembered = RememberedDisks.open(earlier.disks(), disks, snapshot.clusterId());
+    remembered.failed().forEach((disk, why) -> problems.add(JournalText.diskNotResumed(disk, why)));
     Set<TopicPartition> back = new HashSet<>(earlier.outages().keySet());
     snapshot.partitions().forEach(partition -> back.remove(partition.id()));
-    return new Resumed(earlier, opened, led(context.cluster(), back, timeLimit), problems);
+    return new Resumed(
+        earlier, remembered.opened(), led(context.cluster(), back, timeLimit), problems);
   }
 
   /** Those of these partitions that have a leader. */

@@ -143,4 +143,14 @@ public final class HeadlessConsole {
     StepList list = new StepList(rig.session);
     return list.items().get(list.current()).step();
   }
+
+  /** The advisor's steps in the list, in its order. */
+  public List<Step> listedSteps() {
+    return new StepList(rig.session)
+        .items().stream().flatMap(item -> item.step().stream()).toList();
+  }
+
+  public boolean done() {
+    return new StepList(rig.session).done();
+  }
 }

@@ -9,7 +9,6 @@ import dev.kafkarecovery.node.DiskReplicas;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import dev.kafkarecovery.operation.SalvageTarget;
-import dev.kafkarecovery.operation.UnsavedCheck;
 import dev.kafkarecovery.operation.salvage.WholeLogs;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.Salvager;
@@ -40,9 +39,7 @@ public record DifferingLogs(Function<String, IncidentLog> logs) {
         all.clusterId(),
         all.tails().stream().filter(tail -> !saved.hold(tail)).toList(),
         all.unread(),
-        Optional.of(
-            new UnsavedCheck(log, /* journalled= */ false, Optional.empty(), Optional.empty())
-                .nextDirectory()));
+        Optional.of(SalvageTarget.next(log, log.history(), Optional.empty())));
   }
 
   /**

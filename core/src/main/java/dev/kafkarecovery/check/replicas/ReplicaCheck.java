@@ -108,7 +108,7 @@ public final class ReplicaCheck implements Check {
     for (PartitionHealth partition : health.partitions().values()) {
       all.add(new Affected(partition, byPartition.getOrDefault(partition.id(), List.of())));
     }
-    ReplicaSteps steps = new ReplicaSteps(health, history);
+    ReplicaSteps steps = new ReplicaSteps(health, history, evidence.offline());
 
     found.add(OFFLINE, where(all, PartitionHealth::offline), FindingAction.ELECT);
     found.add(

@@ -2,6 +2,7 @@ package dev.kafkarecovery.check.replicas;
 
 import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingStep;
+import dev.kafkarecovery.check.OfflineBrokers;
 import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.replicas.ReplicaCheck.Affected;
@@ -24,8 +25,10 @@ final class ReplicaSteps {
   private final ClusterHealth health;
   private final RepairHistory history;
   private final Set<Integer> live;
+  private final OfflineBrokers offline;
 
-  ReplicaSteps(ClusterHealth health, RepairHistory history) {
+  ReplicaSteps(ClusterHealth health, RepairHistory history, OfflineBrokers offline) {
+    this.offline = offline;
     this.health = health;
     this.history = history;
     live = health.liveBrokers();
@@ -145,7 +148,19 @@ final class ReplicaSteps {
     boolean tooFewBrokers = !all(affected, this::hasEnoughBrokers);
     return FindingStep.repair(
         FindingAction.MOVE,
-        new MoveRequest(health.downBrokers(), internalOnly, tooFewBrokers, OptionalLong.empty()));
+        new MoveRequest(toLeave(affected), internalOnly, tooFewBrokers, OptionalLong.empty()));
+  }
+
+  /**
+   * The brokers that a move gives up. Others than the declared ones are proposed only once those
+   * have no replica left.
+   */
+  private Set<Integer> toLeave(List<Affected> affected) {
+    Set<Integer> brokers = new TreeSet<>(health.downBrokers());
+    if (!all(affected, partition -> Collections.disjoint(partition.down(), offline.lost()))) {
+      brokers.removeIf(id -> !offline.lost().contains(id) && !live.contains(id));
+    }
+    return brokers;
   }
 
   private boolean hasEnoughBrokers(PartitionHealth partition) {

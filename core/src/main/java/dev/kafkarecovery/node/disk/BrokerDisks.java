@@ -430,6 +430,22 @@ public final class BrokerDisks {
     revision.incrementAndGet();
   }
 
+  /** Whether a process held the lock of a directory when that was opened. */
+  public boolean anyRunning() {
+    return all().anyMatch(DirectoryLogs::running);
+  }
+
+  /**
+   * Throws a {@link ClusterException} if another broker than these runs on its partitions'
+   * directories.
+   */
+  public void requireStoppedExcept(Set<Integer> serving) {
+    listing()
+        .disks()
+        .filter(disk -> !serving.contains(disk.broker()))
+        .forEach(DirectoryLogs::requireStopped);
+  }
+
   /** Changes whenever a directory is added. */
   public int revision() {
     return revision.get();

@@ -1,0 +1,134 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.node.disk.DiskFolder;
+import dev.kafkarecovery.store.PlanFile;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A verb goes by what earlier ones were told, and by the settings. */
+final class RememberedChoicesTest {
+  @TempDir private Path folder;
+  private OperationRig rig;
+  private DiskFolder disk;
+
+  @BeforeEach
+  void start() throws IOException {
+    rig = new OperationRig(folder);
+    rig.tools.clusters =
+        (client, addOns, disks, clock) -> {
+          disks.check(FakeCluster.ID);
+          return rig.cluster;
+        };
+    Partitions orders = partition("orders", 0).alive(1, "0:10").onDisk(3, "0:20").isr(3);
+    rig.cluster.put(orders);
+    disk = new DiskFolder(folder.resolve("host/disk"), 3, FakeCluster.ID);
+    disk.log(orders.build()).fill(0, 20);
+  }
+
+  private JsonNode ask(String verb) {
+    return rig.tools.verb(verb + " --output json").tree();
+  }
+
+  private String firstCommand(String verb) {
+    return ask(verb).at("/steps/0/instructions/0/command").asText();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "partitions, true",
+    "partitions --read-only, false",
+    "plan @plan.json --all-offline-partitions, true"
+  })
+  void a_declaration_holds_for_later_verbs(String verb, boolean holds) {
+    ask(verb + " --lost-brokers 3");
+
+    assertThat(ask("check").at("/stoppedNodes/0/declaredLost").asBoolean()).isEqualTo(holds);
+    ask("plan @later.json --all-offline-partitions");
+    assertThat(PlanFile.read(folder.resolve("later.json")).declaredLost().contains(3))
+        .isEqualTo(holds);
+  }
+
+  @Test
+  void empty_replicas_need_their_brokers_named_again() {
+    rig.cluster.put(partition("alone", 0).dead(3).isr(3));
+    ask("partitions --lost-brokers 3");
+
+    ask("elect --all-offline-partitions --create-empty-replicas --lost-brokers 4 --yes");
+
+    assertThat(rig.tools.nothingSent()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"check", "brokers", "repair offsets --dry-run"})
+  void a_disk_is_read_by_later_verbs(String verb) {
+    assertThat(ask(verb).at("/stoppedNodes/0/verdict").asText()).isEqualTo("UNKNOWN");
+    ask("partitions --log-dirs @host/disk");
+
+    assertThat(ask(verb).at("/stoppedNodes/0/verdict").asText()).isEqualTo("SAFE");
+  }
+
+  @Test
+  void a_printed_election_saves_to_the_configured_directory() {
+    rig.tools.file("config/kafka-recovery-console/config.properties", "salvage-dir=@large\n");
+
+    assertThat(firstCommand("partitions --lost-brokers 3"))
+        .contains("--salvage-dir large/20261129T120431Z-0 ");
+  }
+
+  @Test
+  void a_printed_election_saves_to_the_directory_that_was_used_last() {
+    rig.cluster.put(partition("other", 0).alive(1, "0:10").onDisk(3, "0:20").isr(3));
+    ask("elect --topic other --partition 0 --lost-brokers 3 --salvage-dir @mine --yes");
+
+    assertThat(firstCommand("check")).contains("--salvage-dir mine/20261129T120431Z-0 ");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 0", "false, 2"})
+  void a_change_passes_over_the_directory_of_a_broker_that_serves(boolean serves, int status)
+      throws IOException {
+    if (serves) {
+      rig.cluster.put(partition("orders", 0).alive(1, "0:20").alive(3, "0:20").leader(3).isr(1, 3));
+    }
+    try (FileChannel lock =
+        FileChannel.open(
+            disk.directory.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      assertThat(lock.lock().isValid()).isTrue();
+
+      assertThat(rig.tools.verb("repair offsets --yes --log-dirs @host/disk").status())
+          .isEqualTo(status);
+    }
+  }
+
+  @Test
+  void a_move_gives_up_only_the_declared_broker() {
+    rig.cluster.put(partition("orders", 0).alive(1, "0:10").dead(3).dead(4).leader(1).isr(1));
+    ask("partitions --lost-brokers 3");
+
+    assertThat(ask("check").at("/result/findings/0/command").asText())
+        .contains(" --lost-brokers 3 ");
+  }
+
+  @Test
+  void yes_skips_no_warning() {
+    String elect = "elect --all-offline-partitions --log-dirs @host/disk";
+    JsonNode reviewed = ask(elect + " --dry-run").at("/result/warnings");
+    assertThat(reviewed).isNotEmpty();
+
+    assertThat(ask(elect + " --yes").at("/result/warnings")).containsAll(reviewed);
+  }
+}
