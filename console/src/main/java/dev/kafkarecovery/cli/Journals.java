@@ -103,16 +103,22 @@ final class Journals {
         .toList();
   }
 
-  /** Suggests the declarations of earlier runs that these options lack. */
+  /**
+   * Tells of the declarations of earlier runs that these options lack.
+   *
+   * @param applied whether this run goes by them all the same
+   */
   static Optional<String> declaredEarlier(
-      IncidentHistory history, ClusterSnapshot now, Set<Integer> given) {
+      IncidentHistory history, ClusterSnapshot now, Set<Integer> given, boolean applied) {
     List<Declarations.Lost> lost =
         history.declarations(now).holding(now).stream()
             .filter(
                 declared ->
                     !given.contains(declared.broker()) && now.broker(declared.broker()).isPresent())
             .toList();
-    return lost.isEmpty() ? Optional.empty() : Optional.of(JournalText.suggestLost(lost, given));
+    return lost.isEmpty()
+        ? Optional.empty()
+        : Optional.of(applied ? JournalText.stillLost(lost) : JournalText.suggestLost(lost, given));
   }
 
   /** Writes the incident report and names its file. A failure to do so is only a warning. */

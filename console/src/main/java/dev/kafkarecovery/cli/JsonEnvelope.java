@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -43,8 +44,12 @@ final class JsonEnvelope {
       Optional<Net> netResult,
       Optional<Object> result) {}
 
+  /**
+   * @param before the action, if it is one of {@link #BEFORE_CHECK}
+   */
   record StepRow(
       Action action,
+      Optional<Action> before,
       Optional<String> finding,
       List<Integer> nodes,
       String text,
@@ -77,6 +82,13 @@ final class JsonEnvelope {
       OptionalLong lost,
       OptionalLong lostInInternalTopics,
       long notJournalled) {}
+
+  /**
+   * The released schema has a closed list of actions, so these are published as the check that
+   * follows them.
+   */
+  private static final Set<Action> BEFORE_CHECK =
+      Set.of(Action.END_HOLD, Action.READ_SOURCES, Action.SEARCH_ELECTIONS);
 
   private final Verb verb;
   private final Output output;
@@ -166,10 +178,12 @@ final class JsonEnvelope {
     List<Step> upcoming = known.upcoming();
     List<StepRow> rows = new ArrayList<>();
     for (Step step : known.outline()) {
+      Optional<Action> before = Optional.of(step.action()).filter(BEFORE_CHECK::contains);
       boolean instructed = upcoming.contains(step) && !(hasPlan && step.action() == Action.ELECT);
       rows.add(
           new StepRow(
-              step.action(),
+              before.isPresent() ? Action.CHECK : step.action(),
+              before,
               step.finding().map(finding -> finding.kind().code()),
               step.nodes(),
               new AdviceStepText(known, step).sentence(),

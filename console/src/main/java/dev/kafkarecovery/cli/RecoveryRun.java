@@ -159,6 +159,14 @@ final class RecoveryRun {
     }
   }
 
+  /**
+   * Whether only the options say who is lost. Empty replicas give up whole partitions, so their
+   * brokers have to be named each time.
+   */
+  private boolean namesAllLost() {
+    return environment.released() || mode.recreates();
+  }
+
   private CommandAdvice sources(BrokerDisks disks) {
     return new CommandAdvice(
         environment, connection, disks, options.journal(), output, request.lostBrokers());
@@ -192,9 +200,7 @@ final class RecoveryRun {
     try (@Nullable RecoveryWatch watch = sources.watch(warnings)) {
       ElectionBasis read =
           ElectionBasis.read(sources, context, seen, targets, watch, reading(), output);
-      // Empty replicas give up whole partitions, so their brokers have to be named each time.
-      ElectionBasis basis =
-          environment.released() || mode.recreates() ? read.asTyped(sources) : read;
+      ElectionBasis basis = namesAllLost() ? read.asTyped(sources) : read;
       lost = basis.advice().lost();
       LogRecoveryRun logRecovery = new LogRecoveryRun(environment, options, output, sources);
       if (mode == Mode.SHOW_LOG_RECOVERY) {
@@ -256,7 +262,11 @@ final class RecoveryRun {
         .withNames(Journals.leftUndone(basis.advice(), options.journal(), connection))
         .forEach(output::error);
     elections.warn(Journals.notices(context.log(), basis.history()));
-    elections.warn(Journals.declaredEarlier(basis.history(), snapshot, lost).stream().toList());
+    elections.warn(
+        Journals.declaredEarlier(
+                basis.history(), snapshot, request.lostBrokers(), /* applied= */ !namesAllLost())
+            .stream()
+            .toList());
     if (asked.isEmpty()) {
       return;
     }

@@ -98,7 +98,8 @@ final class RepairRunner {
         new ArrayList<>(
             found.unread(UnreadSource.Source.JOURNAL).stream().map(JournalText::unread).toList());
     if (!lost.containsAll(found.health().downBrokers())) {
-      Journals.declaredEarlier(context.log().history(), cluster, lost).ifPresent(notices::add);
+      Journals.declaredEarlier(context.log().history(), cluster, lost, /* applied= */ false)
+          .ifPresent(notices::add);
     }
     try {
       context.remember(List.of(), List.of());

@@ -48,6 +48,11 @@ public final class JournalText {
     return "%s If that still holds, add %s".formatted(declared(lost), lostOption(all));
   }
 
+  public static String stillLost(List<Declarations.Lost> lost) {
+    return declared(lost)
+        + " That holds until a broker serves again, or b in the console takes it back.";
+  }
+
   static String lostOption(Collection<Integer> brokers) {
     return brokers.stream()
         .sorted()

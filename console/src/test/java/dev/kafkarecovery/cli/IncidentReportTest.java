@@ -43,7 +43,7 @@ final class IncidentReportTest {
 
     List<String> lines = rig.recover("--salvage-dir", "@saved").out().lines().toList();
 
-    assertThat(lines).anyMatch(line -> line.matches(" +2 .* 60 records .*"));
+    assertThat(lines).anyMatch(line -> line.matches(" +2 .* 60 records.*"));
     assertThat(lines)
         .filteredOn(line -> line.startsWith("t-"))
         .map(line -> line.split(":")[0])

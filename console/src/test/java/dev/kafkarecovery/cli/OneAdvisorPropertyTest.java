@@ -64,7 +64,9 @@ final class OneAdvisorPropertyTest {
         step.get("nodes").forEach(node -> nodes.add(node.asInt()));
         steps.add(
             new StepValue(
-                Action.valueOf(step.get("action").asText()), step.path("finding").asText(), nodes));
+                Action.valueOf(step.path("before").asText(step.get("action").asText())),
+                step.path("finding").asText(),
+                nodes));
       }
       Map<Integer, StartVerdict.Kind> verdicts = new TreeMap<>();
       for (JsonNode node : document.get("stoppedNodes")) {

@@ -51,7 +51,7 @@ final class OneStatusTest {
     JsonNode document = ask(verb + " --broker-log=1=@missing.log");
 
     assertThat(document.get("status").asText()).isEqualTo("INCOMPLETE");
-    assertThat(actions(document)).containsExactly("READ_SOURCES");
+    assertThat(document.get("steps").findValuesAsText("before")).containsExactly("READ_SOURCES");
   }
 
   @Test

@@ -101,8 +101,7 @@ final class RecoveryTest {
         .startsWith("2 of 2 partitions are offline on fake-cluster, 2026-11-29 12:04:31Z\n")
         .containsPattern("lossy-0 +3 .* 100 +0 .* 3 ")
         .containsPattern("lossy-0 +1 .* \\? +\\? ")
-        .containsPattern(
-            "1 +Broker 1 was last in sync +3 +unknown .broker 1. +start 1 if intact, or elect");
+        .containsPattern("1 +Broker 1 was last in sync +3 +unknown .broker 1.\n");
     assertThat(rig.nothingSent()).isTrue();
     assertThat(rig.files()).singleElement().asString().endsWith(".jsonl");
   }
@@ -132,7 +131,8 @@ final class RecoveryTest {
   @Test
   void a_next_step_names_no_key_of_the_console() {
     rig.fake.put(partition("silent", 0).frozen(1).isr(1));
-    assertThat(rig.recovery("--show-replica-info").out())
+    rig.recovery("--show-replica-info", "--save-snapshot", "@s");
+    assertThat(rig.recovery("--show-replica-info", "--snapshot", "@s").out())
         .containsPattern("Replicas are not responding .* --details shows why\n");
   }
 
@@ -234,7 +234,7 @@ final class RecoveryTest {
   @Test
   void lost_broker_is_not_waited_for_and_its_records_are_told_as_lost() {
     Rig.Run run = rig.recovery("--lost-brokers=1", "--show-replica-info");
-    assertThat(run.out()).containsPattern("1 is lost +3 +unknown .broker 1. +elect\n");
+    assertThat(run.out()).containsPattern("1 is lost +3 +unknown .broker 1.\n");
     rig.recovery(
         "--lost-brokers=1", "--all-offline-partitions", "--manual-recovery-output-file", "@p");
     assertThat(rig.elect("--path-to-json-file", "@p", "--yes").out())
