@@ -188,8 +188,14 @@ public final class DecisionText {
     int leader = decision.leader().orElseThrow();
     if (decision.loss().none()) {
       sentences.add(
-          "Broker %d is up, was in sync and has the newest log: electing it loses nothing."
-              .formatted(leader));
+          "Broker %d is up, was in sync and has the newest log: electing it loses %s."
+              .formatted(
+                  leader,
+                  decision.loss().abandoned() == 0
+                      ? "nothing"
+                      : "only "
+                          + LossText.records(
+                              decision.loss(), decision.loss().abandoned(), "abandoned record")));
       return;
     }
     if (decision.loss().unreadBrokers().contains(leader)) {

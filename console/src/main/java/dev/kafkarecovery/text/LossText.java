@@ -8,10 +8,13 @@ import java.util.List;
 public final class LossText {
   private LossText() {}
 
-  /** {@code none}, {@code 1,377 records}, {@code 665 records + unknown (broker 4)}. */
+  /**
+   * {@code none}, {@code 50 abandoned}, {@code 1,377 records}, {@code 665 records + unknown (broker
+   * 4)}.
+   */
   public static String loss(DataLoss loss) {
     if (loss.none()) {
-      return "none";
+      return loss.abandoned() == 0 ? "none" : Words.number(loss.abandoned()) + " abandoned";
     }
     List<String> parts = new ArrayList<>();
     if (loss.lost().orElse(0) > 0) {

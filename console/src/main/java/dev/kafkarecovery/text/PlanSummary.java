@@ -66,15 +66,22 @@ public final class PlanSummary {
 
   /** Whether a salvage directory would save any record. */
   boolean salvageable() {
-    return removed > 0;
+    return removed > 0 || unknown > 0;
   }
 
   /** What is saved in this directory first, and what cannot be; empty if nothing is removed. */
   public Optional<String> saved(Path directory, long offloaded, long lastSeen) {
-    if (removed == 0) {
-      return unknown == 0
-          ? Optional.empty()
-          : Optional.of("Nothing is salvaged: the records to be truncated are unknown.");
+    List<String> saved = new ArrayList<>();
+    if (removed > 0) {
+      saved.add(
+          LossText.records(total, Math.max(0, removed - offloaded - lastSeen), "record")
+              + " on other replicas");
+    }
+    if (unknown > 0) {
+      saved.add("the whole logs that cannot be compared in " + Words.count(unknown, "partition"));
+    }
+    if (saved.isEmpty()) {
+      return Optional.empty();
     }
     List<String> not = unread();
     if (offloaded > 0) {
@@ -83,14 +90,12 @@ public final class PlanSummary {
     if (lastSeen > 0) {
       not.add(LossText.records(total, lastSeen, "record") + " that can no longer be read");
     }
-    if (unknown > 0) {
-      not.add("an unknown number of records in " + Words.count(unknown, "partition"));
-    }
+
     return Optional.of(
-        "Salvaged first to %s: %s on other replicas, where readable.%s"
+        "Salvaged first to %s: %s, where readable.%s"
             .formatted(
                 Words.place(directory),
-                LossText.records(total, Math.max(0, removed - offloaded - lastSeen), "record"),
+                String.join(", and ", saved),
                 not.isEmpty() ? "" : " Cannot be salvaged: %s.".formatted(String.join(", ", not))));
   }
 

@@ -196,7 +196,7 @@ public record DataLoss(
     if (agreed.isEmpty()) {
       return new DataLoss(OptionalLong.empty(), 0, 0, 0, unseen, gone);
     }
-    if (remembered && !newest.equals(leader)) {
+    if (remembered) {
       // Logs that were read at different times may share no known epoch. The others still count.
       for (Replica replica : partition.replicas()) {
         ReplicaLog log = replica.latestLog().orElse(null);
@@ -207,7 +207,12 @@ public record DataLoss(
             Truncation.divergence(newest, log).isEmpty()
                 || Truncation.divergence(leader, log).isEmpty();
         int id = replica.broker();
-        if (incomparable && logs.remove(log) && !unseen.contains(id) && !gone.contains(id)) {
+        boolean dispensable = newest.equals(leader) && (returned || declaredLost.contains(id));
+        if (incomparable
+            && logs.remove(log)
+            && !dispensable
+            && !unseen.contains(id)
+            && !gone.contains(id)) {
           unseen.add(id);
         }
       }
@@ -220,8 +225,9 @@ public record DataLoss(
       ReplicaLog log = logs.get(i);
       OptionalLong current = Truncation.divergence(newest, log);
       if (current.isEmpty() || Truncation.divergence(leader, log).isEmpty()) {
-        if (newest.equals(leader) && log.startOffset() >= leader.startOffset()) {
-          // Whatever it holds, the elected log has all that is current.
+        if (returned && newest.equals(leader) && log.startOffset() >= leader.startOffset()) {
+          // Only the recent epochs of a leader that has returned are looked up. It was in sync, and
+          // has all that is current.
           continue;
         }
         return new DataLoss(OptionalLong.empty(), 0, 0, 0, unseen, gone);

@@ -1,9 +1,13 @@
 package dev.kafkarecovery.plan;
 
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** Saves the records that elections are about to remove. */
@@ -14,7 +18,24 @@ public interface RecordSaver {
    * @param differences by broker, an offset from which its log is saved whoever is elected
    */
   record Removal(
-      PartitionState partition, PlannedElection election, Map<Integer, Long> differences) {}
+      PartitionState partition, PlannedElection election, Map<Integer, Long> differences) {
+    /**
+     * Returns what an election has to save. A log that cannot be compared with the leader's may be
+     * truncated anywhere, so all of it is saved.
+     */
+    public static Removal of(PartitionState partition, PlannedElection election) {
+      Optional<ReplicaLog> elected = partition.log(election.leader());
+      Map<Integer, Long> wholeLogs = new HashMap<>();
+      for (Replica replica : partition.replicas()) {
+        replica
+            .log()
+            .asOptional()
+            .filter(log -> elected.isPresent() && Truncation.offset(elected.get(), log).isEmpty())
+            .ifPresent(log -> wholeLogs.put(replica.broker(), log.startOffset()));
+      }
+      return new Removal(partition, election, wholeLogs);
+    }
+  }
 
   /**
    * What was saved.

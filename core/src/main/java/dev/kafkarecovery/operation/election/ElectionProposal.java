@@ -161,7 +161,7 @@ public record ElectionProposal(
 
   List<Removal> removals() {
     return plan.elections().stream()
-        .map(election -> new Removal(state(election), election, Map.of()))
+        .map(election -> Removal.of(state(election), election))
         .toList();
   }
 

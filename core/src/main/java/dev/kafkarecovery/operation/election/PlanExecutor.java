@@ -298,7 +298,7 @@ public final class PlanExecutor {
       listener.onStep(Phase.SAVING_RECORDS);
       List<Removal> removals = new ArrayList<>();
       for (ReadyElection election : open) {
-        removals.add(new Removal(election.partition(), election.election(), Map.of()));
+        removals.add(Removal.of(election.partition(), election.election()));
       }
       Saved saved = saver.get().save(List.copyOf(removals), stop);
       saved.notes().forEach(note -> notes.add(new Note(Note.Kind.SALVAGE, note)));
