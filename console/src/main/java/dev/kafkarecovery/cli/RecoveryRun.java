@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.BackgroundTask;
@@ -36,8 +37,10 @@ import dev.kafkarecovery.text.WarningText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -354,8 +357,15 @@ final class RecoveryRun {
             new SnapshotFile.Saved(snapshot, recovery, advice.unsaved()), advice.nodes(), output);
     if (writesPlan) {
       RecoveryPlan plan = plan(snapshot, decisions);
+      Map<TopicPartition, PartitionState> states = new HashMap<>();
+      snapshot.partitions().forEach(partition -> states.put(partition.id(), partition));
       Predicate<PlannedElection> within =
-          election -> options.maxLoss().stream().allMatch(election.loss()::atMost);
+          election ->
+              options.maxLoss().stream()
+                  .allMatch(
+                      limit ->
+                          election.losesAtMost(
+                              limit, Objects.requireNonNull(states.get(election.id())), copied));
       elections.leaveOut(plan.elections().stream().filter(within.negate()).toList());
       return Optional.of(
           plan.with(plan.elections().stream().filter(within).toList())

@@ -225,8 +225,14 @@ public final class ResultText {
 
   /** Why an election is left out by {@code --max-loss}. */
   public static String overLimit(PlannedElection election, long limit) {
-    return "%s: skipped, it may lose more than %s: %s"
-        .formatted(election.id(), Words.count(limit, "record"), LossText.loss(election.loss()));
+    return "%s: skipped, it may lose more than %s: %s%s"
+        .formatted(
+            election.id(),
+            Words.count(limit, "record"),
+            LossText.loss(election.loss()),
+            election.loss().atMost(limit)
+                ? ", plus what its leader has only in tiered storage"
+                : "");
   }
 
   /** What the election cost, as it was agreed to; empty if nothing. */

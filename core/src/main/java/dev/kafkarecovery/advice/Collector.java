@@ -125,6 +125,7 @@ public final class Collector {
         latest,
         journals,
         found,
+        context == null ? Map.of() : context().cluster().topicPolicies(),
         remoteSegmentsOpen,
         recordsMissing,
         sources.readings(),

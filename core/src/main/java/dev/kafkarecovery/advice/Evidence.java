@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.SalvageLedger;
 import dev.kafkarecovery.node.StoppedCluster;
@@ -24,6 +25,7 @@ import java.util.TreeSet;
  * @param stopped the disks compared with each other, which is done only if no broker answers
  * @param nodes the logs, disks, gauges and pods of the nodes that do not serve. A node without an
  *     entry was not read, and its verdict says so
+ * @param policies of the topics whose configuration was read
  * @param remoteSegmentsOpen whether the last check found lost records in remote storage
  * @param recordsMissing whether the last check found records lost, or could not count them
  * @param sources how far each one was read
@@ -35,6 +37,7 @@ public record Evidence(
     Map<Integer, BrokerRecovery> nodes,
     Observed<JournalState> journals,
     Observed<Findings> findings,
+    Map<String, TopicPolicy> policies,
     boolean remoteSegmentsOpen,
     boolean recordsMissing,
     List<SourceReading> sources,

@@ -3,11 +3,14 @@ package dev.kafkarecovery.advice;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.journal.RemoteCopies;
 import dev.kafkarecovery.journal.SalvageLedger;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.OfflineCase;
+import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.salvage.RemoteMetadata;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -37,8 +40,7 @@ final class PartitionSteps {
         election(alike).or(() -> electionForVerdict(alike, nodes)).ifPresent(steps::add);
       }
     }
-    List<OfflineGroup> remote =
-        groups.stream().filter(group -> needsCopy(group, evidence)).toList();
+    List<OfflineGroup> remote = withOpenSegments(groups, evidence);
     if (!remote.isEmpty() || evidence.remoteSegmentsOpen()) {
       steps.add(Step.of(Stage.REMOTE_SEGMENTS, Action.COPY_SEGMENTS, List.of(), remote));
     }
@@ -118,17 +120,47 @@ final class PartitionSteps {
         : Optional.of(Step.of(Stage.ELECTIONS, Action.ELECT, List.of(), parts));
   }
 
-  private static boolean needsCopy(OfflineGroup group, Evidence evidence) {
-    if (!group.first().risksRemote()) {
-      return false;
-    }
-    Optional<SalvageLedger> saved = evidence.salvage();
-    for (Decision decision : group.decisions()) {
-      if (saved.isEmpty()
-          || RemoteCopies.due(saved.get(), decision, decision.leader().orElseThrow())) {
-        return true;
+  /** Returns the parts of these groups whose remote segments have yet to be listed or copied. */
+  private static List<OfflineGroup> withOpenSegments(List<OfflineGroup> groups, Evidence evidence) {
+    boolean clusterTiered = hasRemoteMetadata(evidence);
+    boolean anyTiered =
+        clusterTiered || evidence.policies().values().stream().anyMatch(TopicPolicy::tiered);
+    Optional<SalvageLedger> ledger = evidence.salvage();
+    Set<TopicPartition> journalled = ledger.map(SalvageLedger::tiered).orElse(Set.of());
+    Set<TopicPartition> open = new HashSet<>();
+    for (OfflineGroup group : groups) {
+      boolean risksRemote = group.first().risksRemote();
+      if (group.first().leader().isEmpty()
+          || (!risksRemote && !anyTiered && journalled.isEmpty())) {
+        continue;
+      }
+      for (Decision decision : group.decisions()) {
+        int leader = decision.leader().orElseThrow();
+        // The logs that can be read need not show what an unread one has uploaded.
+        boolean unlisted =
+            !decision.loss().unreadBrokers().isEmpty()
+                && RemoteRange.mayExist(decision.id(), evidence.policies(), clusterTiered)
+                && ledger
+                    .filter(known -> RemoteCopies.listed(known, decision.partition(), leader))
+                    .isEmpty();
+        boolean uncopied =
+            (risksRemote || journalled.contains(decision.id()))
+                && ledger.map(known -> RemoteCopies.due(known, decision, leader)).orElse(true);
+        if (unlisted || uncopied) {
+          open.add(decision.id());
+        }
       }
     }
-    return false;
+    return open.isEmpty() ? List.of() : OfflineGroup.only(open, groups);
+  }
+
+  private static boolean hasRemoteMetadata(Evidence evidence) {
+    TopicPartition first = new TopicPartition(RemoteMetadata.TOPIC, 0);
+    return evidence.policies().containsKey(RemoteMetadata.TOPIC)
+        || evidence
+            .findings()
+            .asOptional()
+            .flatMap(found -> found.health().partition(first))
+            .isPresent();
   }
 }

@@ -241,6 +241,8 @@ public sealed interface IncidentEvent {
    * @param intact offsets that the leader has only in segments which lie within its own history
    * @param saved the lost offsets that a salvage directory holds
    * @param dismissed offsets that the operator will not copy
+   * @param listedInEpoch the partition's leader epoch when all its segments were listed, or the
+   *     unlisted ones given up
    */
   record Segments(
       TopicPartition id,
@@ -249,7 +251,8 @@ public sealed interface IncidentEvent {
       List<Offsets> lost,
       List<Offsets> intact,
       List<Offsets> saved,
-      List<Offsets> dismissed)
+      List<Offsets> dismissed,
+      OptionalInt listedInEpoch)
       implements IncidentEvent {}
 
   /**

@@ -441,6 +441,11 @@ public final class IncidentHistory {
     return own;
   }
 
+  /** The sources that were searched when this incident's elections by others were found. */
+  public List<ElectionTraces.Searched> searched() {
+    return List.copyOf(searched);
+  }
+
   public RepairHistory repairs() {
     return repairs;
   }

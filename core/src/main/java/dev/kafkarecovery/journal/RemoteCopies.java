@@ -1,5 +1,6 @@
 package dev.kafkarecovery.journal;
 
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.PlannedElection;
@@ -9,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /** Tells an election's review which partitions need no copy of their remote segments any more. */
@@ -40,6 +42,18 @@ public final class RemoteCopies {
     return ledger.nothingToCopy(decision.id(), leader)
         && RemoteRange.of(decision.partition(), leader).stream()
             .allMatch(range -> ledger.settles(range, leader));
+  }
+
+  /** Whether the segments of an offline partition were compared with this leader in this outage. */
+  public static boolean listed(SalvageLedger ledger, PartitionState partition, int leader) {
+    return ledger
+        .segments(partition.id())
+        .filter(last -> last.nextLeader().equals(OptionalInt.of(leader)))
+        .filter(
+            last ->
+                last.listedInEpoch().stream()
+                    .anyMatch(epoch -> PartitionState.sameOutage(epoch, partition.leaderEpoch())))
+        .isPresent();
   }
 
   /** Whether any of its segments is neither settled nor dismissed. */

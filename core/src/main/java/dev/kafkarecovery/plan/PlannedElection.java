@@ -44,6 +44,20 @@ public record PlannedElection(TopicPartition id, int leader, Optional<Basis> bas
     return loss().none();
   }
 
+  /**
+   * Whether this election certainly loses at most so many records. Those that its leader has only
+   * in remote storage count, since Kafka may delete their segments.
+   *
+   * @param copied the partitions whose remote segments are saved or shown to be safe
+   */
+  public boolean losesAtMost(long records, PartitionState partition, Set<TopicPartition> copied) {
+    long remote =
+        losesNothing() || copied.contains(id)
+            ? 0
+            : Impact.offloadedAtRisk(partition, leader).orElse(0);
+    return loss().atMost(records - remote);
+  }
+
   /** Whether it was accepted although nobody could say what other replicas would remove. */
   public boolean acceptsUnknownLoss() {
     return basis

@@ -3,8 +3,10 @@ package dev.kafkarecovery.plan;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -15,6 +17,17 @@ import java.util.Optional;
  * @param lost whether the new leader lacks them; else it has them, but only in remote storage
  */
 public record RemoteRange(TopicPartition id, long from, long to, boolean lost) {
+  /**
+   * Whether a partition may have remote segments, whatever its readable logs show.
+   *
+   * @param clusterTiered decides for a topic whose configuration was not read
+   */
+  public static boolean mayExist(
+      TopicPartition id, Map<String, TopicPolicy> policies, boolean clusterTiered) {
+    TopicPolicy policy = policies.get(id.topic());
+    return policy == null ? clusterTiered && !id.internal() : policy.tiered();
+  }
+
   /** The ranges to copy before this broker is elected. */
   public static List<RemoteRange> of(PartitionState partition, int leader) {
     List<RemoteRange> ranges = new ArrayList<>();

@@ -224,7 +224,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
                         : replicaLog);
     return new SavedRange.Election(
         partition.leaderEpoch(),
-        Truncation.divergence(newest, log).orElse(log.endOffset()),
+        Truncation.divergence(newest, log).orElse(log.startOffset()),
         partition.lastInSync().contains(broker));
   }
 

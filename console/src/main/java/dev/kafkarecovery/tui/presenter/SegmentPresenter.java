@@ -1,6 +1,7 @@
 package dev.kafkarecovery.tui.presenter;
 
 import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
@@ -8,9 +9,7 @@ import dev.kafkarecovery.operation.election.LeaderOperation;
 import dev.kafkarecovery.operation.salvage.RemoteComparison;
 import dev.kafkarecovery.operation.salvage.RemoteSurvey;
 import dev.kafkarecovery.operation.salvage.SegmentOperation;
-import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.salvage.CopiedSegments;
-import dev.kafkarecovery.salvage.RemoteMetadata;
 import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.RunText;
@@ -69,34 +68,15 @@ final class SegmentPresenter {
   }
 
   /**
-   * Compares again if something has changed.
+   * Compares again if something has changed. The advisor learns the result from the journal.
    *
    * @param offloaded whether a disk has lost records only in remote storage
    */
   void see(boolean offloaded) {
-    // The logs that can be read need not show what an unread one has uploaded.
-    TopicPartition metadata = new TopicPartition(RemoteMetadata.TOPIC, 0);
-    boolean tiered =
-        console.state().decision(metadata).isPresent()
-            || console
-                .state()
-                .advice()
-                .findings()
-                .flatMap(found -> found.health().partition(metadata))
-                .isPresent();
-    Set<TopicPartition> offline = new HashSet<>();
-    for (Decision decision : console.state().decisions()) {
-      if (decision.risksRemote()
-          || (tiered
-              && decision.leader().isPresent()
-              && !decision.loss().unreadBrokers().isEmpty())) {
-        offline.add(decision.id());
-      }
-    }
+    Set<TopicPartition> offline = Set.copyOf(step().map(Step::partitions).orElse(List.of()));
     boolean needed =
         offloaded
-            || advised()
-            || !offline.isEmpty()
+            || step().isPresent()
             || compared.filter(comparison -> comparison.open() > 0).isPresent();
     basis =
         needed ? Optional.of(new Basis(offline, Set.copyOf(disks.brokers()))) : Optional.empty();
@@ -138,10 +118,8 @@ final class SegmentPresenter {
     RemoteSurvey survey = survey(context, wanted, CopiedSegments.NONE);
     if (context.readOnly().isEmpty()) {
       survey.record(context.log(), dismiss);
-      if (dismiss) {
-        var unused = console.state().collector().readJournals(failure -> {});
-        console.jobs().post(console.state()::evidenceChanged);
-      }
+      var unused = console.state().collector().readJournals(failure -> {});
+      console.jobs().post(console.state()::evidenceChanged);
     }
     return new Compared(
         wanted,
@@ -159,7 +137,7 @@ final class SegmentPresenter {
   }
 
   List<StepRow> rows() {
-    if (compared.isEmpty() || (compared.get().open() == 0 && !advised())) {
+    if (compared.isEmpty() || step().isEmpty()) {
       return List.of();
     }
     Compared comparison = compared.get();
@@ -191,9 +169,10 @@ final class SegmentPresenter {
     return List.of(operations.withFailure(row));
   }
 
-  private boolean advised() {
+  private Optional<Step> step() {
     return console.state().advice().steps().stream()
-        .anyMatch(step -> step.action() == Action.COPY_SEGMENTS);
+        .filter(step -> step.action() == Action.COPY_SEGMENTS)
+        .findFirst();
   }
 
   /** Names the segments before it asks for their copies. */

@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -126,7 +127,13 @@ public final class ElectionOperation extends LeaderOperation {
     for (Checked result : checked) {
       if (result.unsent().isPresent()) {
         unsent.add(result.unsent().get());
-      } else if (maxLoss.isEmpty() || result.election().loss().atMost(maxLoss.getAsLong())) {
+      } else if (maxLoss.isEmpty()
+          || result
+              .election()
+              .losesAtMost(
+                  maxLoss.getAsLong(),
+                  Objects.requireNonNull(byId.get(result.election().id())).partition(),
+                  copied)) {
         ready.add(result.election());
       } else if (!wait.partitions().contains(result.election().id())) {
         overLimit.add(result.election());

@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.operation.RecoveryContext;
@@ -86,7 +87,8 @@ public final class RemoteComparison {
   /**
    * Reads the metadata, the leaders and the disks, and writes nothing.
    *
-   * @param suspects partitions to compare even if the metadata has no segment of them
+   * @param suspects partitions to compare even if the metadata has no segment of them. The offline
+   *     ones are always compared
    * @param all whether to compare every partition that has remote segments too
    */
   public RemoteSurvey compare(Set<TopicPartition> suspects, boolean all, CopiedSegments copies)
@@ -95,6 +97,7 @@ public final class RemoteComparison {
     Set<TopicPartition> journalled = history.salvage().tiered();
     ids.addAll(journalled);
     ids.addAll(unread);
+    ids.addAll(context.cluster().offline(DiskComparison.READ_TIMEOUT).keySet());
     Set<Long> sizes = copies.sizes();
     try (TopicClient client = context.cluster().topicClient()) {
       RemoteMetadata metadata =
@@ -147,8 +150,29 @@ public final class RemoteComparison {
       }
       losses.sort(Comparator.comparing(RemoteLoss::id));
       return new RemoteSurvey(
-          snapshot.partitions(), losses, metadata.unread(), uncompared, identified.refused());
+          snapshot.partitions(),
+          losses,
+          unharmed(snapshot, losses),
+          metadata.unread(),
+          uncompared,
+          identified.refused());
     }
+  }
+
+  /** Returns the offline partitions that may be tiered, and in which nothing was found to copy. */
+  private List<RemoteLoss> unharmed(ClusterSnapshot snapshot, List<RemoteLoss> losses) {
+    Set<TopicPartition> harmed = losses.stream().map(RemoteLoss::id).collect(Collectors.toSet());
+    Map<String, TopicPolicy> policies = context.cluster().topicPolicies();
+    List<RemoteLoss> unharmed = new ArrayList<>();
+    for (PartitionState partition : snapshot.partitions()) {
+      if (partition.offline()
+          && !harmed.contains(partition.id())
+          && RemoteRange.mayExist(partition.id(), policies, /* clusterTiered= */ true)) {
+        DiskComparison.nextLeader(partition)
+            .ifPresent(leader -> unharmed.add(RemoteLoss.none(partition, leader)));
+      }
+    }
+    return unharmed;
   }
 
   /** The live metadata, with the segments that the journal has kept. */

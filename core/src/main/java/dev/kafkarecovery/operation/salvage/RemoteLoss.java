@@ -1,5 +1,6 @@
 package dev.kafkarecovery.operation.salvage;
 
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.JoinedLog;
 import dev.kafkarecovery.salvage.RemoteSegment;
@@ -38,6 +39,21 @@ public record RemoteLoss(
 
   /** A range to save, and where its batches are. */
   public record Join(TruncatedRange range, Optional<SavedRange.Election> election, JoinedLog log) {}
+
+  /** Returns the result for an offline partition whose next leader lacks no remote offset. */
+  static RemoteLoss none(PartitionState partition, int nextLeader) {
+    return new RemoteLoss(
+        partition.id(),
+        partition.topicId(),
+        OptionalInt.of(nextLeader),
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(),
+        List.of(),
+        Optional.empty());
+  }
 
   /** The lost offsets that are not saved. */
   public List<Offsets> missing() {

@@ -9,7 +9,9 @@ import dev.kafkarecovery.salvage.CopiedSegments;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -17,6 +19,7 @@ import java.util.stream.Collectors;
  * What the tiered partitions have only in remote storage.
  *
  * @param seen the partitions that were compared
+ * @param unharmed offline partitions in which the metadata that were read show nothing to copy
  * @param unread why more segments may be needed than are named, as clauses for users
  * @param uncompared tiered partitions whose leader is unknown or did not answer
  * @param refused copies that are not used
@@ -24,6 +27,7 @@ import java.util.stream.Collectors;
 public record RemoteSurvey(
     List<PartitionState> seen,
     List<RemoteLoss> losses,
+    List<RemoteLoss> unharmed,
     List<String> unread,
     List<TopicPartition> uncompared,
     List<CopiedSegments.Refused> refused) {
@@ -61,6 +65,7 @@ public record RemoteSurvey(
     return new RemoteSurvey(
         seen,
         losses.stream().map(loss -> failed.contains(loss.id()) ? loss : loss.joined()).toList(),
+        unharmed,
         unread,
         uncompared,
         refused);
@@ -73,17 +78,28 @@ public record RemoteSurvey(
    * @throws FileException if the journal cannot be written
    */
   public void record(IncidentLog log, boolean dismiss) {
-    if (losses.isEmpty()) {
+    boolean conclusive = dismiss || unread.isEmpty();
+    List<RemoteLoss> compared = new ArrayList<>(losses);
+    if (conclusive) {
+      compared.addAll(unharmed);
+    }
+    if (compared.isEmpty()) {
       return;
     }
-    Set<TopicPartition> ids = losses.stream().map(RemoteLoss::id).collect(Collectors.toSet());
+    Set<TopicPartition> ids = compared.stream().map(RemoteLoss::id).collect(Collectors.toSet());
+    Map<TopicPartition, OptionalInt> offlineEpochs =
+        seen.stream()
+            .filter(PartitionState::offline)
+            .collect(
+                Collectors.toMap(
+                    PartitionState::id, partition -> OptionalInt.of(partition.leaderEpoch())));
     // The outages tell which incident the segments belong to.
     List<IncidentEvent> events =
         new ArrayList<>(
             log.sightings(
                 seen.stream().filter(partition -> ids.contains(partition.id())).toList()));
     SalvageLedger ledger = log.history().salvage();
-    for (RemoteLoss loss : losses) {
+    for (RemoteLoss loss : compared) {
       Optional<IncidentEvent.Segments> last = ledger.segments(loss.id());
       List<Offsets> dismissed =
           new ArrayList<>(last.map(IncidentEvent.Segments::dismissed).orElse(List.of()));
@@ -91,6 +107,10 @@ public record RemoteSurvey(
         dismissed.addAll(loss.missing());
         dismissed.addAll(loss.atRisk());
       }
+      OptionalInt listedEarlier =
+          last.filter(event -> event.nextLeader().equals(loss.nextLeader()))
+              .map(IncidentEvent.Segments::listedInEpoch)
+              .orElse(OptionalInt.empty());
       IncidentEvent.Segments now =
           new IncidentEvent.Segments(
               loss.id(),
@@ -99,7 +119,10 @@ public record RemoteSurvey(
               loss.lost(),
               loss.intact(),
               loss.saved(),
-              RemoteLoss.without(dismissed, loss.saved()));
+              RemoteLoss.without(dismissed, loss.saved()),
+              conclusive
+                  ? offlineEpochs.getOrDefault(loss.id(), OptionalInt.empty())
+                  : listedEarlier);
       if (!last.equals(Optional.of(now))) {
         events.add(now);
       }
