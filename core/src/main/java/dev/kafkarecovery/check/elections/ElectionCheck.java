@@ -9,6 +9,7 @@ import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.ElectionTraces.Searched;
 import dev.kafkarecovery.cluster.ElectionTraces.Source;
@@ -97,18 +98,51 @@ public final class ElectionCheck implements Check {
 
   /** Whether nothing has looked for all elections, and no run of ours explains the incident. */
   public static boolean unsearched(Findings findings) {
-    boolean read = ElectionTraces.anyCurrentMetadataLog(findings.searched());
-    boolean recorded =
-        findings.incident().externalElections().stream()
-            .anyMatch(election -> election.elected().isPresent());
-    return !read && !recorded && !findings.history().anyJournalled();
+    return !allElectionsSeen(findings)
+        && (!findings.history().anyJournalled() || anyByOthers(findings));
   }
 
-  /** Whether this incident has an election by others, and nothing has looked for the rest. */
+  /**
+   * Whether this incident has an election by others, and a source that could show the rest was not
+   * read.
+   */
   public static boolean mayHideElections(Findings findings) {
     return unsearched(findings)
         && findings.history().anyElection()
-        && findings.incident().continuedBy(findings.health().cluster()).isPresent();
+        && findings.incident().continuedBy(findings.health().cluster()).isPresent()
+        && !zooKeeperLogsRead(findings);
+  }
+
+  /**
+   * Whether a current metadata log or the controller's log was searched in this incident. A stopped
+   * broker's copy of the metadata log may end between two elections.
+   */
+  private static boolean allElectionsSeen(Findings findings) {
+    return ElectionTraces.anyCurrentMetadataLog(findings.searched())
+        || ElectionTraces.anyCurrentMetadataLog(findings.incident().searched())
+        || findings.incident().externalElections().stream()
+            .flatMap(election -> election.elected().stream())
+            .anyMatch(elected -> elected.source() == Source.LOG);
+  }
+
+  /** Whether this incident has an election by others in a partition that no run of ours elected. */
+  private static boolean anyByOthers(Findings findings) {
+    return findings.incident().externalElections().stream()
+        .flatMap(election -> findings.health().partition(election.id()).stream())
+        .anyMatch(partition -> findings.incident().ownElections(partition).isEmpty());
+  }
+
+  /**
+   * Whether a cluster with ZooKeeper has no more sources to ask for. It has no metadata log, and
+   * before Kafka 3.2 its controller does not log which elections were unclean.
+   */
+  private static boolean zooKeeperLogsRead(Findings findings) {
+    return findings.health().cluster().controllers().filter(Controllers::zooKeeper).isPresent()
+        && findings.searched().stream()
+            .filter(source -> source.source() == Source.LOG && source.current())
+            .map(Searched::node)
+            .toList()
+            .containsAll(findings.health().liveBrokers());
   }
 
   /** The tails that a clean election may have left too, so that they are no finding. */
