@@ -10,6 +10,7 @@ import dev.kafkarecovery.store.PlanFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,6 +90,23 @@ final class SegmentStepTest {
     tiered.showMetadata(0);
     assertThat(asked()).isTrue();
     configure(/* remote= */ false);
+    assertThat(asked()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "2, true"})
+  void a_list_holds_only_for_the_leader_that_it_was_made_for(String leader, boolean askedAgain) {
+    rig.cluster.repairs().tieredTopics = Set.of("pay");
+    rig.cluster.put(pay().alive(1, "0:10").alive(2, "0:10").dead(3).isr(3));
+    tiered.showMetadata(0);
+    rig.tools.verb("save segments");
+    assertThat(
+            rig.tools
+                .verb("apply --yes --topic pay --partition 0 --designated-leader", leader)
+                .status())
+        .isZero();
+    assertThat(asked()).isEqualTo(askedAgain);
+    rig.tools.verb("save segments");
     assertThat(asked()).isFalse();
   }
 

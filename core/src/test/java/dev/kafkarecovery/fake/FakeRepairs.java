@@ -95,6 +95,8 @@ public final class FakeRepairs implements ClusterRepairs {
   public final Map<Integer, Map<LogDirectory, Integer>> directories = new HashMap<>();
 
   /** The replicas that disagree with their leaders about uploads. */
+  public Set<String> tieredTopics = Set.of();
+
   public TieredReplicas tieredReplicas = TieredReplicas.NONE;
 
   /** The errors of leaders that refuse clients. */
@@ -235,7 +237,7 @@ public final class FakeRepairs implements ClusterRepairs {
         /* reassignmentsKnown= */ true,
         Set.copyOf(silent),
         List.of(),
-        Set.of());
+        tieredTopics);
   }
 
   void assigned(PartitionState state) {

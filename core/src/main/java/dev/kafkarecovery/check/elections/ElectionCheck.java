@@ -15,6 +15,8 @@ import dev.kafkarecovery.cluster.ElectionTraces.Searched;
 import dev.kafkarecovery.cluster.ElectionTraces.Source;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.IncidentEvent;
+import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.plan.ExternalElection;
 import java.time.Duration;
@@ -23,6 +25,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -87,13 +91,30 @@ public final class ElectionCheck implements Check {
    */
   public static boolean segmentsUnlisted(Findings findings) {
     Set<String> tiered = findings.health().tieredTopics();
-    return !tiered.isEmpty()
-        && findings.incident().continuedBy(findings.health().cluster()).isPresent()
-        && findings.history().withUnreadLogs().stream()
-            .anyMatch(
-                id ->
-                    tiered.contains(id.topic())
-                        && findings.incident().salvage().segments(id).isEmpty());
+    if (tiered.isEmpty()
+        || findings.incident().continuedBy(findings.health().cluster()).isEmpty()) {
+      return false;
+    }
+    Map<TopicPartition, Outage> outages = findings.incident().outages();
+    for (TopicPartition id : findings.history().withUnreadLogs()) {
+      OptionalInt elected =
+          Optional.ofNullable(outages.get(id)).map(Outage::leader).orElse(OptionalInt.empty());
+      // A list that was made for another candidate does not show what the elected one lacks.
+      boolean listed =
+          findings
+              .incident()
+              .salvage()
+              .segments(id)
+              .map(IncidentEvent.Segments::nextLeader)
+              .filter(
+                  candidate ->
+                      candidate.isEmpty() || elected.isEmpty() || candidate.equals(elected))
+              .isPresent();
+      if (tiered.contains(id.topic()) && !listed) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Whether nothing has looked for all elections, and no run of ours explains the incident. */
