@@ -128,6 +128,7 @@ final class ElectionOutput {
     ProposalText text = new ProposalText(proposal, basis.advice());
     text.cost().forEach(options.dryRun() ? output::line : output::error);
     warn(text.notices().warnings());
+    warn(text.notAwaited(wait));
     text.notices().remarks().forEach(output::error);
 
     try {

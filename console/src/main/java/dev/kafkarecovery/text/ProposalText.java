@@ -3,7 +3,9 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.operation.election.BrokerWait;
 import dev.kafkarecovery.operation.election.ElectionProposal;
+import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionCost;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.text.TextTable.Align;
@@ -11,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** The review of a proposal, the same in the tools and in the console. */
@@ -143,6 +146,23 @@ public final class ProposalText {
         .filter(result -> !result.code().outcome().success())
         .map(result -> "%s: %s".formatted(result.id(), ResultText.clause(result)))
         .toList();
+  }
+
+  /**
+   * The warning for elections that are sent at once despite {@code --wait}; empty if there are
+   * none.
+   */
+  public List<String> notAwaited(BrokerWait wait) {
+    List<Decision> passedOver = wait.passedOver(proposal);
+    Set<Integer> brokers = new TreeSet<>();
+    passedOver.forEach(decision -> brokers.addAll(decision.brokers()));
+    return passedOver.isEmpty()
+        ? List.of()
+        : List.of(
+            "--wait does not hold back %s: no source shows that %s may be starting."
+                .formatted(
+                    Words.few(Words.byTopic(passedOver.stream().map(Decision::id).toList())),
+                    Words.brokers(brokers)));
   }
 
   /** The new leader of an election, or its new replicas. */

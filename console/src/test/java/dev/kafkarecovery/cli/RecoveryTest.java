@@ -297,6 +297,14 @@ final class RecoveryTest {
   }
 
   @Test
+  void wait_names_the_elections_that_it_does_not_hold_back() throws Exception {
+    rig.fake.put(partition("uncovered", 0).alive(2, "0:10").dead(7).isr(7));
+    assertThat(recovering("--wait 1s").err())
+        .containsPattern(
+            "--wait does not hold back uncovered[^:]*: no source shows that broker 7 may");
+  }
+
+  @Test
   void signal_before_the_wait_is_told_for_what_was_held_back() throws Exception {
     rig.fake.before(Call.ELECTION, () -> rig.stop.received("TERM", 15));
     Rig.Run run = recovering("--wait 10m --output json");

@@ -22,6 +22,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Holds elections back while brokers that are starting may bring their partitions back by
@@ -44,25 +45,36 @@ public record BrokerWait(
   public static Set<TopicPartition> worthwhile(
       Collection<Decision> decisions, Map<Integer, BrokerRecovery> recovery) {
     return decisions.stream()
-        .filter(
-            decision ->
-                recovery.keySet().containsAll(decision.brokers()) && coming(decision, recovery))
+        .filter(decision -> coming(decision, recovery))
         .map(Decision::id)
         .collect(Collectors.toSet());
   }
 
-  /** Whether each broker that a partition needs may come back. One without a reading may. */
+  /**
+   * Whether any in-sync replica of a partition may come back, by a source that covers its broker.
+   */
   private static boolean coming(Decision decision, Map<Integer, BrokerRecovery> recovery) {
-    if (decision.kind() == Decision.Kind.ELECT_IN_SYNC || decision.brokers().isEmpty()) {
-      return false;
+    return decision.kind() != Decision.Kind.ELECT_IN_SYNC
+        && decision.brokers().stream()
+            .flatMap(broker -> Stream.ofNullable(recovery.get(broker)))
+            .anyMatch(BrokerRecovery::mayComeBack);
+  }
+
+  /**
+   * Returns the elections with a loss that this wait does not hold back, although an in-sync
+   * replica is down and not declared lost.
+   */
+  public List<Decision> passedOver(ElectionProposal proposal) {
+    if (limit.isZero()) {
+      return List.of();
     }
-    for (int broker : decision.brokers()) {
-      BrokerRecovery known = recovery.get(broker);
-      if (known != null && !known.mayComeBack()) {
-        return false;
-      }
-    }
-    return true;
+    return proposal.plan().elections().stream()
+        .filter(election -> !election.losesNothing() && !partitions.contains(election.id()))
+        .map(election -> Objects.requireNonNull(proposal.decisions().get(election.id())))
+        .filter(
+            decision ->
+                decision.kind() != Decision.Kind.ELECT_IN_SYNC && !decision.brokers().isEmpty())
+        .toList();
   }
 
   /**
