@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -31,6 +32,15 @@ public record PlannedElection(TopicPartition id, int leader, Optional<Basis> bas
       DataLoss loss) {
     public Basis {
       replicas = List.copyOf(replicas);
+    }
+
+    /**
+     * Returns what still holds if another leader is designated: the topic, the epoch and the
+     * replicas. The log and the loss were those of the former choice, so any are accepted.
+     */
+    public Basis forAnotherLeader() {
+      DataLoss any = new DataLoss(OptionalLong.empty(), 0, 0, 0, replicas, List.of());
+      return new Basis(topicId, leaderEpoch, replicas, ReplicaLog.NO_EPOCH, 0, any);
     }
   }
 

@@ -34,8 +34,8 @@ public final class PlanFile {
 
   /**
    * @param recommendedLeader set where the designated one is an override
-   * @param basisLeader the leader whom {@code basis} is about; who designates another has changed
-   *     their mind, and the basis does not count
+   * @param basisLeader the leader whom {@code basis} is about; differs from the designated one in
+   *     an edited entry
    */
   private record Entry(
       @JsonProperty(required = true) String topic,
@@ -46,7 +46,9 @@ public final class PlanFile {
       Optional<Basis> basis,
       Optional<String> note) {
     Optional<Basis> validBasis() {
-      return basisLeader.orElse(designatedLeader) == designatedLeader ? basis : Optional.empty();
+      return basisLeader.orElse(designatedLeader) == designatedLeader
+          ? basis
+          : basis.map(Basis::forAnotherLeader);
     }
   }
 
