@@ -31,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -62,10 +61,25 @@ final class JsonReport {
       int partition,
       Decision.Kind decision,
       OptionalInt newLeader,
-      Optional<DataLoss> loss,
+      Optional<Loss> loss,
       List<Integer> awaitedBrokers,
       List<String> explanation,
       List<ReplicaInfo> replicas) {}
+
+  /**
+   * A {@link DataLoss} as it is published.
+   *
+   * @param lost a number, or "unknown"
+   * @param unknownFields the figures that hold only what could be counted, which may be nothing
+   */
+  record Loss(
+      Object lost,
+      long older,
+      long abandoned,
+      long revived,
+      List<Integer> unseen,
+      List<Integer> gone,
+      Optional<List<String>> unknownFields) {}
 
   /** A replica; without log fields where its log is unknown. */
   record ReplicaInfo(
@@ -195,14 +209,19 @@ final class JsonReport {
   }
 
   /** What only an unread log holds is part of it: a sum over partitions must not come to 0. */
-  private static DataLoss published(DataLoss loss) {
-    return new DataLoss(
-        loss.unreadBrokers().isEmpty() ? loss.lost() : OptionalLong.empty(),
+  private Loss published(DataLoss loss) {
+    boolean known = loss.lost().isPresent() && loss.unreadBrokers().isEmpty();
+    return new Loss(
+        known ? loss.lost().getAsLong() : "unknown",
         loss.older(),
         loss.abandoned(),
         loss.revived(),
         loss.unseen(),
-        loss.gone());
+        loss.gone(),
+        // The schemas that the older programs were released with allow no further field.
+        known || environment.released()
+            ? Optional.empty()
+            : Optional.of(List.of("older", "abandoned", "revived")));
   }
 
   synchronized void warn(String sentence) {
