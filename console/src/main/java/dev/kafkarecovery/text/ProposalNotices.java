@@ -85,6 +85,7 @@ public final class ProposalNotices {
   private List<Notice> risks() {
     List<Notice> notices =
         new ArrayList<>(WarningText.notices(elections, proposal.snapshot(), proposal.copied()));
+    proposal.silentReplicas().forEach((broker, ids) -> notices.add(silent(broker, ids)));
     if (proposal.clients().isPresent()) {
       if (summary.lossy() > 0) {
         clients(proposal.clients().get(), notices);
@@ -92,6 +93,14 @@ public final class ProposalNotices {
       afterwards(proposal.clients().get(), notices);
     }
     return notices;
+  }
+
+  private static Notice silent(int broker, List<TopicPartition> ids) {
+    return new Notice(
+        "Broker %d does not answer, and may have newer logs".formatted(broker),
+        "Broker %d does not answer, so the election of %s goes ahead without it. It will truncate any records that the new leader lacks, and this election cannot save them."
+            .formatted(broker, Words.few(ComputedList.of(ids, TopicPartition::toString))),
+        ids);
   }
 
   /** What the check will find once there are leaders. */

@@ -374,6 +374,9 @@ public final class ResultText {
     return switch (note.kind()) {
       case JOURNAL -> "Nothing more was sent, because %s.".formatted(note.detail());
       case SALVAGE -> note.detail() + ".";
+      case UNREAD ->
+          "Elections went ahead without a new reading of %s. More may be lost than is shown."
+              .formatted(note.detail());
       case UNREGISTERED ->
           "A reassignment removes the unregistered %s. Add replicas to restore the replication factor."
               .formatted(note.detail());

@@ -25,6 +25,8 @@ public record RecoveryReport(
       JOURNAL,
       /** Records were removed that could not be saved, or will be. */
       SALVAGE,
+      /** The reading right before an election missed a disk or a broker. */
+      UNREAD,
       /** An unregistered broker was removed from assignments. */
       UNREGISTERED,
       /** A fault of this tool ended the run. */

@@ -307,7 +307,11 @@ public final class ElectionPresenter {
           Stream.concat(
                   ResultText.causes(report.results(), "not elected").stream()
                       .map(cause -> console.kafkaTools().complete(cause.headline()) + "."),
-                  Stream.of(RunText.totals(report, operation.proposal())))
+                  Stream.concat(
+                      report.notes().stream()
+                          .filter(note -> note.kind() == RecoveryReport.Note.Kind.UNREAD)
+                          .map(ResultText::note),
+                      Stream.of(RunText.totals(report, operation.proposal()))))
               .toList(),
           faults);
     }

@@ -33,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * New leaders for offline partitions, with what they cost. Making one changes nothing.
@@ -135,6 +136,19 @@ public record ElectionProposal(
     return plan.elections().stream()
         .mapToLong(election -> DataLoss.onlyLastSeen(state(election), election.leader()))
         .sum();
+  }
+
+  /** By live broker that does not answer, the partitions that are elected without its replica. */
+  public Map<Integer, List<TopicPartition>> silentReplicas() {
+    Map<Integer, List<TopicPartition>> silent = new TreeMap<>();
+    for (PlannedElection election : plan.elections()) {
+      for (Replica replica : state(election).replicas()) {
+        if (replica.online() && replica.silent()) {
+          silent.computeIfAbsent(replica.broker(), any -> new ArrayList<>()).add(election.id());
+        }
+      }
+    }
+    return silent;
   }
 
   /** What to copy in remote storage first. */

@@ -2,6 +2,7 @@ package dev.kafkarecovery.operation.election;
 
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Targets;
@@ -36,6 +37,7 @@ final class FreshSnapshot {
 
   private Set<TopicPartition> covered = Set.of();
   private String clusterId = "";
+  private List<MissingEvidence> missing = List.of();
   private Deadline freshUntil;
 
   FreshSnapshot(Cluster cluster, Clock clock, Duration readTimeout) {
@@ -52,6 +54,7 @@ final class FreshSnapshot {
   /** Takes one that was read before. */
   void take(ClusterSnapshot snapshot) {
     clusterId = snapshot.clusterId();
+    missing = snapshot.gaps();
     partitions =
         snapshot.partitions().stream()
             .collect(Collectors.toMap(PartitionState::id, partition -> partition));
@@ -86,6 +89,11 @@ final class FreshSnapshot {
     covered = next;
     // A broker that is not responding takes all the time: that must not make it too old at once.
     freshUntil = cluster.ticker().after(MAX_AGE);
+  }
+
+  /** Returns what the latest reading could not see. */
+  List<MissingEvidence> missing() {
+    return missing;
   }
 
   boolean fresh() {

@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.Answer.Status;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Backoff;
@@ -29,6 +30,7 @@ import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +67,10 @@ public final class PlanExecutor {
   private final SentElections sent;
   private final List<Note> notes = new ArrayList<>();
   private final FreshSnapshot snapshots;
+
+  /** The missing evidence that the review had, or that a note has named. */
+  private final Set<MissingEvidence> told = new HashSet<>();
+
   private boolean broken;
 
   /**
@@ -110,6 +116,7 @@ public final class PlanExecutor {
     boolean interrupted = false;
     try {
       snapshot.ifPresent(snapshots::take);
+      told.addAll(snapshots.missing());
       sendAll();
       sent.verifyAll();
       if (!broken) {
@@ -353,6 +360,7 @@ public final class PlanExecutor {
     listener.onStep(Phase.ELECTING);
     Map<TopicPartition, Answer> answers =
         requests.elect(elections, ids -> sent.add(ids, elections, partitions));
+    noteUnread(ready);
     listener.onStep(Phase.VERIFYING);
     for (ReadyElection election : ready) {
       Answer answer = answers.getOrDefault(election.id(), SentElections.NO_ANSWER);
@@ -368,6 +376,28 @@ public final class PlanExecutor {
         // Somebody leads since: the next look shows who, and what that cost.
         sent.remove(election.id());
         retry.add(election.election());
+      }
+    }
+  }
+
+  /** Notes the replicas of these elections that the last reading missed. */
+  private void noteUnread(List<ReadyElection> elected) {
+    for (MissingEvidence gap : snapshots.missing()) {
+      boolean disk = gap.kind() == MissingEvidence.Kind.LOG_DIRS;
+      if ((disk || gap.kind() == MissingEvidence.Kind.BROKER_LOGS)
+          && elected.stream()
+              .flatMap(election -> election.partition().assignment().stream())
+              .map(String::valueOf)
+              .anyMatch(gap.subject()::equals)
+          && told.add(gap)) {
+        notes.add(
+            new Note(
+                Note.Kind.UNREAD,
+                "the %s of broker %s%s"
+                    .formatted(
+                        disk ? "disk" : "logs",
+                        gap.subject(),
+                        gap.detail().isEmpty() ? "" : " (" + gap.detail() + ")")));
       }
     }
   }
