@@ -46,6 +46,10 @@ import java.util.stream.Collectors;
 public final class FakeCluster implements Cluster {
   public final Map<String, TopicPolicy> policies = new ConcurrentHashMap<>();
   public static final String ID = "fake-cluster";
+
+  /** What only the reading right before an election fails to see. */
+  public final List<MissingEvidence> missingWhenReadAgain = new ArrayList<>();
+
   private static final MissingEvidence NO_QUORUM =
       new MissingEvidence(MissingEvidence.Kind.CONTROLLER, "", "no majority");
   private int silentBroker = -1;
@@ -242,7 +246,9 @@ public final class FakeCluster implements Cluster {
                       ? verification
                       : UnaryOperator.identity())
               .toList();
-      List<MissingEvidence> gaps = new ArrayList<>();
+      List<MissingEvidence> gaps =
+          new ArrayList<>(
+              targets.disks() == Targets.Disks.READ_AGAIN ? missingWhenReadAgain : List.of());
       frozen.forEach(
           broker ->
               gaps.add(

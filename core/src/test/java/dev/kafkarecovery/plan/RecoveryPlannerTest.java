@@ -159,7 +159,7 @@ final class RecoveryPlannerTest {
   }
 
   @Test
-  void divergence_that_could_not_be_found_out_makes_the_loss_unknown_but_not_for_the_newest() {
+  void divergence_that_could_not_be_found_out_makes_the_loss_unknown() {
     PartitionState searched = foo().alive(1, "2:50").alive(2, "3:40").dead(3).isr(3).build();
     PartitionState partition =
         searched.withReplicas(
@@ -170,7 +170,7 @@ final class RecoveryPlannerTest {
                             one.log().map(log -> log.withEpochs(log.epochs().subList(0, 1)))))
                 .toList());
     assertThat(DataLoss.of(partition, 1, Set.of()).lost()).isEmpty();
-    assertThat(DataLoss.of(partition, 2, Set.of()).lost()).hasValue(0);
+    assertThat(DataLoss.of(partition, 2, Set.of()).lost()).isEmpty();
   }
 
   // In-sync replicas.

@@ -1,0 +1,132 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.cli.RestoreRig.PAY;
+import static dev.kafkarecovery.cli.RestoreRig.pay;
+import static dev.kafkarecovery.cli.RestoreRig.plain;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.cluster.MissingEvidence;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.salvage.SalvageContents;
+import dev.kafkarecovery.salvage.SavedRange;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What an election says and does where its evidence is incomplete. */
+final class ElectionEvidenceTest {
+  private RestoreRig incident;
+  private Rig tools;
+  private FakeCluster cluster;
+
+  @BeforeEach
+  void rig(@TempDir Path folder) throws IOException {
+    incident = new RestoreRig(folder);
+    tools = incident.rig.tools;
+    cluster = incident.rig.cluster;
+  }
+
+  private Rig.Run elect(String... options) {
+    return tools.verb("elect --all-offline-partitions --yes", options);
+  }
+
+  private JsonNode loss() {
+    return tools.verb("partitions --output json").tree().at("/result/partitions/0/loss");
+  }
+
+  /** The search for the epoch that both logs share was broken off. */
+  private void putIncomparableLogs() {
+    incident.holds(2, plain(0, 8, "a b c"));
+    cluster.put(pay().alive(1, "2:10").alive(2, 8, "0:11").isr(1));
+    cluster.change(
+        PAY,
+        state ->
+            state.mapReplicas(
+                one ->
+                    one.withLog(one.log().map(log -> log.withEpochs(log.epochs().subList(0, 1))))));
+  }
+
+  @Test
+  void a_log_that_cannot_be_compared_is_an_unknown_loss_and_is_saved_whole() {
+    putIncomparableLogs();
+    assertThat(loss().get("lost").asText()).isEqualTo("unknown");
+    assertThat(elect("--max-loss", "100").status()).isEqualTo(1);
+    assertThat(cluster.elections()).isEmpty();
+
+    assertThat(elect("--salvage-dir", "@saved").status()).isZero();
+    SavedRange saved = SalvageContents.read(incident.rig.folder().resolve("saved")).ranges().get(0);
+    assertThat(List.of(saved.range().from(), saved.range().to())).containsExactly(8L, 11L);
+    assertThat(saved.election().orElseThrow().abandonedFrom()).isEqualTo(8);
+    assertThat(incident.produce("--skip-abandoned").status()).isZero();
+    assertThat(incident.restored()).isEmpty();
+  }
+
+  @Test
+  void abandoned_records_are_never_shown_as_no_loss() {
+    cluster.put(pay().alive(1, "0:5 2:10").alive(2, "0:55").isr(1));
+    assertThat(tools.verb("partitions --details").out())
+        .contains("50 abandoned")
+        .doesNotContain(" none ", "loses nothing");
+  }
+
+  @Test
+  void json_names_the_figures_that_were_not_counted() {
+    cluster.put(pay().alive(1, "0:10").isr(1));
+    assertThat(loss().has("unknownFields")).isFalse();
+    putIncomparableLogs();
+    assertThat(loss().path("unknownFields"))
+        .extracting(JsonNode::asText)
+        .containsExactly("older", "abandoned", "revived");
+    assertThat(loss().get("abandoned").isNumber()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"ELECTED", "TOPIC_RECREATED", "LEADER_EPOCH_CHANGED", "REPLICAS_CHANGED"})
+  void a_plan_entry_with_an_edited_leader_is_still_compared(String code) {
+    Partitions partition = pay().alive(1, "0:10").alive(2, "0:5").dead(3).isr(3);
+    cluster.put(partition);
+    tools.verb("plan @plan.json --all-offline-partitions");
+    tools.file("plan.json", tools.read("plan.json").replaceAll("(designatedLeader\\W+)1", "$12"));
+    cluster.put(
+        switch (code) {
+          case "TOPIC_RECREATED" -> partition.topicId("other");
+          case "LEADER_EPOCH_CHANGED" -> partition.passedOn(2);
+          case "REPLICAS_CHANGED" -> partition.dead(4);
+          default -> partition;
+        });
+    JsonNode result = incident.rig.elect("--output=json").json().at("/results/0");
+    assertThat(result.get("designatedLeader").asInt()).isEqualTo(2);
+    assertThat(result.get("code").asText()).isEqualTo(code);
+  }
+
+  @Test
+  void an_election_without_a_silent_replica_says_so() {
+    cluster.put(pay().alive(1, "0:10").frozen(2).dead(3).isr(3));
+    assertThat(elect().err())
+        .contains("Broker 2 does not answer, so the election of pay-0 goes ahead without it");
+    assertThat(cluster.elections()).containsExactly(Set.of(PAY));
+  }
+
+  @Test
+  void an_election_says_that_the_second_reading_of_a_disk_failed() {
+    incident.holds(3, plain(0, 10, "a b"));
+    cluster.put(pay().alive(1, "0:10").onDisk(3, "0:12").isr(3));
+    for (String broker : List.of("3", "4")) {
+      cluster.missingWhenReadAgain.add(
+          new MissingEvidence(MissingEvidence.Kind.LOG_DIRS, broker, "an earlier reading stands"));
+    }
+    Rig.Run run = elect();
+    assertThat(run.status()).isZero();
+    assertThat(run.err())
+        .containsOnlyOnce("an earlier reading stands")
+        .contains("disk of broker 3");
+  }
+}
