@@ -250,4 +250,9 @@ public record LabSpec(
         tieredStorage,
         count);
   }
+
+  /** Whether ZooKeeper is in the controller's place. */
+  public boolean zooKeeper() {
+    return kafkaVersion.endsWith(KafkaDistribution.ZOOKEEPER);
+  }
 }

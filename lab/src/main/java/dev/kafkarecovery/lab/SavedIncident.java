@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -15,6 +16,7 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
+import org.apache.kafka.common.Uuid;
 
 /**
  * The disks that an incident left, packed in {@code lab/target/incidents}. A lab that starts on
@@ -96,9 +98,29 @@ public final class SavedIncident {
     owner.accept(lab);
     progress.say("Starting Kafka " + wanted.kafkaVersion() + " on the disks of the incident ...");
     tar(lab.dir(), List.of("-xzf", file.toString()));
+    if (!wanted.zooKeeper()) {
+      renewClusterId(lab.dir());
+    }
     lab.resume(numbers(lab.dir().resolve(RUNNING)));
     incident.goOn(lab, progress);
     return lab;
+  }
+
+  /**
+   * Gives the unpacked disks a cluster ID of their own, so that the journals of an earlier lab do
+   * not apply. KRaft keeps the ID only in meta.properties.
+   */
+  private static void renewClusterId(Path dir) {
+    String line = "cluster.id=" + Uuid.randomUuid();
+    try (Stream<Path> files = Files.find(dir, 3, (file, any) -> file.endsWith("meta.properties"))) {
+      for (Path file : files.toList()) {
+        FileTime written = Files.getLastModifiedTime(file);
+        Files.writeString(file, Files.readString(file).replaceAll("(?m)^cluster\\.id=.*", line));
+        Files.setLastModifiedTime(file, written);
+      }
+    } catch (IOException e) {
+      throw new LabException("Cannot change the cluster ID in " + dir + ": " + e + ".", e);
+    }
   }
 
   /**

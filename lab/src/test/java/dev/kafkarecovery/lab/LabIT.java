@@ -123,11 +123,15 @@ class LabIT {
     SavedIncident saved = new SavedIncident(spec, incident);
     Path ofOtherCode = Files.createFile(incidents.resolve(saved.name() + "0badc0de.tar.gz"));
     List<Lab> labs = new ArrayList<>();
-    saved.start(/* fresh= */ true, labs::add, Progress.silent()).close();
+    String firstId;
+    try (Lab first = saved.start(/* fresh= */ true, labs::add, Progress.silent())) {
+      firstId = first.admin().describeCluster().clusterId().get();
+    }
     assertThat(labs).as("one to bring it about, one on its disks").hasSize(2);
     assertThat(ofOtherCode).doesNotExist();
     try (Lab later = Lab.start(spec, incident, Progress.silent())) {
       assertThat(incident.times).isEqualTo(1);
+      assertThat(later.admin().describeCluster().clusterId().get()).isNotEqualTo(firstId);
       assertThat(later.replicaLog(1, "kept", 0).orElseThrow().logEndOffset()).isEqualTo(7);
       assertThat(later.ports()).doesNotContainAnyElementsOf(lab.ports());
     }

@@ -46,7 +46,8 @@ final class LabSession implements AutoCloseable {
     SavedIncident saved = new SavedIncident(spec, incident);
     // Fetched before the lab exists, so that a signal meanwhile has nothing to wait for.
     KafkaDistribution.resolve(spec.kafkaVersion(), messages);
-    Lab started = saved.start(fresh, this::takeOver, messages);
+    // ZooKeeper's saved data have the cluster ID of an earlier lab, whose journals would apply.
+    Lab started = saved.start(fresh || spec.zooKeeper(), this::takeOver, messages);
     messages.say(
         "The lab in "
             + started.dir()
