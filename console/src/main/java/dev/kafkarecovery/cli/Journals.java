@@ -8,6 +8,7 @@ import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.IncidentReport;
 import dev.kafkarecovery.journal.ParsedJournals;
 import dev.kafkarecovery.journal.file.JournalStore;
+import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.text.JournalText;
 import dev.kafkarecovery.text.OrderText;
@@ -74,6 +75,13 @@ final class Journals {
               + String.join(", ", incidents));
     }
     return logs.get(0);
+  }
+
+  /** Lets a command's first snapshot, which comes before its context, use the journalled proofs. */
+  static void recallProofs(BrokerDisks disks, @Nullable Path asked, Environment environment) {
+    disks
+        .proofs()
+        .recallFrom(id -> new IncidentLog(store(asked, environment), id).lastSeen().diskProofs());
   }
 
   /** What could not be read of the journals, and a chosen one that does not exist. */

@@ -1,6 +1,8 @@
 package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.DiskProof;
+import dev.kafkarecovery.cluster.DiskProofs;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.SeenLogs;
@@ -37,6 +39,7 @@ public final class LastSeenState {
   /** When all logs of offline partitions were last read on each broker. */
   private final Map<Integer, Instant> read = new HashMap<>();
 
+  private DiskProofs proofs = new DiskProofs();
   private @Nullable ResumedState past;
   private @Nullable Uptimes uptimes;
 
@@ -69,6 +72,17 @@ public final class LastSeenState {
       confirm(snapshot);
     }
     return recalled;
+  }
+
+  /** Gives the disks the journalled proofs, and makes their new ones part of the news. */
+  public synchronized void share(DiskProofs ofDisks) {
+    proofs = ofDisks;
+    ofDisks.recallFrom(clusterId -> diskProofs());
+  }
+
+  /** What earlier runs have shown about log directories, oldest first. */
+  public synchronized List<DiskProof> diskProofs() {
+    return past().proofs();
   }
 
   /** Takes in only the state of the brokers. */
@@ -149,6 +163,13 @@ public final class LastSeenState {
   }
 
   public synchronized News takeNews() {
+    for (DiskProof proof : proofs.takeNews()) {
+      List<DiskProof> earlier =
+          diskProofs().stream().filter(old -> old.directory().equals(proof.directory())).toList();
+      if (earlier.isEmpty() || !earlier.get(earlier.size() - 1).equals(proof)) {
+        logs.add(new ResumeEvent.Proved(proof));
+      }
+    }
     News news = new News(eventful ? List.copyOf(brokers) : List.of(), List.copyOf(logs));
     if (eventful) {
       brokers.clear();

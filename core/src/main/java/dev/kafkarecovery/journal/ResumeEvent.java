@@ -2,6 +2,7 @@ package dev.kafkarecovery.journal;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.kafkarecovery.cluster.DiskProof;
 import dev.kafkarecovery.cluster.SeenLogs;
 import dev.kafkarecovery.common.Chunks;
 import dev.kafkarecovery.journal.file.Journal;
@@ -21,6 +22,7 @@ import java.util.TreeMap;
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "logs", value = ResumeEvent.Logs.class),
   @JsonSubTypes.Type(name = "unchanged", value = ResumeEvent.Unchanged.class),
+  @JsonSubTypes.Type(name = "disk-proof", value = ResumeEvent.Proved.class),
   @JsonSubTypes.Type(name = "chose", value = ResumeEvent.Chose.class)
 })
 public sealed interface ResumeEvent {
@@ -29,6 +31,9 @@ public sealed interface ResumeEvent {
 
   /** All logs of offline partitions on this broker were read again, and were as journalled. */
   record Unchanged(int broker, Instant at) implements ResumeEvent {}
+
+  /** A log directory was shown to be current, or an old copy. */
+  record Proved(DiskProof proof) implements ResumeEvent {}
 
   /** Replaces the earlier choice for its partition. */
   record Chose(LeaderChoice choice) implements ResumeEvent {}

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.journal;
 
+import dev.kafkarecovery.cluster.DiskProof;
 import dev.kafkarecovery.cluster.LastSeenLogs;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.file.JournalReader;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,7 @@ public final class ResumedState {
   private final LastSeenLogs logs = new LastSeenLogs();
   private final Map<Integer, Instant> readAt = new HashMap<>();
   private final Map<TopicPartition, Chosen> choices = new HashMap<>();
+  private final Map<DiskProof, Instant> proofs = new LinkedHashMap<>();
   private final Set<String> unread = new LinkedHashSet<>();
 
   private ResumedState() {}
@@ -73,6 +76,8 @@ public final class ResumedState {
       var unused = logs.learn(seen.seen());
     } else if (event instanceof ResumeEvent.Unchanged same) {
       readAt.merge(same.broker(), same.at(), BinaryOperator.maxBy(Comparator.naturalOrder()));
+    } else if (event instanceof ResumeEvent.Proved proved) {
+      proofs.merge(proved.proof(), at, BinaryOperator.maxBy(Comparator.naturalOrder()));
     } else if (event instanceof ResumeEvent.Chose chose) {
       choices.merge(
           chose.choice().id(),
@@ -96,5 +101,13 @@ public final class ResumedState {
 
   public Set<String> unread() {
     return unread;
+  }
+
+  /** What was shown about log directories, oldest first. */
+  List<DiskProof> proofs() {
+    return proofs.entrySet().stream()
+        .sorted(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey)
+        .toList();
   }
 }

@@ -2,6 +2,7 @@ package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.DiskProofs;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.MetadataLog;
 import dev.kafkarecovery.cluster.MissingEvidence;
@@ -81,7 +82,7 @@ public final class BrokerDisks {
   private final BrokerShells shells;
   private final Optional<Pods> pods;
 
-  private final GuessedDirectories guessed = new GuessedDirectories();
+  private final LastUses lastUses = new LastUses();
   private volatile String clusterId = "";
   private final SegmentCaches caches = new SegmentCaches();
   private final Set<Integer> verifiedInFull = ConcurrentHashMap.newKeySet();
@@ -183,9 +184,7 @@ public final class BrokerDisks {
         (broker, reader) -> {
           boolean sameCluster =
               reader.stopped().disks().stream().allMatch(other -> belongs(other, clusterId));
-          if (!reader.outdated()
-              && sameCluster
-              && guessed.with(LastUse.OUTDATED, reader.stopped()).isEmpty()) {
+          if (!reader.outdated() && sameCluster && oldCopy(broker).isEmpty()) {
             view.byBroker.put(broker, new DiskReader(broker, reader.stopped(), caches));
             view.peers.add(broker);
           }
@@ -216,7 +215,7 @@ public final class BrokerDisks {
     if (!clusterId.isEmpty()) {
       check(disk, clusterId);
     }
-    guessed.found(disk, named);
+    lastUses.found(disk, named);
     put(disk);
     return true;
   }
@@ -287,6 +286,15 @@ public final class BrokerDisks {
         && brokers.stream().anyMatch(broker -> !broker.live() && finder.hasShell(broker.id()));
   }
 
+  public DiskProofs proofs() {
+    return lastUses.proofs();
+  }
+
+  /** Why a directory of this broker is taken for an old copy; empty if none is. */
+  public Optional<String> oldCopy(int broker) {
+    return Optional.ofNullable(byBroker.get(broker)).flatMap(reader -> reader.oldCopy(lastUses));
+  }
+
   /** What running nodes have shown of their paths. */
   public KnownPaths knownPaths() {
     return finder.known();
@@ -312,7 +320,7 @@ public final class BrokerDisks {
     Map<Integer, CompletableFuture<BrokerSite>> searches = new TreeMap<>();
     for (Broker broker : brokers) {
       if (broker.live()) {
-        guessed.forget(broker.id());
+        lastUses.forget(broker.id());
         finder.forget(broker.id());
         drop(disk -> disk.broker() == broker.id());
       } else if (finder.hasShell(broker.id())) {
@@ -473,7 +481,7 @@ public final class BrokerDisks {
   public int add(String directory, String clusterId) {
     Named named = Named.of(directory);
     if (named.broker().isPresent() && finder.claim(named.broker(), named.directory())) {
-      drop(disk -> disk.broker() == named.broker().get() && guessed.contains(disk));
+      drop(disk -> disk.broker() == named.broker().get() && lastUses.guessed(disk));
       return named.broker().get();
     }
     DirectoryLogs disk =
@@ -616,7 +624,7 @@ public final class BrokerDisks {
       Optional<RecoveryDamage> scanned = reader.awaitScan(scan.getValue(), limited(wait), gaps);
       countIfLong(usual, scan.getValue().activity(), wait);
       scanned.ifPresent(found -> damage.put(reader.broker(), found));
-      boolean current = reader.acceptGuessed(guessed, partitions, gaps);
+      boolean current = reader.accept(lastUses, partitions, gaps);
       if (scanned.isEmpty() || !current) {
         stopped.remove(reader.broker());
       }

@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * @param clusterId empty if it is not recorded
  * @param logs of all partitions in it
  * @param ignored bad files of the directory itself
+ * @param servedAtSecond when its high watermarks were last written; 0 if they are missing
  * @param running a process on its host holds its lock
  */
 record DirectoryLogs(
@@ -38,6 +39,8 @@ record DirectoryLogs(
     List<String> ignored,
     Contents contents,
     boolean closedCleanly,
+    boolean kraft,
+    long servedAtSecond,
     boolean usesTieredStorage,
     boolean running) {
   /** Whether it is one of {@code log.dirs}, the {@code metadata.log.dir}, or both. */
@@ -108,6 +111,8 @@ record DirectoryLogs(
           ignored,
           contents,
           listed.resolve(KafkaFiles.CLEAN_SHUTDOWN).exists(),
+          meta.getProperty("version", "").strip().equals("1"),
+          servedAtSecond(listed),
           listed.resolve(KafkaFiles.REMOTE_INDEX_CACHE).exists(),
           running);
     } catch (NoSuchFileException e) {
@@ -144,6 +149,14 @@ record DirectoryLogs(
               .formatted(broker));
     }
     return this;
+  }
+
+  static long servedAtSecond(DiskFile directory) {
+    try {
+      return directory.resolve(KafkaFiles.HIGH_WATERMARKS).stat().modified().getEpochSecond();
+    } catch (IOException e) {
+      return 0;
+    }
   }
 
   private static Contents contents(DiskFile directory, boolean hasLogs) {

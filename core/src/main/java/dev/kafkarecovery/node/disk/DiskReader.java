@@ -71,7 +71,7 @@ final class DiskReader {
   /** Why the ends of the logs could not be read again, the last time that this was tried. */
   private volatile Optional<String> notReadAgain = Optional.empty();
 
-  /** Nobody named the directories, and nothing shows that the broker last ran on them. */
+  /** The directories may be old copies, so their logs cannot show that nothing is lost. */
   private volatile boolean unconfirmed;
 
   DiskReader(int broker, StoppedBroker stopped, SegmentCaches caches) {
@@ -203,24 +203,32 @@ final class DiskReader {
     return result;
   }
 
-  /** False if a directory that nobody named is an old copy. */
-  boolean acceptGuessed(
-      GuessedDirectories guessed, List<PartitionState> partitions, List<MissingEvidence> missing) {
-    stopped.disks().forEach(disk -> guessed.update(disk, partitions));
-    List<DirectoryLogs> oldCopies = guessed.with(LastUse.OUTDATED, stopped);
-    if (!oldCopies.isEmpty()) {
-      String advice = ". Name its log.dirs with --log-dirs %d=DIR".formatted(broker);
-      missing.add(missing(LastUse.uncertainty(oldCopies.get(0)) + advice));
-      return false;
+  Optional<String> oldCopy(LastUses lastUses) {
+    return lastUses.with(LastUse.OUTDATED, stopped).stream().findFirst().map(LastUse::uncertainty);
+  }
+
+  /** Whether the logs are used. An old copy is, if it was named: its records can still be saved. */
+  boolean accept(
+      LastUses lastUses, List<PartitionState> partitions, List<MissingEvidence> missing) {
+    stopped.disks().forEach(disk -> lastUses.update(disk, partitions));
+    Optional<String> oldCopy = oldCopy(lastUses);
+    if (oldCopy.isPresent()) {
+      missing.add(
+          missing(
+              "%s. Name its current log.dirs with --log-dirs %d=DIR"
+                  .formatted(oldCopy.get(), broker)));
+      unconfirmed = true;
+      return lastUses.with(LastUse.OUTDATED, stopped).stream().noneMatch(lastUses::guessed);
     }
     boolean decidesLoss =
         partitions.stream()
             .anyMatch(partition -> partition.offline() && partition.lastInSync().contains(broker));
     List<String> paths =
-        guessed.with(LastUse.UNKNOWN, stopped).stream()
+        lastUses.with(LastUse.UNKNOWN, stopped).stream()
+            .filter(lastUses::guessed)
             .map(disk -> disk.directory().toString())
             .toList();
-    unconfirmed = guessed.with(LastUse.CONFIRMED, stopped).isEmpty() && !paths.isEmpty();
+    unconfirmed = lastUses.with(LastUse.CONFIRMED, stopped).isEmpty() && !paths.isEmpty();
     if (decidesLoss && unconfirmed) {
       missing.add(
           new MissingEvidence(

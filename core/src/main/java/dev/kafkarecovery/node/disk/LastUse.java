@@ -41,7 +41,15 @@ enum LastUse {
 
   /** Why an {@link #OUTDATED} directory does not count. */
   static String uncertainty(DirectoryLogs disk) {
-    return "%s was guessed or remembered, and may be an old copy: it lacks the broker's last leader epoch"
+    return "%s may be an old copy: it lacks the broker's last leader epoch"
         .formatted(disk.directory().path());
+  }
+
+  /**
+   * Whether a directory that the operator named can be shown to be old. With ZooKeeper, each new
+   * controller raises the epochs of offline partitions, so the real directory can look old too.
+   */
+  static boolean canRefute(DirectoryLogs disk) {
+    return disk.closedCleanly() && disk.kraft();
   }
 }

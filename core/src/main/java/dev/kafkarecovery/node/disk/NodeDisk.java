@@ -76,8 +76,9 @@ public record NodeDisk(
         unreadable.add(DiskFile.reason(e));
       }
     }
+    NodeLayout judged = known.oldCopy(node).map(layout::inDoubt).orElse(layout);
     return new NodeDisk(
-        node, host, layout, directories, running, unreadable, known.verifiesInFull(node));
+        node, host, judged, directories, running, unreadable, known.verifiesInFull(node));
   }
 
   /**
@@ -249,15 +250,15 @@ public record NodeDisk(
     return described;
   }
 
-  /** Why directories that were not named seem to be older than the node's last run. */
+  /** Why the directories seem to be older than the node's last run. */
   public Optional<String> outdated(List<PartitionState> described) {
-    if (layout.named()) {
-      return Optional.empty();
-    }
+
     return stopped().disks().stream()
+        .filter(disk -> !layout.named() || LastUse.canRefute(disk))
         .filter(disk -> LastUse.of(disk, described) == LastUse.OUTDATED)
         .findFirst()
-        .map(LastUse::uncertainty);
+        .map(LastUse::uncertainty)
+        .filter(why -> !why.equals(layout.uncertainty()));
   }
 
   private PartitionState describe(

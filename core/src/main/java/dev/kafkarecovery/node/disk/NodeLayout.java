@@ -59,6 +59,18 @@ public record NodeLayout(
       } else if (!site.named() && !used.covers(loaded)) {
         uncertainty = "its log names other directories than " + config.get().file();
       }
+      if (site.named() && !uncertainty.isEmpty()) {
+        // What was named is always read. A configuration without any of it is of another disk, as
+        // when an old volume is mounted on its replacement.
+        boolean related = !used.disjoint(given);
+        Set<Path> paths = new LinkedHashSet<>(related ? config.get().directories() : List.of());
+        paths.addAll(site.directories());
+        used =
+            new Located(
+                locator.locate(List.copyOf(paths)).byIdentity(),
+                related ? used.missing() : List.of());
+        config = related ? config : Optional.empty();
+      }
       return new NodeLayout(
           used.paths(),
           used.missing(),
@@ -111,6 +123,12 @@ public record NodeLayout(
       }
     }
     return unnamed;
+  }
+
+  /** Returns this layout with a reason why the node may use other directories. */
+  NodeLayout inDoubt(String why) {
+    return new NodeLayout(
+        directories, missing, why, /* complete= */ false, configured, named, config);
   }
 
   /** The directories that this configuration names. Blocks. */

@@ -227,6 +227,8 @@ public final class StorageDirectory {
         List.of(),
         DirectoryLogs.Contents.PARTITIONS,
         entries().containsKey(KafkaFiles.CLEAN_SHUTDOWN),
+        meta().kraft(),
+        DirectoryLogs.servedAtSecond(directory),
         usesTieredStorage(),
         /* running= */ false);
   }

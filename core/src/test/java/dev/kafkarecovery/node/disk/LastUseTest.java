@@ -8,9 +8,13 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.host.Shells;
+import dev.kafkarecovery.journal.IncidentLog;
+import dev.kafkarecovery.journal.file.JournalStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +58,10 @@ final class LastUseTest {
     if (clean) {
       Files.createFile(disk.directory.resolve(".kafka_cleanshutdown"));
     }
+    return open(named);
+  }
+
+  private BrokerDisks open(String... named) throws InterruptedException {
     BrokerDisks disks =
         new BrokerDisks(
             List.of(named), BrokerDisks.Running.ACCEPTED, shells, List.of(), Optional.empty());
@@ -95,9 +103,84 @@ final class LastUseTest {
   }
 
   @Test
-  void named_directory_counts() throws Exception {
-    assertThat(counts(disks(3, /* clean= */ true, folder + "/d{id}"), PAY)).isTrue();
+  void named_directory_needs_no_proof() throws Exception {
+    assertThat(inDoubt(disks(3, /* clean= */ false, folder + "/d{id}"), PAY)).isFalse();
     assertThat(gaps).isEmpty();
+  }
+
+  @Test
+  void named_old_copy_is_read_and_proves_nothing() throws Exception {
+    BrokerDisks disks = disks(3, /* clean= */ true, folder + "/d{id}");
+    assertThat(counts(disks, PAY)).isTrue();
+    assertThat(gaps)
+        .extracting(MissingEvidence::kind)
+        .containsExactly(MissingEvidence.Kind.LOG_DIRS);
+    assertThat(inDoubt(disks, PAY)).isTrue();
+    NodeDisk disk = LocalDisks.read(903, List.of(folder.resolve("d903")));
+    assertThat(disk.outdated(disk.describe(List.of(PAY)))).isPresent();
+  }
+
+  @Test
+  void old_copy_stays_one_in_later_runs_until_it_changes() throws Exception {
+    String named = folder + "/d{id}";
+    journalReading(disks(3, /* clean= */ true, named), List.of(PAY));
+
+    BrokerDisks later = laterRun(named);
+    BrokerSite site = later.site(DOWN).join();
+    NodeDisk disk =
+        NodeDisk.read(
+            site.host(), 903, NodeLayout.of(site, 903, List.of()), Optional.empty(), later);
+    assertThat(disk.layout().uncertainty()).contains("old copy");
+
+    Path checkpoint =
+        Files.writeString(folder.resolve("d903").resolve(KafkaFiles.HIGH_WATERMARKS), "0\n0\n");
+    Files.setLastModifiedTime(checkpoint, FileTime.fromMillis(5_000));
+    assertThat(laterRun(named).oldCopy(903)).isEmpty();
+  }
+
+  @Test
+  void proof_outlasts_the_first_elections_but_not_the_outage() throws Exception {
+    PartitionState followed =
+        Partitions.partition("followed", 0).dead(903).dead(904).alive(902, "4:10").isr(904).build();
+    new DiskFolder(folder.resolve("d903"), 903, "cluster").log(followed).fill(0, 10);
+    BrokerDisks first = disks(4, /* clean= */ false);
+    assertThat(inDoubt(laterRun(), followed)).isTrue();
+
+    journalReading(first, List.of(PAY, followed));
+
+    assertThat(inDoubt(laterRun(), followed)).isFalse();
+    PartitionState again =
+        Partitions.partition("followed", 0).dead(903).dead(904).alive(902, "8:10").isr(904).build();
+    assertThat(inDoubt(laterRun(), again)).isTrue();
+  }
+
+  private IncidentLog journals() {
+    return new IncidentLog(
+        new JournalStore(Optional.empty(), folder.resolve("state"), folder, Clock.systemUTC()),
+        "cluster");
+  }
+
+  private void journalReading(BrokerDisks disks, List<PartitionState> partitions)
+      throws InterruptedException {
+    IncidentLog log = journals();
+    var unused = disks.addLogs(partitions, Set.of(902), DiskHints.NONE, gaps, DiskWait.of(LIMIT));
+    log.lastSeen().share(disks.proofs());
+    log.record(List.of(), log.lastSeen().takeNews().memory());
+  }
+
+  private BrokerDisks laterRun(String... named) throws InterruptedException {
+    BrokerDisks disks = open(named);
+    journals().lastSeen().share(disks.proofs());
+    return disks;
+  }
+
+  private boolean inDoubt(BrokerDisks disks, PartitionState partition) throws InterruptedException {
+    return disks
+        .addLogs(List.of(partition), Set.of(902), DiskHints.NONE, gaps, DiskWait.of(LIMIT))
+        .get(0)
+        .replica(903)
+        .orElseThrow()
+        .guessed();
   }
 
   @Test

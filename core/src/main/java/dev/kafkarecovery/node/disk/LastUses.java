@@ -1,0 +1,106 @@
+package dev.kafkarecovery.node.disk;
+
+import dev.kafkarecovery.cluster.DiskProof;
+import dev.kafkarecovery.cluster.DiskProofs;
+import dev.kafkarecovery.cluster.PartitionState;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Whether stopped brokers last ran on their log directories, by this run's readings and by the
+ * journals.
+ */
+final class LastUses {
+  /** One state of a directory: a start on it, or another volume at its path, gives another. */
+  private record Volume(int broker, String directory, long servedAtSecond) {
+    static Volume of(DirectoryLogs disk) {
+      return new Volume(disk.broker(), disk.key(), disk.servedAtSecond());
+    }
+  }
+
+  /** The directories that nobody named, by {@link DirectoryLogs#key}. */
+  private final Set<String> guessed = ConcurrentHashMap.newKeySet();
+
+  private final Map<Volume, LastUse> known = new ConcurrentHashMap<>();
+  private final DiskProofs proofs = new DiskProofs();
+
+  DiskProofs proofs() {
+    return proofs;
+  }
+
+  void found(DirectoryLogs disk, boolean named) {
+    if (named) {
+      guessed.remove(disk.key());
+    } else {
+      guessed.add(disk.key());
+    }
+  }
+
+  void forget(int broker) {
+    known.keySet().removeIf(volume -> volume.broker() == broker);
+  }
+
+  boolean guessed(DirectoryLogs disk) {
+    return guessed.contains(disk.key());
+  }
+
+  /** Judges a directory. The evidence ends with an election, so what it has shown is kept. */
+  void update(DirectoryLogs disk, List<PartitionState> partitions) {
+    Volume volume = Volume.of(disk);
+    if (!tested(disk) || known.get(volume) == LastUse.CONFIRMED) {
+      return;
+    }
+    List<DiskProof.Offline> outages =
+        partitions.stream()
+            .filter(
+                partition -> partition.offline() && partition.replica(disk.broker()).isPresent())
+            .map(partition -> new DiskProof.Offline(partition.id(), partition.leaderEpoch()))
+            .toList();
+    LastUse now = LastUse.of(disk, partitions);
+    if (now != LastUse.CONFIRMED
+        && !outages.isEmpty()
+        && earlier(disk).stream().anyMatch(proof -> proof.confirms(outages))) {
+      known.put(volume, LastUse.CONFIRMED);
+    } else if (now != LastUse.UNKNOWN && known.put(volume, now) != now) {
+      boolean current = now == LastUse.CONFIRMED;
+      proofs.add(
+          new DiskProof(
+              disk.broker(),
+              disk.key(),
+              disk.servedAtSecond(),
+              current,
+              current ? outages : List.of()));
+    }
+  }
+
+  List<DirectoryLogs> with(LastUse use, StoppedBroker broker) {
+    return broker.disks().stream().filter(disk -> tested(disk) && of(disk) == use).toList();
+  }
+
+  private boolean tested(DirectoryLogs disk) {
+    return guessed(disk) || LastUse.canRefute(disk);
+  }
+
+  private LastUse of(DirectoryLogs disk) {
+    LastUse seen = known.get(Volume.of(disk));
+    if (seen != null) {
+      return seen;
+    }
+    List<DiskProof> earlier = disk.closedCleanly() ? earlier(disk) : List.of();
+    boolean old = !earlier.isEmpty() && !earlier.get(earlier.size() - 1).current();
+    return old ? LastUse.OUTDATED : LastUse.UNKNOWN;
+  }
+
+  /** The journalled proofs about this state of the directory, oldest first. */
+  private List<DiskProof> earlier(DirectoryLogs disk) {
+    Volume volume = Volume.of(disk);
+    return proofs.earlier(disk.clusterId()).stream()
+        .filter(
+            proof ->
+                volume.equals(
+                    new Volume(proof.broker(), proof.directory(), proof.servedAtSecond())))
+        .toList();
+  }
+}
