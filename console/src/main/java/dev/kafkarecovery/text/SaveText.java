@@ -45,6 +45,11 @@ public final class SaveText {
     return "Salvage of %s is incomplete.".formatted(Words.brokers(brokers));
   }
 
+  public static String unreached(Set<Integer> brokers) {
+    return "This save is incomplete without %s. Save again once each disk can be read, or declare its broker lost and do not name its disk."
+        .formatted(Words.brokers(brokers));
+  }
+
   public static String afterIncomplete(SaveOperation.Collected collected) {
     return collected.saved().failed().isEmpty()
         ? "Check again: the verdict says whether what could be saved is enough."
@@ -117,7 +122,11 @@ public final class SaveText {
   /** Whether a broker's volume is still needed, and what a salvage does not cover. */
   public static String verdict(SaveProposal proposal, int broker, DiskContents disk) {
     SaveProposal.Volume volume = proposal.volume(broker, disk);
-    String verdict = "Broker %d: %s.".formatted(broker, volume(volume));
+    String why =
+        volume == SaveProposal.Volume.UNVERIFIED && proposal.unread().containsKey(broker)
+            ? ": " + proposal.unread().get(broker)
+            : "";
+    String verdict = "Broker %d: %s%s.".formatted(broker, volume(volume), why);
     if (volume != SaveProposal.Volume.RELEASABLE) {
       return verdict;
     }

@@ -70,9 +70,10 @@ public final class DiskComparison {
    * Adds their other configured directories to the disks.
    */
   public SaveProposal propose(BrokerDisks disks, Set<Integer> brokers) throws InterruptedException {
+    context.log().lastSeen().share(disks.proofs());
     Map<Integer, String> unlisted = addConfiguredDirectories(disks, brokers);
-    Map<Integer, Set<TopicPartition>> expected =
-        new UnsavedCheck(context).electedUnread(context.log().history());
+    IncidentHistory history = context.log().history();
+    Map<Integer, Set<TopicPartition>> expected = new UnsavedCheck(context).electedUnread(history);
     Set<TopicPartition> partitions = new HashSet<>();
     for (Map.Entry<Integer, DiskContents> disk : disks.listing().contents().entrySet()) {
       if (brokers.contains(disk.getKey())) {
@@ -92,7 +93,10 @@ public final class DiskComparison {
         context
             .cluster()
             .snapshot(Targets.of(partitions).with(Targets.Disks.VERIFIED), READ_TIMEOUT);
-    return withDifferences(compare(snapshot, brokers, unlisted));
+    brokers.forEach(broker -> disks.oldCopy(broker).ifPresent(why -> unlisted.put(broker, why)));
+    Map<Integer, String> unread =
+        new UnreadReplicas(context.cluster(), history, disks, snapshot).of(brokers);
+    return withDifferences(compare(snapshot, brokers, unlisted, unread));
   }
 
   /**
@@ -122,7 +126,10 @@ public final class DiskComparison {
 
   /** Compares the disks in a snapshot with the present or recommended leaders. */
   SaveProposal compare(
-      ClusterSnapshot snapshot, Set<Integer> brokers, Map<Integer, String> unlisted) {
+      ClusterSnapshot snapshot,
+      Set<Integer> brokers,
+      Map<Integer, String> unlisted,
+      Map<Integer, String> unread) {
     SavedRanges saved = new SavedRanges(context.log().history());
     Map<String, TopicPolicy> policies = context.cluster().topicPolicies();
     List<Removal> removals = new ArrayList<>();
@@ -189,6 +196,7 @@ public final class DiskComparison {
         truncated - unsaved.size(),
         unreadable,
         unlisted,
+        unread,
         withHoles,
         undecided,
         alone,

@@ -174,6 +174,7 @@ public final class SaveOperation
             proposal.saved(),
             proposal.unreadable(),
             proposal.unlisted(),
+            proposal.unread(),
             proposal.withHoles(),
             proposal.undecided(),
             proposal.alone(),
@@ -276,6 +277,7 @@ public final class SaveOperation
                 snapshot.partitions().stream()
                     .flatMap(partition -> partition.brokers(Replica::onDisk).stream())
                     .collect(Collectors.toSet()),
+                Map.of(),
                 Map.of());
     Map<TopicPartition, String> unsaved = new TreeMap<>();
     for (PartitionState partition : snapshot.partitions()) {

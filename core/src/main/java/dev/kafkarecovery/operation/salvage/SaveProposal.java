@@ -30,6 +30,7 @@ import java.util.stream.Collectors;
  * @param saved how many more such a directory holds
  * @param unreadable logs on the disks that cannot be read
  * @param unlisted why a broker may have more directories than were read
+ * @param unread why a broker's volume is kept although all that was read of it may be saved
  * @param withHoles brokers of whose logs damaged parts could not be saved
  * @param undecided offline partitions for which it is not known what a disk will truncate
  * @param alone how many partitions have no live replica, so that nothing truncates their logs
@@ -43,6 +44,7 @@ public record SaveProposal(
     int saved,
     List<Unreadable> unreadable,
     Map<Integer, String> unlisted,
+    Map<Integer, String> unread,
     Set<Integer> withHoles,
     List<TopicPartition> undecided,
     int alone,
@@ -105,6 +107,7 @@ public record SaveProposal(
             || !undecided.isEmpty()
             || unreadable.stream().anyMatch(unreadable -> unreadable.replica().broker() == broker)
             || unlisted.containsKey(broker)
+            || unread.containsKey(broker)
             || withHoles.contains(broker)
             || disk.folders().values().stream().anyMatch(count -> count > 1)
             || !snapshot.partitions().stream()
@@ -178,6 +181,7 @@ public record SaveProposal(
         saved,
         unreadable,
         unlisted,
+        unread,
         withHoles,
         undecided,
         alone,
