@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
@@ -312,6 +313,21 @@ final class ConfigFile implements IDefaultValueProvider {
       used.add(key);
     }
     return value;
+  }
+
+  /**
+   * The IDs that the settings give the chosen cluster's name, and that name if it is among these
+   * IDs.
+   */
+  Set<String> idsOfCluster(Collection<String> known) {
+    Map<String, String> names = byCluster("name");
+    names.values().removeIf(name -> !name.equals(cluster));
+    Set<String> ids = new TreeSet<>(names.keySet());
+    ids.remove(cluster);
+    if (known.contains(cluster)) {
+      ids.add(cluster);
+    }
+    return ids;
   }
 
   /** Whether any cluster has a shell of its own, which applies once its ID is known. */

@@ -7,6 +7,8 @@ import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.IncidentReport;
+import dev.kafkarecovery.journal.ParsedJournals;
+import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.text.ReportText;
@@ -14,7 +16,6 @@ import dev.kafkarecovery.text.Words;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -57,8 +58,7 @@ final class ReportCommand extends VerbCommand {
     if (fromJournals != null || !run.connection.namesCluster()) {
       refuse("on a report from the journals alone", ConnectionOptions.namesOfSources());
       Contexts contexts = run.change.contexts(environment, run.journal);
-      IncidentLog log =
-          Journals.withIncident(contexts.journals(), fromJournals == null ? "" : fromJournals);
+      IncidentLog log = Journals.withIncident(contexts.journals(), chosenId(contexts.journals()));
       run.clusterId = log.clusterId();
       Journals.notices(log).forEach(new Output(environment, run.format)::error);
       // Nothing shows that a configured name belongs to the cluster of these journals.
@@ -91,6 +91,28 @@ final class ReportCommand extends VerbCommand {
     }
   }
 
+  /** The cluster ID that the options choose among the journals; empty if they choose none. */
+  private String chosenId(JournalStore journals) {
+    String typed = fromJournals == null ? "" : fromJournals;
+    Set<String> named = config().idsOfCluster(ParsedJournals.clusters(journals));
+    if (typed.isEmpty() && named.size() == 1) {
+      return named.iterator().next();
+    }
+    if (config().typed("--cluster")) {
+      if (typed.isEmpty()) {
+        throw new UsageException(
+            "--cluster cannot choose among the journals, because the settings give that name no single cluster ID: use --from-journals=ID, or set cluster.ID.name in "
+                + config().file());
+      }
+      if (!named.isEmpty() && !named.contains(typed)) {
+        throw new UsageException(
+            "--from-journals names %s, but --cluster names %s: leave one out"
+                .formatted(typed, String.join(", ", named)));
+      }
+    }
+    return typed;
+  }
+
   private int print(
       IncidentLog log, Optional<IncidentReport> report, String clusterName, boolean write) {
     Output output = new Output(environment, run.format);
@@ -112,8 +134,7 @@ final class ReportCommand extends VerbCommand {
     switch (run.format) {
       case table -> output.lines(text.summary(List.of()));
       case markdown ->
-          new Output(environment, Output.Format.table)
-              .lines(Stream.concat(text.markdown().lines(), text.details().stream()).toList());
+          new Output(environment, Output.Format.table).lines(text.markdown().lines().toList());
       case json -> output.rawDocument(report.get().json());
     }
     if (write) {

@@ -208,12 +208,15 @@ public record ReportText(IncidentReport report, String cluster) {
     return whole(remarks, 5, /* markdown= */ false).stream().map(Sanitizer::clean).toList();
   }
 
+  /** The whole report, with its tables. */
   public String markdown() {
-    return String.join("\n", whole(List.of(), Integer.MAX_VALUE, /* markdown= */ true)) + "\n";
+    List<String> lines = whole(List.of(), Integer.MAX_VALUE, /* markdown= */ true);
+    lines.addAll(details());
+    return String.join("\n", lines) + "\n";
   }
 
   /** The tables of each partition and each repair, in Markdown. */
-  public List<String> details() {
+  private List<String> details() {
     List<String> lines = new ArrayList<>(List.of("", "## Details"));
     for (boolean internal : new boolean[] {false, true}) {
       for (Topic topic : topics(internal)) {
@@ -264,7 +267,7 @@ public record ReportText(IncidentReport report, String cluster) {
         "## Repairs",
         RepairText.totals(report.repairs().stream().map(RepairHistory.Entry::result).toList()),
         markdown);
-    section(lines, "## Notes", notes(), markdown);
+    section(lines, "## Notes", notes(markdown), markdown);
     return lines;
   }
 
@@ -323,10 +326,13 @@ public record ReportText(IncidentReport report, String cluster) {
         .toList();
   }
 
-  private List<String> notes() {
+  private List<String> notes(boolean withTables) {
     List<String> notes = new ArrayList<>(List.of(TIMES));
     notes.add(
-        "A count with \"up to\" is of offsets, some of which may hold no record. kafka-recovery report --output markdown adds tables of each partition and each repair.");
+        "A count with \"up to\" is of offsets, some of which may hold no record."
+            + (withTables
+                ? ""
+                : " kafka-recovery report --output markdown adds tables of each partition and each repair."));
     // Releases before 0.4.0 journalled a declaration only in the loss that it caused.
     Set<Integer> lost =
         new TreeSet<>(

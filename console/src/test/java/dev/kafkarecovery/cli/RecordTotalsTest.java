@@ -271,7 +271,9 @@ final class RecordTotalsTest {
         .contains("staging");
 
     for (String part : List.of("--output=markdown", "--topic=pay")) {
-      assertThat(repair("report", "--from-journals", "--cluster=staging", part).out())
+      assertThat(
+              repair("report", "--from-journals=" + FakeCluster.ID, "--cluster=staging", part)
+                  .out())
           .contains(FakeCluster.ID)
           .doesNotContain("staging");
     }

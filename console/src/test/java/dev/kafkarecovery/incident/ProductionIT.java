@@ -248,7 +248,8 @@ final class ProductionIT {
         Files.newDirectoryStream(folder.resolve("kafka-recovery-console"), "report-*.json")) {
       for (Path report : reports) {
         String text = Files.readString(Path.of(report.toString().replace(".json", ".md")));
-        assertThat(text.split("\\s+", -1)).hasSizeLessThanOrEqualTo(1_500);
+        String beforeTables = text.substring(0, text.indexOf("\n## Details"));
+        assertThat(beforeTables.split("\\s+", -1)).hasSizeLessThanOrEqualTo(1_500);
         for (JsonNode topic : new ObjectMapper().readTree(report.toFile()).get("topics")) {
           for (JsonNode outage : topic.get("outages")) {
             JsonNode lost = outage.at("/impact/loss/lost");

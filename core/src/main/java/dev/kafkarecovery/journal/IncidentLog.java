@@ -225,7 +225,10 @@ public final class IncidentLog {
    */
   public synchronized Path write(IncidentReport report, Supplier<String> markdown) {
     List<String> texts =
-        Stream.<Supplier<String>>of(report::json, markdown).parallel().map(Supplier::get).toList();
+        Stream.<Supplier<String>>of(report::jsonWithNetResult, markdown)
+            .parallel()
+            .map(Supplier::get)
+            .toList();
     Path journal =
         own.filter(Files::isRegularFile)
             .orElseGet(() -> Path.of(report.journals().get(report.journals().size() - 1)));

@@ -176,8 +176,19 @@ public record IncidentReport(
     return lowered;
   }
 
-  /** The report as JSON. */
+  /** The report as commands print it. The released schemas allow no further field there. */
   public String json() {
+    return Json.text(tree());
+  }
+
+  /** The report's JSON file, which has no envelope to carry the net result. */
+  String jsonWithNetResult() {
+    ObjectNode document = tree();
+    document.set("netResult", Json.tree(NetResult.of(this)));
+    return Json.text(document);
+  }
+
+  private ObjectNode tree() {
     ObjectNode document =
         Json.tree(
             new IncidentReport(
@@ -214,6 +225,6 @@ public record IncidentReport(
               node.withArrayProperty("balances").addRawValue(new RawValue(Json.line(balance))));
       document.withArrayProperty("topics").add(node);
     }
-    return Json.text(document);
+    return document;
   }
 }
