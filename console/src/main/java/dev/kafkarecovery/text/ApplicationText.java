@@ -6,6 +6,7 @@ import dev.kafkarecovery.salvage.topics.Recognition;
 import dev.kafkarecovery.salvage.topics.TopicKind;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** What applications' topics were taken for, and what a restore does with them. */
@@ -69,9 +70,7 @@ public final class ApplicationText {
                         ? ": it is left out, because it has been written to since the election."
                         : ": it is restored first, and only if nothing was written to it since the election.";
                 case WITHHOLD ->
-                    named
-                        ? ": it is restored because you named it. " + risk(guess.kind())
-                        : ": it is left out.";
+                    named ? ": it is restored because you named it." : ": it is left out.";
               });
     }
     if (proposal.skipped().containsKey(RecordStatus.APPLICATION_STATE)) {
@@ -90,6 +89,19 @@ public final class ApplicationText {
     return lines;
   }
 
+  /** The harm of restoring each named topic that holds an application's positions or state. */
+  static List<String> harms(RestoreProposal proposal) {
+    Set<String> written = proposal.topics();
+    return proposal.recognized().stream()
+        .filter(guess -> guess.kind().policy() == TopicKind.Policy.WITHHOLD)
+        .filter(guess -> written.contains(guess.topic()))
+        .map(
+            guess ->
+                "%s holds an application's state, and gets old records. %s"
+                    .formatted(guess.topic(), risk(guess.kind())))
+        .toList();
+  }
+
   private static boolean outOfOrder(RestoreProposal proposal, String topic) {
     return proposal.partitions().stream()
         .anyMatch(
@@ -100,10 +112,10 @@ public final class ApplicationText {
 
   private static String risk(TopicKind kind) {
     if (kind.ofStreams()) {
-      return "Check again before the application starts, or it may count its restored input twice.";
+      return "The application may count its restored input twice: keep it stopped, and check again before it starts.";
     }
     return kind == TopicKind.CONNECT_OFFSETS
         ? "Sources will not send records before these positions again, even if those are still missing."
-        : "Its application writes these records again by itself.";
+        : "The application may act on outdated positions or statuses until it has written them again.";
   }
 }

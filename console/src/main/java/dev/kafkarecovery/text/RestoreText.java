@@ -50,7 +50,8 @@ public final class RestoreText {
   }
 
   static List<String> warnings(RestoreProposal proposal) {
-    List<String> lines = traffic(proposal);
+    List<String> lines = new ArrayList<>(ApplicationText.harms(proposal));
+    lines.addAll(traffic(proposal));
     long renewed = proposal.partitions().stream().mapToLong(PartitionReview::renewed).sum();
     if (renewed > 0) {
       lines.add(
