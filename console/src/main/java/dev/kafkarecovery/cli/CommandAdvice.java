@@ -76,6 +76,7 @@ final class CommandAdvice {
     this.output = output;
     this.lost = lost;
     collector = new Collector(disks, connection.named(missingJournal));
+    Journals.recallProofs(disks, journal, environment);
     last = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(lost));
   }
 

@@ -20,6 +20,7 @@ final class DismissCommand extends VerbCommand {
   enum Work {
     records,
     unsaved,
+    folders,
     settings,
     journals,
     applications,
@@ -29,14 +30,14 @@ final class DismissCommand extends VerbCommand {
   @Parameters(
       paramLabel = "<work>",
       description =
-          "records (not restored), unsaved (records on brokers), settings (temporary), journals (damaged), applications (whose steps are done), or keys (replaced by a restore).")
+          "records (not restored), unsaved (records on brokers), folders (left by --whole-logs), settings (temporary), journals (damaged), applications (whose steps are done), or keys (replaced by a restore).")
   private Work work = Work.records;
 
   @Option(
       names = "--only",
       paramLabel = "<name>",
       description =
-          "A salvage directory, topic, broker ID, journal, application or connector. Can be repeated.")
+          "A salvage directory, folder, topic, broker ID, journal, application or connector. Can be repeated.")
   private @Nullable Set<String> only;
 
   @Mixin private final RepairRunner run = new RepairRunner();

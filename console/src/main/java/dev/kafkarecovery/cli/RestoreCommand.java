@@ -1,6 +1,7 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
@@ -21,6 +22,7 @@ import dev.kafkarecovery.text.ApplicationText;
 import dev.kafkarecovery.text.RestoreReview;
 import dev.kafkarecovery.text.RestoreText;
 import dev.kafkarecovery.text.SalvageText;
+import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.Words;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -130,6 +132,12 @@ final class RestoreCommand extends VerbCommand {
       description = "Record it in this journal, for the incident report.")
   private @Nullable Path journal;
 
+  @Option(
+      names = "--output",
+      paramLabel = "table|json",
+      description = "Format of standard output; json is one document and nothing else.")
+  private Output.Format format = Output.Format.table;
+
   @Mixin private final SavedRecordsOptions choice = new SavedRecordsOptions();
 
   RestoreCommand(Environment environment) {
@@ -148,13 +156,14 @@ final class RestoreCommand extends VerbCommand {
 
   @Override
   List<String> notReleased() {
-    return List.of("--with-abandoned", "--with-possibly-resent", "--with-open-transactions");
+    return List.of(
+        "--output", "--with-abandoned", "--with-possibly-resent", "--with-open-transactions");
   }
 
   @Override
   public Integer call() throws InterruptedException {
 
-    Output output = new Output(environment, Output.Format.table);
+    Output output = new Output(environment, format);
     SalvageContents salvage = choice.withAllBrokers(environment);
     change.checkMayChange(environment, "producing records");
     checkOptions(salvage);
@@ -205,10 +214,18 @@ final class RestoreCommand extends VerbCommand {
           runner.run(
               new RestoreOperation(context, proposal, scans),
               new Presenter(proposal, context.log(), environment.stop(), output));
-      if (partOfRecovery) {
+      boolean sameCluster = salvage.clusterId().equals(context.log().clusterId());
+      if (partOfRecovery || (sameCluster && !environment.released())) {
         CommandAdvice.printNextSeparately(environment, connection, config(), contexts, output);
+      } else if (!environment.released()) {
+        output.error(
+            "Next: run %s on the cluster that these records came from."
+                .formatted(Verb.CHECK.command()));
       }
       return runner.status();
+    } catch (ClusterException e) {
+      new NextStep(environment, connection, config(), journal, output).printAfter(e);
+      throw e;
     }
   }
 
@@ -337,9 +354,19 @@ final class RestoreCommand extends VerbCommand {
     }
 
     @Override
+    public void declined() {
+      result(latest, /* ended= */ false);
+    }
+
+    private void result(RestoreProgress progress, boolean ended) {
+      output.document(() -> RestoreResult.of(proposal, progress, change.dryRun(), ended));
+    }
+
+    @Override
     public void starting() {
       stop.finalOutput(
           (reason, status) -> {
+            result(latest, /* ended= */ false);
             if (stop.requested() || latest.acknowledged() > 0) {
               report(proposal, latest, /* whole= */ false, output);
             }
@@ -358,12 +385,14 @@ final class RestoreCommand extends VerbCommand {
 
     @Override
     public void predicted(RestoreProgress outcome) {
+      result(outcome, /* ended= */ true);
       output.line(
           "Dry run: %s would be produced.".formatted(Words.count(proposal.records(), "record")));
     }
 
     @Override
     public void applied(RestoreProgress outcome) {
+      result(outcome, /* ended= */ true);
       log.report().ifPresent(report -> Journals.writeReport(log, report, connection, output));
       if (proposal.hasWork()) {
         report(proposal, outcome, outcome.complete(), output);

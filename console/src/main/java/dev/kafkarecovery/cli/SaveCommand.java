@@ -2,6 +2,7 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.journal.IncidentLog;
@@ -15,6 +16,8 @@ import dev.kafkarecovery.operation.salvage.SaveProposal;
 import dev.kafkarecovery.operation.salvage.SegmentOperation;
 import dev.kafkarecovery.salvage.CopiedSegments;
 import dev.kafkarecovery.salvage.SalvageContents;
+import dev.kafkarecovery.store.FileException;
+import dev.kafkarecovery.text.JournalText;
 import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.SalvageText;
 import dev.kafkarecovery.text.SaveText;
@@ -22,11 +25,13 @@ import dev.kafkarecovery.text.SegmentText;
 import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.Words;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,7 +52,7 @@ final class SaveCommand extends VerbCommand {
   @Option(
       names = "--journal",
       paramLabel = "<file>",
-      description = "Record it in this journal, for the incident report. Not with --whole-logs.")
+      description = "Record it in this journal, for the incident report.")
   private @Nullable Path journal;
 
   @Option(
@@ -65,13 +70,13 @@ final class SaveCommand extends VerbCommand {
       paramLabel = "<topic,...>",
       hideParamSyntax = true,
       description =
-          "Save whole logs, of these topics or of all, and ask no cluster. For topics that it does not know.")
+          "Save whole logs, of these topics or of all. Needs no cluster: it is for topics that the cluster does not know.")
   private @Nullable Set<String> wholeLogs;
 
   @Option(
       names = "--differences",
       description =
-          "Save the records that some of these disks have and others lack, and ask no cluster.")
+          "Save the records that some of these disks have and others lack. Needs no cluster.")
   private boolean differences;
 
   @Option(names = "--dry-run", description = "Show what would be saved; write nothing.")
@@ -79,6 +84,8 @@ final class SaveCommand extends VerbCommand {
 
   @Option(names = "--yes", description = "Has no effect: collecting asks no question.")
   private boolean yes;
+
+  @Mixin private final SaveOptions options = new SaveOptions();
 
   @Parameters(paramLabel = "<dir>", description = "A new or existing salvage directory.")
   private Path directory = Path.of("");
@@ -93,24 +100,46 @@ final class SaveCommand extends VerbCommand {
   }
 
   @Override
-  public Integer call() throws InterruptedException {
+  List<String> notReleased() {
+    return SaveOptions.NAMES;
+  }
 
-    Output output = new Output(environment, Output.Format.table);
-    if (differences) {
-      if (wholeLogs != null || segments != null) {
-        throw new UsageException(
-            "--differences cannot be combined with --whole-logs or --segments: run them one after the other");
-      }
-      return new WholeLogsRun(environment, connection, output)
-          .saveDifferences(Journals.store(journal, environment), directory, dryRun);
+  @Override
+  public Integer call() throws InterruptedException {
+    if (differences && (wholeLogs != null || segments != null)) {
+      throw new UsageException(
+          "--differences cannot be combined with --whole-logs or --segments: run them one after the other");
     }
-    if (wholeLogs != null) {
-      if (segments != null) {
-        throw new UsageException(
-            "--whole-logs and --segments cannot be combined: run them one after the other");
-      }
-      return new WholeLogsRun(environment, connection, output).save(wholeLogs, directory, dryRun);
+    if (wholeLogs != null && segments != null) {
+      throw new UsageException(
+          "--whole-logs and --segments cannot be combined: run them one after the other");
     }
+    Output output = new Output(environment, options.format);
+    SaveResult result = new SaveResult(output, directory, dryRun);
+    Contexts readOnly = Contexts.of(environment, journal, Optional.of("This is a dry run."));
+    Contexts contexts = dryRun ? readOnly : readOnly.neverReadOnly();
+    NextStep next = new NextStep(environment, connection, config(), journal, output);
+    if (differences || wholeLogs != null) {
+      WholeLogsRun run =
+          new WholeLogsRun(environment, connection, contexts.journals(), output, result);
+      int status =
+          wholeLogs == null
+              ? run.saveDifferences(directory, dryRun)
+              : run.save(wholeLogs, directory, dryRun);
+      result.finish(status);
+      next.print(contexts, /* byDisks= */ differences || (status == ExitStatus.FINE && !dryRun));
+      return status;
+    }
+    try {
+      return saveWhatLeadersLack(contexts, result, output);
+    } catch (ClusterException e) {
+      next.printAfter(e);
+      throw e;
+    }
+  }
+
+  private int saveWhatLeadersLack(Contexts contexts, SaveResult result, Output output)
+      throws InterruptedException {
     connection.properties();
     BrokerDisks disks = connection.disks(environment);
     boolean mayBeSaved = config().anyClusterHasShell();
@@ -125,9 +154,9 @@ final class SaveCommand extends VerbCommand {
             connection.hosts().select(config(), cluster.clusterId(DiskComparison.READ_TIMEOUT));
         requireDisks(disks);
       }
-      if (connection.reachesDisks()) {
-        unreached(cluster, disks).forEach(output::error);
-      }
+      Map<Integer, String> unreached =
+          connection.reachesDisks() ? unreached(cluster, disks) : Map.of();
+      unreached.values().forEach(result::problem);
       Set<Integer> brokers = disks.brokers();
       if (brokers.isEmpty() && segments == null) {
         throw new UsageException(
@@ -138,13 +167,14 @@ final class SaveCommand extends VerbCommand {
       }
       ClusterSnapshot snapshot =
           cluster.snapshot(Targets.of(Set.of()), DiskComparison.READ_TIMEOUT);
-      Contexts readOnly = Contexts.of(environment, journal, Optional.of("This is a dry run."));
       RecoveryContext context =
-          (dryRun ? readOnly : readOnly.neverReadOnly())
+          contexts
               .open(cluster, snapshot.clusterId())
               .searching(connection.electionSources(disks));
       Journals.notices(context.log()).forEach(output::error);
-      int status = ExitStatus.FINE;
+      Set<Integer> missed = new TreeSet<>(unreached.keySet());
+      missed.removeAll(givenUp(context, snapshot, disks));
+      int status = missed.isEmpty() ? ExitStatus.FINE : ExitStatus.FAILED;
       boolean tiered = segments != null || !context.log().history().salvage().tiered().isEmpty();
       if (!brokers.isEmpty()) {
         SaveProposal proposal = new DiskComparison(context).propose(disks, brokers);
@@ -154,18 +184,24 @@ final class SaveCommand extends VerbCommand {
         OperationRunner runner = new OperationRunner(environment, output, yes, dryRun);
         Review review = SaveText.review(proposal, directory);
         runner.show(review);
+        result.shown(review.problems());
         runner
             .run(
                 new SaveOperation(context, proposal, directory),
                 review.title(),
                 any -> Optional.empty())
-            .ifPresent(collected -> print(collected, context.log(), disks, directory, output));
-        status = runner.status();
+            .ifPresent(collected -> print(collected, context.log(), disks, result, output));
+        status = Math.max(status, runner.status());
+        rememberDisks(context, output);
         tiered |= proposal.offloaded();
+      }
+      if (!missed.isEmpty()) {
+        result.problem(SaveText.unreached(missed));
       }
       CommandAdvice advice =
           CommandAdvice.of(environment, connection, config(), disks, journal, context, output);
       if (!tiered || environment.stop().requested()) {
+        result.finish(status);
         advice.printNext();
         return status;
       }
@@ -180,9 +216,13 @@ final class SaveCommand extends VerbCommand {
       }
       runner
           .run(operation, SegmentText.TITLE, any -> Optional.empty())
-          .ifPresent(collected -> print(collected, context.log(), directory, output));
+          .ifPresent(collected -> print(collected, context.log(), result, output));
+      if (segments != null) {
+        status = Math.max(status, runner.status());
+      }
+      result.finish(status);
       advice.printNext();
-      return segments == null ? status : Math.max(status, runner.status());
+      return status;
     }
   }
 
@@ -190,10 +230,10 @@ final class SaveCommand extends VerbCommand {
       SaveOperation.Collected collected,
       IncidentLog log,
       BrokerDisks disks,
-      Path directory,
+      SaveResult result,
       Output output) {
     SaveProposal after = collected.after();
-    SaveText.problems(collected).forEach(output::error);
+    SaveText.problems(collected).forEach(result::problem);
     if (dryRun) {
       output.line(
           "Dry run: %s would hold the truncated records of %s."
@@ -207,10 +247,7 @@ final class SaveCommand extends VerbCommand {
       output.line(SaveText.withoutLiveReplica(after.alone()));
     }
     if (collected.complete()) {
-      disks
-          .listing()
-          .contents()
-          .forEach((broker, disk) -> output.line(SaveText.verdict(after, broker, disk)));
+      disks.listing().contents().forEach((broker, disk) -> result.volume(after, broker, disk));
       output.line(SaveText.complete(after));
     } else {
       output.error(SaveText.incomplete(after.brokers()));
@@ -220,9 +257,10 @@ final class SaveCommand extends VerbCommand {
   }
 
   private void print(
-      SegmentOperation.Collected collected, IncidentLog log, Path directory, Output output) {
+      SegmentOperation.Collected collected, IncidentLog log, SaveResult result, Output output) {
     RemoteSurvey after = collected.after();
-    SegmentText.problems(collected).forEach(output::error);
+    SegmentText.problems(collected).forEach(result::problem);
+    result.shown(after.unread());
     boolean asReviewed = segments != null && collected.failed().isEmpty();
     if (!asReviewed) {
       output.verbatim(SegmentText.listing(after));
@@ -237,6 +275,29 @@ final class SaveCommand extends VerbCommand {
     }
   }
 
+  /** The brokers that are declared lost, unless an option names their disks all the same. */
+  private Set<Integer> givenUp(RecoveryContext context, ClusterSnapshot now, BrokerDisks disks) {
+    Set<Integer> lost = new TreeSet<>();
+    context
+        .log()
+        .history()
+        .declarations(now)
+        .holding(now)
+        .forEach(declared -> lost.add(declared.broker()));
+    lost.removeAll(disks.withDirectories());
+    lost.removeAll(disks.shells().named().keySet());
+    return lost;
+  }
+
+  /** Journals whether the directories are current, which cannot be seen after the elections. */
+  private static void rememberDisks(RecoveryContext context, Output output) {
+    try {
+      context.remember(List.of(), List.of());
+    } catch (FileException e) {
+      output.error(JournalText.notRecorded(e));
+    }
+  }
+
   private void requireDisks(BrokerDisks disks) {
     if (segments == null && disks.brokers().isEmpty() && !connection.reachesDisks()) {
       throw new UsageException(
@@ -245,9 +306,9 @@ final class SaveCommand extends VerbCommand {
   }
 
   /** Finds the disks behind shells; gives why some could not be opened. */
-  private static List<String> unreached(Cluster cluster, BrokerDisks disks)
+  private static Map<Integer, String> unreached(Cluster cluster, BrokerDisks disks)
       throws InterruptedException {
-    List<String> problems = new ArrayList<>();
+    Map<Integer, String> problems = new TreeMap<>();
     for (Broker broker :
         cluster.snapshot(Targets.of(Set.of()), DiskComparison.READ_TIMEOUT).brokers()) {
       String problem =
@@ -264,7 +325,9 @@ final class SaveCommand extends VerbCommand {
                                       .getMessage()))
                   .getNow("its host has not answered");
       if (!problem.isEmpty()) {
-        problems.add("The disk of broker %d is not collected: %s.".formatted(broker.id(), problem));
+        problems.put(
+            broker.id(),
+            "The disk of broker %d is not collected: %s.".formatted(broker.id(), problem));
       }
     }
     return problems;

@@ -1,15 +1,19 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.salvage.DiskComparison;
 import dev.kafkarecovery.operation.salvage.RemoteComparison;
 import dev.kafkarecovery.operation.salvage.RemoteSurvey;
 import dev.kafkarecovery.salvage.CopiedSegments;
+import dev.kafkarecovery.salvage.RemoteSegment;
 import dev.kafkarecovery.text.SegmentText;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -24,6 +28,20 @@ import picocli.CommandLine.Option;
     },
     footer = "--bootstrap-server b1:9092")
 final class SegmentsCommand extends VerbCommand {
+  /**
+   * The {@code result} of the JSON document.
+   *
+   * @param complete false if more segments may be needed than are listed
+   */
+  record Listing(
+      boolean complete,
+      boolean dismissed,
+      List<Partition> partitions,
+      List<String> unread,
+      List<TopicPartition> uncompared) {}
+
+  /** A partition of which something is left to copy. */
+  record Partition(String topic, int partition, List<RemoteSegment> segments) {}
 
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
 
@@ -38,14 +56,21 @@ final class SegmentsCommand extends VerbCommand {
       description = "Stop asking for these segments; their records stay missing.")
   private boolean dismiss;
 
+  @Mixin private final SaveOptions options = new SaveOptions();
+
   SegmentsCommand(Environment environment) {
     super(environment);
   }
 
   @Override
+  List<String> notReleased() {
+    return SaveOptions.NAMES;
+  }
+
+  @Override
   public Integer call() throws InterruptedException {
 
-    Output output = new Output(environment, Output.Format.table);
+    Output output = new Output(environment, options.format);
     connection.properties();
     BrokerDisks disks = connection.disks(environment);
     try (Cluster cluster = connection.open(environment, disks)) {
@@ -65,11 +90,19 @@ final class SegmentsCommand extends VerbCommand {
       if (dismiss && !survey.open().isEmpty()) {
         output.line(SegmentText.DISMISSED);
       }
+      boolean complete = survey.unread().isEmpty() && survey.uncompared().isEmpty();
+      List<Partition> open =
+          survey.open().stream()
+              .map(loss -> new Partition(loss.id().topic(), loss.id().partition(), loss.segments()))
+              .toList();
+      output.document(
+          () -> new Listing(complete, dismiss, open, survey.unread(), survey.uncompared()));
       CommandAdvice.of(environment, connection, config(), disks, journal, context, output)
           .printNext();
-      return survey.unread().isEmpty() && survey.uncompared().isEmpty()
-          ? ExitStatus.FINE
-          : ExitStatus.FAILED;
+      return complete ? ExitStatus.FINE : ExitStatus.FAILED;
+    } catch (ClusterException e) {
+      new NextStep(environment, connection, config(), journal, output).printAfter(e);
+      throw e;
     }
   }
 }

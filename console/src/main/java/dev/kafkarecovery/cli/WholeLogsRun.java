@@ -2,11 +2,16 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.check.quorum.DifferencesOperation;
 import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.journal.IncidentEvent;
+import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.file.JournalStore;
+import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.salvage.WholeLogs;
 import dev.kafkarecovery.salvage.UnfinishedSave;
+import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.text.DifferencesText;
+import dev.kafkarecovery.text.JournalText;
 import dev.kafkarecovery.text.RestoreText;
 import dev.kafkarecovery.text.SaveText;
 import dev.kafkarecovery.text.Verb;
@@ -21,7 +26,12 @@ import java.util.TreeSet;
 /**
  * Saves from disks without a cluster, for {@code collect --whole-logs} and {@code --differences}.
  */
-record WholeLogsRun(Environment environment, ConnectionOptions connection, Output output) {
+record WholeLogsRun(
+    Environment environment,
+    ConnectionOptions connection,
+    JournalStore journals,
+    Output output,
+    SaveResult outcome) {
   /**
    * Gives the exit status.
    *
@@ -31,7 +41,10 @@ record WholeLogsRun(Environment environment, ConnectionOptions connection, Outpu
     Set<String> topics = new TreeSet<>(named);
     topics.remove("");
     BrokerDisks disks = connection.disksOfAnyNode(environment);
-    List<Broker> nodes = new ArrayList<>(connection.stopped(disks).brokers());
+    StoppedCluster stopped = connection.stopped(disks);
+    List<String> unreached = disks.withDirectories().isEmpty() ? stopped.problems() : List.of();
+    unreached.forEach(outcome::problem);
+    List<Broker> nodes = new ArrayList<>(stopped.brokers());
     if (!disks.withDirectories().isEmpty()) {
       nodes.removeIf(node -> !disks.withDirectories().contains(node.id()));
     }
@@ -41,14 +54,21 @@ record WholeLogsRun(Environment environment, ConnectionOptions connection, Outpu
     }
     WholeLogs.Result result =
         WholeLogs.save(
-            disks, nodes, topics, directory, /* write= */ !dryRun, environment.stop()::requested);
+            disks,
+            nodes,
+            topics,
+            directory,
+            /* write= */ !dryRun,
+            this::journal,
+            environment.stop()::requested);
     result.logs().forEach(log -> topics.remove(log.id().topic()));
     topics.forEach(
         topic ->
-            output.error(
+            outcome.problem(
                 "No log of '%s' on these disks has records that can be saved.".formatted(topic)));
     for (String folder : result.refused()) {
-      output.error("Not saved: %s. Copy that folder yourself.".formatted(folder));
+      outcome.problem(
+          "Not saved: %s. Copy that folder yourself, before the broker starts.".formatted(folder));
     }
     int saved = report(result, "whole log", directory, dryRun);
     output.line(SaveText.NOT_READ);
@@ -57,21 +77,24 @@ record WholeLogsRun(Environment environment, ConnectionOptions connection, Outpu
           "To restore a topic, create it again, and then: "
               + RestoreText.wholeLog(Words.path(directory), connection.asTyped()));
     }
-    return result.failed().isEmpty() && result.refused().isEmpty() && topics.isEmpty() && saved > 0
+    return result.failed().isEmpty()
+            && result.refused().isEmpty()
+            && topics.isEmpty()
+            && unreached.isEmpty()
+            && saved > 0
         ? ExitStatus.FINE
         : ExitStatus.FAILED;
   }
 
   /** Gives the exit status. */
-  int saveDifferences(JournalStore journals, Path directory, boolean dryRun)
-      throws InterruptedException {
+  int saveDifferences(Path directory, boolean dryRun) throws InterruptedException {
     BrokerDisks disks = connection.disksOfAnyNode(environment);
     DifferencesOperation operation =
         new DifferencesOperation(journals, disks, connection.stopped(disks), directory);
     OperationRunner runner = new OperationRunner(environment, output, /* yes= */ true, dryRun);
     DifferencesOperation.Saved saved =
         runner.run(operation, DifferencesText.STEP, any -> Optional.empty()).orElseThrow();
-    saved.problems().forEach(output::error);
+    saved.problems().forEach(outcome::problem);
     WholeLogs.Result result = saved.result();
     if (result.logs().isEmpty()) {
       output.line("No unsaved record differs between the logs that were read.");
@@ -92,10 +115,23 @@ record WholeLogsRun(Environment environment, ConnectionOptions connection, Outpu
     return runner.status();
   }
 
+  /** Saving the records matters more than journalling it, so a failure is only a warning. */
+  private void journal(String clusterId, IncidentEvent event) {
+    if (clusterId.isEmpty()) {
+      outcome.problem("This save is not journalled, because no meta.properties names the cluster.");
+      return;
+    }
+    try {
+      new IncidentLog(journals, clusterId).record(List.of(event));
+    } catch (FileException e) {
+      outcome.problem(JournalText.notRecorded(e));
+    }
+  }
+
   /** Gives how many are saved. */
   private int report(WholeLogs.Result result, String noun, Path directory, boolean dryRun) {
-    DifferencesText.failures(result).forEach(output::error);
-    result.gaps().forEach(output::error);
+    DifferencesText.failures(result).forEach(outcome::problem);
+    result.gaps().forEach(outcome::problem);
     int saved = result.logs().size() - result.failed().size();
     output.line(
         "%s %s in %s."

@@ -293,7 +293,7 @@ public final class DecisionText {
     List<Integer> guessed = decision.partition().brokers(Replica::guessed);
     if (unread.removeAll(guessed)) {
       sentences.add(
-          "The disk of %s was guessed and may be an old copy, so more may be lost: name it with --log-dirs."
+          "The disk of %s may be an old copy, so more may be lost: name its current directories with --log-dirs."
               .formatted(Words.brokers(guessed)));
     }
     if (!unread.isEmpty()) {

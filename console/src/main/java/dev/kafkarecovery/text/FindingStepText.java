@@ -287,6 +287,10 @@ public final class FindingStepText {
               "save records",
               "With their disks and before those brokers start",
               all.offline().unsaved().directory().map(VerdictText::collect));
+      case COPY_FOLDERS ->
+          new StepWords(
+              "copy them, dismiss",
+              "Once you have copied the unsaved folders, which a check lists");
       case ACCEPT_LOSS ->
           new StepWords("tell the owners, dismiss", "Once the topics' owners know of the loss");
       case RESTORE_RECORDS ->

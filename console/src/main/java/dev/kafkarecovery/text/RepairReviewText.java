@@ -169,6 +169,8 @@ final class RepairReviewText {
                   "These records are lost once their broker starts, and its start verdict no longer waits for them.";
               case SETTINGS ->
                   "These settings stay in force, and this tool will no longer revert them.";
+              case FOLDERS ->
+                  "These folders are not saved, and their brokers may delete them. Copy them first.";
               case KEYS ->
                   "These keys may keep an older value until their applications write them again.";
               case JOURNALS ->

@@ -7,6 +7,7 @@ import dev.kafkarecovery.check.UnreadSource;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.journal.UnsavedFolder;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.Unfinished;
 import dev.kafkarecovery.salvage.Unrestored;
@@ -30,6 +31,12 @@ final class UnfinishedFindingText {
             "with unsaved records",
             "A stopped broker has records that no leader has and that are not salvaged. Its [start](../incident/down-brokers.md#the-verdict) can truncate them.",
             UnfinishedFindingText::unsaved),
+        new KindText<>(
+            UnfinishedCheck.UNSAVED_FOLDERS,
+            "log folder",
+            "not saved",
+            "A save of [whole logs](salvage.md#topics-that-the-cluster-does-not-know) could not save these folders, or did not finish.",
+            UnfinishedFindingText::folders),
         new KindText<>(
             UnfinishedCheck.NOT_RESTORED,
             "salvaged record",
@@ -77,6 +84,14 @@ final class UnfinishedFindingText {
                     : ", with its disk in --log-dirs or behind --broker-shell, or after r in the console"),
         lines,
         dismissal("To do without them", Unfinished.UNSAVED));
+  }
+
+  private static Description folders(Finding<UnsavedFolder> finding, Findings all) {
+    return new Description(
+        "may be deleted at startup",
+        "A save of whole logs has left these folders. Repeat it, or copy them yourself, before their brokers start.",
+        finding.evidence().stream().map(UnsavedFolder::withReason).toList(),
+        dismissal("Once they are copied", Unfinished.FOLDERS));
   }
 
   private static Description unrestored(Finding<Unrestored> finding, Findings all) {

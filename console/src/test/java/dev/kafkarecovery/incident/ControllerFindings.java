@@ -3,6 +3,7 @@ package dev.kafkarecovery.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.lab.Lab;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -43,17 +44,23 @@ final class ControllerFindings {
 
     checks.await("TOPICS_UNKNOWN", "--log-dirs=" + disk).expect("TOPICS_UNKNOWN", 9);
 
-    String saved =
-        operator
-            .shell(
-                "bin/kafka-recovery save '%s-saved' --whole-logs=forgotten --log-dirs '%1$s'"
-                    .formatted(disk))
-            .out();
+    String save =
+        "bin/kafka-recovery save '%s-saved' --whole-logs=forgotten --log-dirs '%1$s'"
+            .formatted(disk);
+    Path log = disk.resolve("forgotten-0").toRealPath();
+    Path aside = Files.move(log.resolve("partition.metadata"), disk.resolveSibling("topic-id"));
+    assertThat(operator.shell(save).status()).isEqualTo(1);
+    checks.expect("UNSAVED_FOLDERS", log + " on broker 9");
+    Files.move(aside, log.resolve("partition.metadata"));
+
+    String saved = operator.shell(save).out();
     TopicPartition again = cluster.create("forgotten", 1);
     String restore =
         saved
             .substring(saved.indexOf("bin/kafka-recovery restore"))
-            .strip()
+            .lines()
+            .findFirst()
+            .orElseThrow()
             .replace("TOPIC", "forgotten")
             .replace("HOST:PORT", lab.address(1));
     assertThat(operator.shell(restore + " --yes").status()).as(operator.transcript()).isZero();

@@ -88,7 +88,8 @@ public enum FindingCase {
   DAMAGED_JOURNAL(SHARED, ClusterFindings::damagedJournal, "UNKNOWN"),
   LOST_QUORUM(SHARED, ClusterFindings::lostQuorum, "NO_CONTROLLER"),
   ZOOKEEPER_DOWN(ZOOKEEPER, ControllerFindings::zooKeeperDown, "ZOOKEEPER_SUSPECTED"),
-  DISK_OF_ANOTHER_QUORUM(SHARED, ControllerFindings::diskOfAnotherQuorum, "TOPICS_UNKNOWN"),
+  DISK_OF_ANOTHER_QUORUM(
+      SHARED, ControllerFindings::diskOfAnotherQuorum, "TOPICS_UNKNOWN", "UNSAVED_FOLDERS"),
   VOTER_LOSES_ITS_DISK(
       DYNAMIC_QUORUM,
       ControllerFindings::voterLosesItsDisk,

@@ -142,6 +142,7 @@ public final class Collector {
       return false;
     }
     context = answered;
+    answered.log().lastSeen().share(disks.proofs());
     errorLog = logs;
     check = newCheck();
     journals = notRead();

@@ -92,6 +92,8 @@ public enum FindingAction {
   COLLECT(Mode.IF_POSSIBLE),
   /** Their brokers have started, and so have truncated them. */
   ACCEPT_LOSS(Mode.IF_POSSIBLE),
+  /** The folders that a save of whole logs has left have to be copied by hand. */
+  COPY_FOLDERS(Mode.IF_POSSIBLE),
   RESTORE_RECORDS(Mode.IN_ORDER),
   /** A repeated restore writes the values again that an interrupted one has replaced. */
   FINISH_RESTORE(Mode.IN_ORDER),

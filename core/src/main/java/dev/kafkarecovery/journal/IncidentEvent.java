@@ -61,6 +61,7 @@ import java.util.TreeMap;
   @JsonSubTypes.Type(name = "segments", value = IncidentEvent.Segments.class),
   @JsonSubTypes.Type(name = "untracked", value = IncidentEvent.Untracked.class),
   @JsonSubTypes.Type(name = "unsaved", value = IncidentEvent.Unsaved.class),
+  @JsonSubTypes.Type(name = "whole-logs", value = IncidentEvent.WholeLogsSaved.class),
   @JsonSubTypes.Type(name = "quorum", value = IncidentEvent.QuorumSeen.class),
   @JsonSubTypes.Type(name = "quorum-rebuilt", value = IncidentEvent.QuorumRebuilt.class),
   @JsonSubTypes.Type(name = "voter-rebuilt", value = IncidentEvent.VoterRebuilt.class),
@@ -271,6 +272,14 @@ public sealed interface IncidentEvent {
    * @param saved those known before that a salvage directory now holds
    */
   record Unsaved(List<LogTail> found, List<LogTail> saved) implements IncidentEvent {}
+
+  /**
+   * A save of whole logs began or ended. No leader was compared, so its records count in no total.
+   *
+   * @param saved the {@link UnsavedFolder#subject} of each folder that the salvage directory holds
+   */
+  record WholeLogsSaved(String directory, List<String> saved, List<UnsavedFolder> unsaved)
+      implements IncidentEvent {}
 
   /** The operator no longer wants to be told of this. */
   record Dismissed(Unfinished work, String subject) implements IncidentEvent {}

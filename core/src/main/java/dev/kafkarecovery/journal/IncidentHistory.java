@@ -262,6 +262,7 @@ public final class IncidentHistory {
         || event instanceof IncidentEvent.Declared
         || event instanceof IncidentEvent.DiskSupplied
         || event instanceof IncidentEvent.Unsaved
+        || event instanceof IncidentEvent.WholeLogsSaved
         || (event instanceof IncidentEvent.Repairs repair
             && (repair.event() instanceof RepairEvent.GroupsStored
                 || repair.event() instanceof RepairEvent.CommitsLost
@@ -329,6 +330,7 @@ public final class IncidentHistory {
           switch (dismissed.work()) {
             case RECORDS -> "%s decided not to restore the remaining records in %s";
             case UNSAVED -> "%s decided not to save the records of %s";
+            case FOLDERS -> "%s copied or gave up the unsaved folder %s";
             case SETTINGS -> "%s decided to keep the temporary %s";
             case JOURNALS -> "%s decided to go on without %s";
             case APPLICATIONS -> "%s marked the steps for %s as done";

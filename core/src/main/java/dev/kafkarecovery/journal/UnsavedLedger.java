@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The records on stopped brokers that were seen to be unsaved. They outlast their incident. */
@@ -29,6 +30,9 @@ public final class UnsavedLedger {
    */
   private final Set<LogTail> checked = new LinkedHashSet<>();
 
+  /** The folders that saves of whole logs have left, by their subjects. */
+  private final Map<String, UnsavedFolder> folders = new TreeMap<>();
+
   UnsavedLedger() {}
 
   void take(IncidentEvent event) {
@@ -36,6 +40,11 @@ public final class UnsavedLedger {
       open.addAll(unsaved.found());
       unsaved.saved().forEach(open::remove);
       unsaved.saved().forEach(checked::remove);
+    } else if (event instanceof IncidentEvent.WholeLogsSaved save) {
+      save.saved().forEach(folders::remove);
+      save.unsaved().forEach(folder -> folders.put(folder.subject(), folder));
+    } else if (event instanceof IncidentEvent.Dismissed done && done.work() == Unfinished.FOLDERS) {
+      folders.remove(done.subject());
     } else if (IncidentHistory.isCheck(event)) {
       checked.addAll(open);
     } else if (event instanceof IncidentEvent.Dismissed done && done.work() == Unfinished.UNSAVED) {
@@ -49,6 +58,11 @@ public final class UnsavedLedger {
   /** Neither saved nor dismissed, as far as the journals know. */
   public Set<LogTail> open() {
     return Collections.unmodifiableSet(open);
+  }
+
+  /** The folders that no save of whole logs has saved, unless they are dismissed. */
+  public List<UnsavedFolder> folders() {
+    return List.copyOf(folders.values());
   }
 
   void newIncident() {
@@ -106,6 +120,9 @@ public final class UnsavedLedger {
     }
     for (var tail : dismissed.values()) {
       events.add(new IncidentEvent.Dismissed(Unfinished.UNSAVED, tail.subject()));
+    }
+    if (!folders.isEmpty()) {
+      events.add(new IncidentEvent.WholeLogsSaved("", List.of(), folders()));
     }
     return events;
   }

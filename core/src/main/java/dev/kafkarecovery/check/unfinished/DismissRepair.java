@@ -13,6 +13,7 @@ import dev.kafkarecovery.check.applications.ApplicationCheck;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.journal.IncidentEvent;
+import dev.kafkarecovery.journal.UnsavedFolder;
 import dev.kafkarecovery.journal.repairs.RepairChange;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.RepairResult;
@@ -95,6 +96,17 @@ public final class DismissRepair implements Repair {
           if (chosen(
               only, name -> name.equals("" + tail.broker()) || name.equals(tail.id().topic()))) {
             add(tail.subject(), "leave them unsaved");
+          }
+        }
+      }
+      case FOLDERS -> {
+        for (UnsavedFolder folder : found.evidence(UnfinishedCheck.UNSAVED_FOLDERS)) {
+          if (chosen(
+              only,
+              name ->
+                  name.equals("" + folder.broker())
+                      || absolute(name).toString().equals(folder.path()))) {
+            add(folder.subject(), "leave it unsaved");
           }
         }
       }

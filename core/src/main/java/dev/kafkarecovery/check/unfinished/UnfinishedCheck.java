@@ -21,6 +21,7 @@ import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.UnsavedFolder;
 import dev.kafkarecovery.journal.repairs.RepairEvent.Setting;
 import dev.kafkarecovery.journal.repairs.Unfinished;
 import dev.kafkarecovery.operation.RecoveryContext;
@@ -39,6 +40,9 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
   public static final FindingKind<LogTail> UNSAVED_RECORDS =
       new FindingKind<>(
           "UNSAVED_RECORDS", Severity.PENDING, Stage.UNSAVED_RECORDS, LogTail::subject);
+  public static final FindingKind<UnsavedFolder> UNSAVED_FOLDERS =
+      new FindingKind<>(
+          "UNSAVED_FOLDERS", Severity.PENDING, Stage.UNSAVED_RECORDS, folder -> folder.subject());
   public static final FindingKind<Unrestored> NOT_RESTORED =
       new FindingKind<>(
           "NOT_RESTORED",
@@ -58,6 +62,9 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
     if (kind.equals(UNSAVED_RECORDS)) {
       return Optional.of(Unfinished.UNSAVED);
     }
+    if (kind.equals(UNSAVED_FOLDERS)) {
+      return Optional.of(Unfinished.FOLDERS);
+    }
     if (kind.equals(TemporarySettings.IN_FORCE)) {
       return Optional.of(Unfinished.SETTINGS);
     }
@@ -75,6 +82,13 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
     ClusterHealth health = evidence.health();
     found.add(UNSAVED_RECORDS, evidence.offline().unsaved().open(), all -> save(all, health));
 
+    found.add(
+        UNSAVED_FOLDERS,
+        evidence.incident().unsaved().folders(),
+        all ->
+            FindingStep.repair(
+                FindingAction.COPY_FOLDERS,
+                new DismissRepair.Request(Unfinished.FOLDERS, Set.of())));
     List<Unrestored> unrestored = evidence.incident().unrestored();
     found.add(NOT_RESTORED, unrestored, all -> restoreRecords(all, evidence, found));
 

@@ -6,6 +6,8 @@ public enum Unfinished {
   RECORDS,
   /** Records that a stopped broker would remove when it starts, and that are not saved. */
   UNSAVED,
+  /** Folders that a save of whole logs did not save; named by their path and broker. */
+  FOLDERS,
   /** A temporary setting. */
   SETTINGS,
   /** What could not be read of a journal. */

@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -15,10 +16,15 @@ import java.util.function.Predicate;
  * Sorts the folders with records, stray ones included, into those that can be saved whole and the
  * rest. A log is read by its partition and topic ID, which finds only the newest such folder.
  *
+ * @param savable the log in each folder that can be saved
  * @param refused why each of the rest cannot be saved
  * @param damaged folders that may hold more than can be read
  */
-public record WholeLogFolders(List<LogTail> logs, Map<Path, String> refused, List<Path> damaged) {
+public record WholeLogFolders(
+    Map<Path, LogTail> savable, Map<Path, String> refused, List<Path> damaged) {
+  public List<LogTail> logs() {
+    return List.copyOf(savable.values());
+  }
 
   /** Reads the ends of the logs of the wanted topics. */
   public static WholeLogFolders of(NodeDisk disk, Predicate<String> topics) {
@@ -31,7 +37,7 @@ public record WholeLogFolders(List<LogTail> logs, Map<Path, String> refused, Lis
         }
       }
     }
-    List<LogTail> logs = new ArrayList<>();
+    Map<Path, LogTail> logs = new LinkedHashMap<>();
     Map<Path, String> refused = new TreeMap<>();
     List<Path> damaged = new ArrayList<>();
     for (List<LogFolder> folders : byPartition.values()) {
@@ -40,7 +46,7 @@ public record WholeLogFolders(List<LogTail> logs, Map<Path, String> refused, Lis
         if (folder.topicId().isEmpty()) {
           refused.put(folder.path(), "it has no valid partition.metadata");
         } else if (folders.stream().noneMatch(other -> hides(other, folder))) {
-          logs.add(whole(folder, disk.node()));
+          logs.put(folder.path(), whole(folder, disk.node()));
           if (folder.damaged()) {
             damaged.add(folder.path());
           }
@@ -49,7 +55,7 @@ public record WholeLogFolders(List<LogTail> logs, Map<Path, String> refused, Lis
         }
       }
     }
-    logs.removeIf(log -> log.from() >= log.to());
+    logs.values().removeIf(log -> log.from() >= log.to());
     return new WholeLogFolders(logs, refused, damaged);
   }
 

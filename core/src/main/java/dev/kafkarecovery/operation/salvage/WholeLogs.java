@@ -4,6 +4,8 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.host.HostException;
+import dev.kafkarecovery.journal.IncidentEvent;
+import dev.kafkarecovery.journal.UnsavedFolder;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.BrokerSite;
 import dev.kafkarecovery.node.disk.NodeDisk;
@@ -30,7 +32,9 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -55,6 +59,7 @@ public final class WholeLogs {
    *
    * @param topics empty for all
    * @param write false to only list the logs, and check the directory
+   * @param journal takes a cluster ID and an event for its journal, before and after the copying
    * @throws SalvageException if a disk or the directory cannot be used
    */
   public static Result save(
@@ -63,11 +68,13 @@ public final class WholeLogs {
       Set<String> topics,
       Path directory,
       boolean write,
+      BiConsumer<String, IncidentEvent> journal,
       BooleanSupplier stop)
       throws InterruptedException {
     List<NodeDisk> read = new ArrayList<>();
     List<LogTail> logs = new ArrayList<>();
-    List<String> refused = new ArrayList<>();
+    List<WholeLogFolders> sorted = new ArrayList<>();
+    List<UnsavedFolder> refused = new ArrayList<>();
     List<String> gaps = new ArrayList<>();
     String clusterId = "";
     for (Broker node : nodes) {
@@ -79,10 +86,10 @@ public final class WholeLogs {
       WholeLogFolders folders =
           WholeLogFolders.of(disk, topic -> topics.isEmpty() || topics.contains(topic));
       logs.addAll(folders.logs());
+      sorted.add(folders);
       folders
           .refused()
-          .forEach(
-              (path, why) -> refused.add("%s on broker %d: %s".formatted(path, node.id(), why)));
+          .forEach((path, why) -> refused.add(new UnsavedFolder(node.id(), path.toString(), why)));
       for (Path path : folders.damaged()) {
         gaps.add(
             "%s on broker %d is damaged, and may hold more than is saved"
@@ -93,10 +100,44 @@ public final class WholeLogs {
       }
     }
     try (Salvager salvager = new Salvager(directory, clusterId, BrokerDisks.of(read)::readLog)) {
+      if (write) {
+        salvager.check();
+        journal.accept(
+            clusterId,
+            event(directory, sorted, refused, log -> Optional.of("its save did not finish")));
+      }
       Result copied = copy(logs, salvager, write, stop);
+      if (write) {
+        journal.accept(
+            clusterId,
+            event(
+                directory, sorted, refused, log -> Optional.ofNullable(copied.failed().get(log))));
+      }
       gaps.addAll(copied.gaps());
-      return new Result(logs, copied.failed(), refused, gaps);
+      return new Result(
+          logs, copied.failed(), refused.stream().map(UnsavedFolder::withReason).toList(), gaps);
     }
+  }
+
+  private static IncidentEvent event(
+      Path directory,
+      List<WholeLogFolders> disks,
+      List<UnsavedFolder> refused,
+      Function<LogTail, Optional<String>> whyUnsaved) {
+    List<String> saved = new ArrayList<>();
+    List<UnsavedFolder> unsaved = new ArrayList<>(refused);
+    for (WholeLogFolders disk : disks) {
+      for (Map.Entry<Path, LogTail> folder : disk.savable().entrySet()) {
+        int broker = folder.getValue().broker();
+        String path = folder.getKey().toString();
+        whyUnsaved
+            .apply(folder.getValue())
+            .ifPresentOrElse(
+                why -> unsaved.add(new UnsavedFolder(broker, path, why)),
+                () -> saved.add(UnsavedFolder.subject(broker, path)));
+      }
+    }
+    return new IncidentEvent.WholeLogsSaved(directory.toAbsolutePath().toString(), saved, unsaved);
   }
 
   public static Result copy(
@@ -138,13 +179,14 @@ public final class WholeLogs {
   private static NodeDisk readDisk(BrokerDisks disks, Broker node) throws InterruptedException {
     try {
       BrokerSite site = disks.awaitSite(node);
-      NodeDisk disk =
-          NodeDisk.read(
-              site.host(),
-              node.id(),
-              NodeLayout.of(site, node.id(), List.of()),
-              Optional.empty(),
-              disks);
+      NodeLayout layout = NodeLayout.of(site, node.id(), List.of());
+      for (Path named :
+          layout.named() && !layout.configured() ? site.directories() : List.<Path>of()) {
+        if (site.host().locate(named).isEmpty()) {
+          throw unreadable(node, named + " does not exist");
+        }
+      }
+      NodeDisk disk = NodeDisk.read(site.host(), node.id(), layout, Optional.empty(), disks);
       if (disk.directories().isEmpty()) {
         throw unreadable(
             node, disk.unread().stream().findFirst().orElse("no directory of it was found"));
