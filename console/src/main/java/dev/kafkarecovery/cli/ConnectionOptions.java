@@ -305,7 +305,7 @@ final class ConnectionOptions {
   BrokerDisks disks(Environment environment) throws InterruptedException {
     BrokerDisks disks = disks(environment, BrokerDisks.Running.DEFERRED, hosts);
     if (disks.anyRunning()) {
-      disks.requireStoppedExcept(servingBrokers(environment));
+      disks.leaveOutServing(servingBrokers(environment));
     }
     return disks;
   }

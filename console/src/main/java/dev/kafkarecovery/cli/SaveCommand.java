@@ -142,18 +142,18 @@ final class SaveCommand extends VerbCommand {
       throws InterruptedException {
     connection.properties();
     BrokerDisks disks = connection.disks(environment);
-    boolean mayBeSaved = config().anyClusterHasShell();
-    if (!mayBeSaved) {
+    if (environment.released() && !config().anyClusterHasShell()) {
       requireDisks(disks);
     }
     CopiedSegments copies = segments == null ? CopiedSegments.NONE : CopiedSegments.read(segments);
 
     try (Cluster cluster = connection.open(environment, disks)) {
-      if (mayBeSaved) {
-        var unused =
-            connection.hosts().select(config(), cluster.clusterId(DiskComparison.READ_TIMEOUT));
-        requireDisks(disks);
-      }
+      CommandAdvice advice =
+          new CommandAdvice(environment, connection, disks, journal, output, Set.of());
+      RecoveryContext opened = contexts.identify(cluster);
+      var unused = advice.selectSavedSources(config(), opened.log().clusterId());
+      RecoveryContext context = advice.connect(opened);
+      requireDisks(disks);
       Map<Integer, String> unreached =
           connection.reachesDisks() ? unreached(cluster, disks) : Map.of();
       unreached.values().forEach(result::problem);
@@ -167,10 +167,7 @@ final class SaveCommand extends VerbCommand {
       }
       ClusterSnapshot snapshot =
           cluster.snapshot(Targets.of(Set.of()), DiskComparison.READ_TIMEOUT);
-      RecoveryContext context =
-          contexts
-              .open(cluster, snapshot.clusterId())
-              .searching(connection.electionSources(disks));
+
       Journals.notices(context.log()).forEach(output::error);
       Set<Integer> missed = new TreeSet<>(unreached.keySet());
       missed.removeAll(givenUp(context, snapshot, disks));
@@ -198,8 +195,7 @@ final class SaveCommand extends VerbCommand {
       if (!missed.isEmpty()) {
         result.problem(SaveText.unreached(missed));
       }
-      CommandAdvice advice =
-          CommandAdvice.of(environment, connection, config(), disks, journal, context, output);
+
       if (!tiered || environment.stop().requested()) {
         result.finish(status);
         advice.printNext();
@@ -301,7 +297,9 @@ final class SaveCommand extends VerbCommand {
   private void requireDisks(BrokerDisks disks) {
     if (segments == null && disks.brokers().isEmpty() && !connection.reachesDisks()) {
       throw new UsageException(
-          "--log-dirs is required: the log directories of a stopped broker, mounted here. Or add --broker-shell or --segments");
+          !disks.withDirectories().isEmpty()
+              ? "--log-dirs names no partition directory of a stopped broker. One that is running has already truncated its logs"
+              : "--log-dirs is required: the log directories of a stopped broker, mounted here. Or add --broker-shell or --segments");
     }
   }
 

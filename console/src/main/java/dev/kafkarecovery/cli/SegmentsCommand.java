@@ -76,8 +76,9 @@ final class SegmentsCommand extends VerbCommand {
     try (Cluster cluster = connection.open(environment, disks)) {
       RecoveryContext context =
           Contexts.of(environment, journal, Optional.empty()).neverReadOnly().connect(cluster);
-      if (connection.hosts().select(config(), context.log().clusterId())
-          || connection.reachesDisks()) {
+      CommandAdvice advice =
+          CommandAdvice.of(environment, connection, config(), disks, journal, context, output);
+      if (connection.reachesDisks()) {
         // It finds the disks behind the shells.
         var unused = cluster.snapshot(Targets.ALL_OFFLINE, DiskComparison.READ_TIMEOUT);
       }
@@ -97,8 +98,7 @@ final class SegmentsCommand extends VerbCommand {
               .toList();
       output.document(
           () -> new Listing(complete, dismiss, open, survey.unread(), survey.uncompared()));
-      CommandAdvice.of(environment, connection, config(), disks, journal, context, output)
-          .printNext();
+      advice.printNext();
       return complete ? ExitStatus.FINE : ExitStatus.FAILED;
     } catch (ClusterException e) {
       new NextStep(environment, connection, config(), journal, output).printAfter(e);

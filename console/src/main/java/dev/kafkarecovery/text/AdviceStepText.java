@@ -13,6 +13,7 @@ import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.journal.UnsavedFolder;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.OfflineCase;
 import java.util.ArrayList;
@@ -178,6 +179,12 @@ public record AdviceStepText(Advice advice, Step step) {
     if (advice.overtakesSkip(step)) {
       sentences.add(
           "First decide whether groups skip the restored records: a running group cannot be moved.");
+    }
+    List<String> folders = advice.unsavedFolders(step).stream().map(UnsavedFolder::path).toList();
+    if (!folders.isEmpty()) {
+      sentences.add(
+          "First copy what a save has left, since a start may delete it: %s."
+              .formatted(Words.few(folders)));
     }
     Set<Integer> unread = advice.unreadPeers(step);
     if (!unread.isEmpty() && (step.action().starts() || step.action() == Action.FIX)) {

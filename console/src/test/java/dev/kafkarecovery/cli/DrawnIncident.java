@@ -254,6 +254,13 @@ final class DrawnIncident {
     if (answers) {
       verbs.add("report");
     }
+    verbs.add("save segments");
+    if (!given.isEmpty()) {
+      verbs.add("save @more --dry-run");
+    }
+    if (rig.tools.files().stream().anyMatch(name -> name.matches("saved/.*\\.log"))) {
+      verbs.add("restore @saved --dry-run");
+    }
     return verbs;
   }
 

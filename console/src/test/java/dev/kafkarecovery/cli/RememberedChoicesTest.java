@@ -4,6 +4,7 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.DiskFolder;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,7 +75,7 @@ final class RememberedChoicesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"check", "brokers", "repair offsets --dry-run"})
+  @ValueSource(strings = {"check", "brokers", "repair offsets --dry-run", "save segments"})
   void a_disk_is_read_by_later_verbs(String verb) {
     assertThat(ask(verb).at("/stoppedNodes/0/verdict").asText()).isEqualTo("UNKNOWN");
     ask("partitions --log-dirs @host/disk");
@@ -112,6 +114,14 @@ final class RememberedChoicesTest {
       assertThat(rig.tools.verb("repair offsets --yes --log-dirs @host/disk").status())
           .isEqualTo(status);
     }
+  }
+
+  @Test
+  void a_save_needs_no_disk_named_again() {
+    rig.cluster.lead(new TopicPartition("orders", 0), OptionalInt.of(1));
+    ask("check --log-dirs @host/disk");
+
+    assertThat(ask("save @saved").at("/result/contents/records").asInt()).isEqualTo(10);
   }
 
   @Test

@@ -15,6 +15,7 @@ import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.SalvageLedger;
+import dev.kafkarecovery.journal.UnsavedFolder;
 import dev.kafkarecovery.journal.file.UnfinishedRun;
 import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.operation.UnsavedCheck;
@@ -312,6 +313,14 @@ public final class Advice {
             .map(StartAdvice::node)
             .toList());
     return brokers;
+  }
+
+  /** The folders that a save of whole logs has left on the nodes that this step starts. */
+  public List<UnsavedFolder> unsavedFolders(Step step) {
+    return evidence.journals().asOptional().flatMap(JournalState::history).stream()
+        .flatMap(history -> history.unsaved().folders().stream())
+        .filter(folder -> step.action().starts() && step.nodes().contains(folder.broker()))
+        .toList();
   }
 
   /** The stopped brokers whose disks would remove the risk of this start. */

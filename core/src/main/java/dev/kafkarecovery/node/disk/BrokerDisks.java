@@ -444,14 +444,13 @@ public final class BrokerDisks {
   }
 
   /**
-   * Throws a {@link ClusterException} if another broker than these runs on its partitions'
-   * directories.
+   * Leaves out the partitions' directories on which these brokers run.
+   *
+   * @throws ClusterException if another broker runs on one
    */
-  public void requireStoppedExcept(Set<Integer> serving) {
-    listing()
-        .disks()
-        .filter(disk -> !serving.contains(disk.broker()))
-        .forEach(DirectoryLogs::requireStopped);
+  public void leaveOutServing(Set<Integer> serving) {
+    byBroker.values().removeIf(reader -> serving.contains(reader.broker()) && reader.outdated());
+    listing().disks().forEach(DirectoryLogs::requireStopped);
   }
 
   /** Changes whenever a directory is added. */
