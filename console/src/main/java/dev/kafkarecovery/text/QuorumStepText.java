@@ -209,7 +209,7 @@ public final class QuorumStepText {
     if (mayBeLost && advice.plan().state().isPresent()) {
       lines.add(
           AdviceLine.detail(
-              "If a machine is gone for good, declare it lost with %s. To rebuild it, set up a new one with its address and configuration, and do not start Kafka there."
+              "Only if a machine is gone for good, declare it lost with %s. To rebuild a voter, set up a new machine with its address and configuration, and do not start Kafka there."
                   .formatted(invocation("b", "--lost-nodes"))));
     }
     return lines;
@@ -255,7 +255,7 @@ public final class QuorumStepText {
     List<AdviceLine> lines = new ArrayList<>();
     lines.add(
         AdviceLine.of(
-            "Confirm that the metadata on %s is lost for good. It is then replaced by a copy from node %d."
+            "Confirm that the metadata on %s is lost for good. The voters then get a copy from node %d."
                 .formatted(QuorumText.nodes(step.nodes()), state().source().orElseThrow().node())));
     for (int node : step.nodes()) {
       if (state().canVote(node)) {

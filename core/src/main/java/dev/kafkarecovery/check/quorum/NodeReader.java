@@ -40,6 +40,9 @@ final class NodeReader {
   private final Map<Integer, Broker> known = new TreeMap<>();
   private final SortedMap<Integer, Observed<NodeDisk>> read = new TreeMap<>();
 
+  /** The IDs that only the operator's choices name, and that may be mistyped. */
+  private final Set<Integer> unconfirmed = new HashSet<>();
+
   NodeReader(BrokerDisks disks, PerBroker configs) {
     this.disks = disks;
     this.configs = configs;
@@ -85,7 +88,15 @@ final class NodeReader {
   }
 
   void add(Broker node) {
+    unconfirmed.remove(node.id());
     known.merge(node.id(), node, (first, second) -> first.host().isEmpty() ? second : first);
+  }
+
+  /** Looks for a node that the operator has named. It is listed only if anything confirms it. */
+  void addUnconfirmed(int node) {
+    if (known.putIfAbsent(node, Broker.unknown(node)) == null) {
+      unconfirmed.add(node);
+    }
   }
 
   /** Reads all nodes at once, and then those that their files name or help to find. */
@@ -116,6 +127,8 @@ final class NodeReader {
         disk.asOptional().ifPresent(this::addNamedBy);
       }
     }
+    read.entrySet()
+        .removeIf(node -> unconfirmed.contains(node.getKey()) && !node.getValue().isKnown());
     return read;
   }
 
@@ -132,6 +145,7 @@ final class NodeReader {
       log.voters().keySet().forEach(voter -> add(voter, log.addresses().getOrDefault(voter, "")));
       Set<Integer> brokers = new HashSet<>();
       log.records().ifPresent(records -> records.assignments().values().forEach(brokers::addAll));
+      log.records().ifPresent(records -> brokers.addAll(records.brokers()));
       brokers.forEach(broker -> add(broker, ""));
     }
   }

@@ -83,8 +83,8 @@ public record QuorumGuide(
     if (cluster.isEmpty()) {
       named.run().forEach(reader::add);
     }
-    choices.lost().forEach(node -> reader.add(node, ""));
-    choices.keep().ifPresent(node -> reader.add(node, ""));
+    choices.lost().forEach(reader::addUnconfirmed);
+    choices.keep().ifPresent(reader::addUnconfirmed);
 
     SortedMap<Integer, Observed<NodeFiles>> files = new TreeMap<>();
     Map<Integer, NodeDisk> read = new TreeMap<>();

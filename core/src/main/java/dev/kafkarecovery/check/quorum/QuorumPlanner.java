@@ -71,7 +71,7 @@ public final class QuorumPlanner {
     Set<Integer> named = new TreeSet<>(choices.lost());
     choices.keep().ifPresent(named::add);
     named.removeAll(voters);
-    named.removeAll(evidence.read());
+    named.removeAll(evidence.files().keySet());
     state.source().ifPresent(log -> log.assignments().values().forEach(named::removeAll));
     evidence
         .cluster()

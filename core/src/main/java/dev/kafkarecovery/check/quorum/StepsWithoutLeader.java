@@ -136,6 +136,14 @@ final class StepsWithoutLeader {
               undeclared,
               "a voter that still has its log makes a rebuild unnecessary, and may have the newest one"));
     }
+    List<Integer> stopped = where(state.unread(), node -> !state.lost().contains(node));
+    if (!stopped.isEmpty()) {
+      return Optional.of(
+          new QuorumStep(
+              Kind.READ,
+              stopped,
+              "a stopped broker may have the newest metadata log, and a quorum that runs from an older one drops acknowledged writes"));
+    }
     if (!state.servedOnly().isEmpty()) {
       return Optional.of(
           QuorumStep.refuse(

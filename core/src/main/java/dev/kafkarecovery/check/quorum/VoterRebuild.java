@@ -3,7 +3,6 @@ package dev.kafkarecovery.check.quorum;
 import dev.kafkarecovery.check.quorum.QuorumStep.Kind;
 import dev.kafkarecovery.node.disk.MetaProperties;
 import dev.kafkarecovery.node.disk.NodeConfig;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -41,15 +40,10 @@ record VoterRebuild(QuorumState state, int node) {
       return QuorumStep.of(
           state.startsWithoutBroker(node) ? Kind.REMOVE_BROKER_ROLE : Kind.FORMAT, node);
     }
-    if (!state.lost().contains(node)) {
-      List<Integer> alike = new ArrayList<>(state.voters().keySet());
-      alike.removeIf(
-          other ->
-              other != node
-                  && (state.hasLog(other)
-                      || state.evidence().of(other).isEmpty()
-                      || state.running(other)));
-      return new QuorumStep(Kind.DECLARE, alike, "");
+    List<Integer> givenUp = QuorumState.where(state.evidence().read(), this::isGivenUp);
+    // A quorum with a leader has the newest log, so only the replaced log has to be declared.
+    if (!state.lost().containsAll(state.active() ? List.of(node) : givenUp)) {
+      return new QuorumStep(Kind.DECLARE, givenUp, "");
     }
     boolean prepared =
         !files.hasLogFolder()
@@ -58,6 +52,20 @@ record VoterRebuild(QuorumState state, int node) {
             && !state.startsWithoutBroker(node)
             && files.identities().stream().noneMatch(this::ofAnotherCluster);
     return state.saveFirst(node).orElse(QuorumStep.of(prepared ? Kind.COPY : Kind.PREPARE, node));
+  }
+
+  /**
+   * Whether the rebuild does without the metadata log of a node that was read. A broker that shows
+   * no log may have the newest one on a volume that is not mounted, or was not named.
+   */
+  private boolean isGivenUp(int other) {
+    if (other == node) {
+      return true;
+    }
+    if (state.voters().containsKey(other)) {
+      return !state.hasLog(other) && !state.running(other);
+    }
+    return !state.active() && state.evidence().log(other).isEmpty();
   }
 
   private boolean ofAnotherCluster(MetaProperties meta) {

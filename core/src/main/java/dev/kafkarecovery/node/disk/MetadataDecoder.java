@@ -20,6 +20,7 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
  */
 final class MetadataDecoder {
   static final int REGISTER_BROKER = 0;
+  static final int UNREGISTER_BROKER = 1;
   static final int TOPIC = 2;
   static final int PARTITION = 3;
   static final int PARTITION_CHANGE = 5;
@@ -80,6 +81,11 @@ final class MetadataDecoder {
   /** Empty if the record sets another feature. */
   OptionalInt featureLevel(String feature) {
     return string().equals(feature) ? OptionalInt.of(value.getShort()) : OptionalInt.empty();
+  }
+
+  /** The broker that a record registers or unregisters. */
+  int brokerId() {
+    return value.getInt();
   }
 
   long nextProducerId() {

@@ -25,6 +25,7 @@ public final class MetadataRecords {
 
   private final Map<Key, List<Integer>> assignments = new HashMap<>();
   private final Map<Key, Integer> leaderEpochs = new HashMap<>();
+  private final Set<Integer> brokers = new TreeSet<>();
   private long nextProducerId;
   private long lastTimestamp = RecordBatch.NO_TIMESTAMP;
   private int metadataVersion;
@@ -51,6 +52,8 @@ public final class MetadataRecords {
       }
       case MetadataDecoder.FEATURE_LEVEL ->
           metadataVersion = record.featureLevel("metadata.version").orElse(metadataVersion);
+      case MetadataDecoder.REGISTER_BROKER -> brokers.add(record.brokerId());
+      case MetadataDecoder.UNREGISTER_BROKER -> brokers.remove(record.brokerId());
       case MetadataDecoder.PRODUCER_IDS -> nextProducerId = record.nextProducerId();
       case MetadataDecoder.PARTITION -> apply(record.partition());
       case MetadataDecoder.PARTITION_CHANGE -> apply(record.partitionChange());
@@ -168,5 +171,10 @@ public final class MetadataRecords {
   /** The feature level of {@code metadata.version}; 0 if the log has none. */
   public int metadataVersion() {
     return metadataVersion;
+  }
+
+  /** The brokers that are registered at the end of the log, also those without replicas. */
+  public Set<Integer> brokers() {
+    return Collections.unmodifiableSet(brokers);
   }
 }

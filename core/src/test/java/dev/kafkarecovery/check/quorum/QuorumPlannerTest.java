@@ -211,4 +211,23 @@ final class QuorumPlannerTest {
     nodes.combined(1).log(2, 80, "orders").holds("orders").runs();
     assertStep(plan(), Kind.REMOVE_BROKER_ROLE, 3);
   }
+
+  @Test
+  void a_rebuild_needs_every_stopped_broker_read_or_declared_lost() {
+    List.of(1, 2, 3).forEach(nodes::controller);
+    nodes.broker(4).log(3, 90, "orders").holds("orders");
+    nodes.broker(5).unread();
+    assertStep(plan(1, 2, 3), Kind.READ, 5);
+    assertStep(plan(1, 2, 3, 5), Kind.COPY, 1);
+  }
+
+  @Test
+  void a_node_whose_volume_shows_no_metadata_log_is_given_up_by_name() {
+    List.of(1, 2, 3).forEach(nodes::controller);
+    nodes.broker(4).log(3, 90, "orders").holds("orders");
+    assertStep(plan(1), Kind.DECLARE, 1, 2, 3);
+    nodes.broker(5);
+    assertStep(plan(1, 2, 3), Kind.DECLARE, 1, 2, 3, 5);
+    assertStep(plan(1, 2, 3, 5), Kind.COPY, 1);
+  }
 }
