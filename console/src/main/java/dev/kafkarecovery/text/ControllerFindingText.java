@@ -3,11 +3,13 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.controller.ControllerCheck;
+import dev.kafkarecovery.cluster.BootstrapClusters;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.text.FindingTexts.Description;
 import dev.kafkarecovery.text.FindingTexts.KindText;
+import java.util.ArrayList;
 import java.util.List;
 
 /** The words for faults of the controllers. */
@@ -16,6 +18,12 @@ final class ControllerFindingText {
 
   static List<KindText<?>> findings() {
     return List.of(
+        new KindText<>(
+            ControllerCheck.DIFFERENT_CLUSTERS,
+            "cluster",
+            "at the bootstrap addresses",
+            "The bootstrap addresses give different cluster IDs. Or they list no live broker in common, and have either no topic in common or different controllers. An address that is silent for a second longer than the serving brokers is named, and not compared.",
+            ControllerFindingText::differentClusters),
         new KindText<>(
             ControllerCheck.NO_CONTROLLER,
             "",
@@ -52,6 +60,23 @@ final class ControllerFindingText {
             "missing",
             "A voter does not follow the quorum's leader, as during its restart.",
             ControllerFindingText::voters));
+  }
+
+  private static Description differentClusters(
+      Finding<BootstrapClusters.Described> finding, Findings all) {
+    List<String> lines = new ArrayList<>();
+    for (BootstrapClusters.Described cluster : finding.evidence()) {
+      lines.add(
+          "%s: cluster ID %s, with %s"
+              .formatted(
+                  String.join(", ", cluster.addresses()),
+                  cluster.clusterId(),
+                  Words.brokers(cluster.brokers())));
+    }
+    return new Description(
+        "clients see only one",
+        "These addresses answer for different clusters, and the other findings describe only one of them. If the addresses are right, some brokers were started with other controllers: halt any rollout, and compare their controller.quorum.* and zookeeper.connect. Copy such a broker's disks before it restarts, since Kafka removes the logs of topics that its controllers do not know.",
+        lines);
   }
 
   private static Description noController(Finding<ClusterSnapshot> finding, Findings all) {

@@ -129,6 +129,10 @@ public final class FindingStepText {
                   ? "Once ZooKeeper has its data back"
                   : "To compare the nodes' metadata",
               quorumCommand(all));
+      case RECONCILE_CLUSTERS ->
+          new StepWords(
+              "find the right cluster",
+              "Once you have corrected the addresses, or the controllers that those brokers use");
       case FINISH_REBUILD ->
           new StepWords("go on with its steps", "To finish the rebuild", quorumCommand(all));
       case RESTORE_VOTERS ->

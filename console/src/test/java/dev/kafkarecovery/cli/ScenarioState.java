@@ -2,6 +2,7 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.BatchCheck;
+import dev.kafkarecovery.cluster.BootstrapClusters;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.MissingEvidence;
@@ -95,6 +96,10 @@ final class ScenarioState {
       case "no-controller" ->
           kafka.gaps.add(new MissingEvidence(MissingEvidence.Kind.CONTROLLER, "", "timed out"));
       case "voters" -> voters(words.subList(1, words.size()));
+      case "bootstrap" ->
+          kafka.bootstrapClusters.add(
+              new BootstrapClusters.Described(
+                  List.of("b" + name + ":9092"), FakeCluster.ID, List.of(Integer.valueOf(name))));
       case "zookeeper" -> cluster.controllers(Controllers.ZOOKEEPER);
       case "silent" -> cluster.silence(Integer.parseInt(name));
       case "rebuilt" -> rebuilt(Integer.parseInt(name));

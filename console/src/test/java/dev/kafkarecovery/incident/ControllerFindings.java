@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.lab.Lab;
 import java.nio.file.Files;
+import dev.kafkarecovery.lab.LabSpec;
+import dev.kafkarecovery.lab.Progress;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.TopicPartition;
@@ -91,5 +93,16 @@ final class ControllerFindings {
     operator.finish();
     checks.expectEnded("VOTERS_MISSING", "VOTERS_REPLACED", "REBUILD_UNFINISHED");
     cluster.awaitIsr(orders, 1, 2, 3);
+  }
+
+  static void addressOfAnotherCluster(FindingCluster cluster, FindingChecks checks)
+      throws Exception {
+    var unused = cluster.create("orders", 1);
+    try (Lab other = Lab.start(LabSpec.defaults().withBrokers(1), Progress.silent())) {
+      String own = cluster.lab().address(1);
+      checks
+          .await("DIFFERENT_CLUSTERS", "--bootstrap-server", own + "," + other.address(1))
+          .expect("DIFFERENT_CLUSTERS", own, other.address(1));
+    }
   }
 }

@@ -90,6 +90,8 @@ public enum FindingCase {
   ZOOKEEPER_DOWN(ZOOKEEPER, ControllerFindings::zooKeeperDown, "ZOOKEEPER_SUSPECTED"),
   DISK_OF_ANOTHER_QUORUM(
       SHARED, ControllerFindings::diskOfAnotherQuorum, "TOPICS_UNKNOWN", "UNSAVED_FOLDERS"),
+  ADDRESS_OF_ANOTHER_CLUSTER(
+      ONE_BROKER, ControllerFindings::addressOfAnotherCluster, "DIFFERENT_CLUSTERS"),
   VOTER_LOSES_ITS_DISK(
       DYNAMIC_QUORUM,
       ControllerFindings::voterLosesItsDisk,

@@ -36,8 +36,10 @@ record RepairTools(Path folder, Lab lab) {
 
   Tool.Running start(String... command) throws IOException {
     List<String> arguments = new ArrayList<>(List.of(command));
-    arguments.addAll(
-        List.of("--bootstrap-server=" + lab.bootstrapServers(), "--output=json", "--yes"));
+    if (!arguments.contains("--bootstrap-server")) {
+      arguments.add("--bootstrap-server=" + lab.bootstrapServers());
+    }
+    arguments.addAll(List.of("--output=json", "--yes"));
     return Tool.start(folder, "kafka-repair", arguments.toArray(String[]::new));
   }
 

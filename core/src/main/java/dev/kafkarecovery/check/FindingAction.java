@@ -7,6 +7,8 @@ public enum FindingAction {
   RESTORE_CONTROLLER(Mode.IN_ORDER),
   CHECK_ZOOKEEPER(Mode.IF_POSSIBLE),
   COMPARE_METADATA(Mode.IN_ORDER),
+  /** The bootstrap addresses have to answer for one cluster. */
+  RECONCILE_CLUSTERS(Mode.IN_ORDER),
   FINISH_REBUILD(Mode.IN_ORDER),
   RESTORE_VOTERS(Mode.IF_POSSIBLE),
 

@@ -75,6 +75,10 @@ public interface ClusterRepairs {
   TieredReplicas tieredReplicas(ClusterHealth health, Duration timeLimit)
       throws InterruptedException;
 
+  /** Compares what the bootstrap addresses say of their cluster. Sends nothing if there is one. */
+  BootstrapClusters bootstrapClusters(ClusterHealth health, Duration timeLimit)
+      throws InterruptedException;
+
   /** Those of these internal topics that do not exist, and that Kafka cannot create now. */
   Observed<List<MissingTopic>> uncreatable(
       ClusterHealth health, Set<String> topics, Duration timeLimit) throws InterruptedException;

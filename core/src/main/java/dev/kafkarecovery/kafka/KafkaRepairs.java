@@ -2,6 +2,7 @@ package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.BatchCheck;
+import dev.kafkarecovery.cluster.BootstrapClusters;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -51,6 +52,7 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
   private final BrokerClient brokers;
   private final HiddenTopics hiddenTopics;
   private final AdminCalls calls;
+  private final BootstrapComparison bootstrap;
 
   /**
    * @param known the cluster's own client, which tracks the live brokers
@@ -62,6 +64,7 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
     this.hiddenTopics = hiddenTopics;
     brokers = new BrokerClient(settings);
     calls = new AdminCalls(settings, known);
+    bootstrap = new BootstrapComparison(settings);
   }
 
   @Override
@@ -250,6 +253,17 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
   }
 
   @Override
+  public BootstrapClusters bootstrapClusters(ClusterHealth health, Duration timeLimit)
+      throws InterruptedException {
+    Set<String> serving =
+        health.cluster().brokers().stream()
+            .filter(broker -> broker.serving() && !health.silent().contains(broker.id()))
+            .map(Broker::address)
+            .collect(Collectors.toSet());
+    return bootstrap.compare(serving, timeLimit);
+  }
+
+  @Override
   public Observed<List<MissingTopic>> uncreatable(
       ClusterHealth health, Set<String> topics, Duration timeLimit) throws InterruptedException {
     return new InternalTopics(new Leaders(brokers, health), calls, Deadline.after(timeLimit))
@@ -312,6 +326,7 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
   @Override
   public void close() {
     calls.close();
+    bootstrap.close();
     brokers.close();
   }
 }

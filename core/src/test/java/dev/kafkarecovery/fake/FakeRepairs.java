@@ -2,6 +2,7 @@ package dev.kafkarecovery.fake;
 
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.BatchCheck;
+import dev.kafkarecovery.cluster.BootstrapClusters;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterRepairs;
@@ -70,6 +71,8 @@ public final class FakeRepairs implements ClusterRepairs {
   public final Set<Integer> silent = new TreeSet<>();
 
   public final Set<String> shares = new TreeSet<>();
+
+  public final List<BootstrapClusters.Described> bootstrapClusters = new ArrayList<>();
 
   /** Group coordinators that have a leader and do not work. */
   public final Map<TopicPartition, CoordinatorFault> coordinatorFaults = new TreeMap<>();
@@ -477,6 +480,11 @@ public final class FakeRepairs implements ClusterRepairs {
                                         /* corrupt= */ false,
                                         OptionalLong.empty()))))
         .toList();
+  }
+
+  @Override
+  public BootstrapClusters bootstrapClusters(ClusterHealth health, Duration timeLimit) {
+    return new BootstrapClusters(List.copyOf(bootstrapClusters), List.of());
   }
 
   @Override

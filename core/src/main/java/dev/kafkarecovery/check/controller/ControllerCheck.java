@@ -7,8 +7,10 @@ import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
+import dev.kafkarecovery.cluster.BootstrapClusters;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.MissingEvidence;
@@ -23,6 +25,12 @@ import java.util.Set;
  * Finds the faults of the controllers, and journals when their quorum is lost and when it returns.
  */
 public final class ControllerCheck implements Check {
+  public static final FindingKind<BootstrapClusters.Described> DIFFERENT_CLUSTERS =
+      new FindingKind<>(
+          "DIFFERENT_CLUSTERS",
+          Severity.UNKNOWN,
+          Stage.CONTROLLER,
+          cluster -> String.join(",", cluster.addresses()));
   public static final FindingKind<ClusterSnapshot> NO_CONTROLLER =
       new FindingKind<>(
           "NO_CONTROLLER", Severity.UNKNOWN, Stage.CONTROLLER, ClusterSnapshot::clusterId);
@@ -45,7 +53,8 @@ public final class ControllerCheck implements Check {
   }
 
   @Override
-  public void run(CheckInput evidence, FindingList found) {
+  public void run(CheckInput evidence, FindingList found) throws InterruptedException {
+    compareBootstrapAddresses(evidence.health(), found);
     ClusterSnapshot cluster = evidence.health().cluster();
     if (cluster.has(MissingEvidence.Kind.CONTROLLER)) {
       found.add(NO_CONTROLLER, List.of(cluster), FindingAction.RESTORE_CONTROLLER);
@@ -73,6 +82,18 @@ public final class ControllerCheck implements Check {
       }
     } catch (FileException e) {
       found.notJournalled(e);
+    }
+  }
+
+  private void compareBootstrapAddresses(ClusterHealth health, FindingList found)
+      throws InterruptedException {
+    BootstrapClusters bootstrap =
+        context.cluster().repairs().bootstrapClusters(health, context.settings().readTimeout());
+    found.add(DIFFERENT_CLUSTERS, bootstrap.clusters(), FindingAction.RECONCILE_CLUSTERS);
+    if (!bootstrap.silent().isEmpty()) {
+      found.limit(
+          "Not checked, for want of an answer: which cluster is at %s."
+              .formatted(String.join(", ", bootstrap.silent())));
     }
   }
 
