@@ -18,7 +18,13 @@ record StaleCopyText(QuorumAdvice advice, QuorumCommands printed) {
     QuorumState state = advice.plan().state().orElseThrow();
     List<AdviceLine> lines = new ArrayList<>();
     lines.add(
-        AdviceLine.warning("Do not rebuild or start this quorum: %s.".formatted(step.reason())));
+        AdviceLine.warning(
+            "%s: %s."
+                .formatted(
+                    state.majorityRuns()
+                        ? "Start no broker under these controllers"
+                        : "Do not rebuild or start this quorum",
+                    step.reason())));
     Map<StaleCopy.Kind, List<String>> places = new EnumMap<>(StaleCopy.Kind.class);
     for (StaleCopy.Sign sign : StaleCopy.signs(state)) {
       places.computeIfAbsent(sign.kind(), any -> new ArrayList<>()).add(place(sign));
@@ -33,6 +39,11 @@ record StaleCopyText(QuorumAdvice advice, QuorumCommands printed) {
         AdviceLine.of(
             "If another node or a backup has a newer metadata log, name it with --log-dirs."
                 + unread));
+    if (state.majorityRuns()) {
+      lines.add(
+          AdviceLine.detail(
+              "Controllers that have run from a backup outrank a newer log. To rebuild from that log, first stop all nodes, and move aside the metadata logs of those that have run since the backup was restored."));
+    }
     List<Integer> running =
         step.nodes().stream().filter(advice.evidence().running()::contains).toList();
     lines.add(

@@ -80,6 +80,15 @@ public final class StartRiskText {
       case HARMS_QUORUM ->
           "%s. Name its metadata.log.dir in --log-dirs, and check that the right volume is mounted. If the log is lost, %s gives the steps."
               .formatted(risk.detail(), Verb.QUORUM.command());
+      case METADATA_OLDER ->
+          "%s. The metadata may be from a backup: Kafka would then set logs aside, and drop acknowledged writes as duplicates. Bring back the newest metadata; with KRaft, %s compares the nodes. If it is lost, %s saves the records."
+              .formatted(
+                  risk.partitions().isEmpty()
+                      ? risk.detail()
+                      : "its logs of %s are of partitions or leader epochs that %s does not have"
+                          .formatted(partitions, risk.detail()),
+                  Verb.QUORUM.command(),
+                  Verb.SAVE.command("--whole-logs"));
       case SETS_RECORDS_ASIDE ->
           "%s holds records that no other log is known to have. Compare them with kafka-dump-log.sh, and keep a copy before you move it."
               .formatted(risk.detail());

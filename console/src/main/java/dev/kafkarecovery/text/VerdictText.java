@@ -308,6 +308,7 @@ public final class VerdictText {
         String harm =
             switch (risk.kind()) {
               case STALE_LEADER -> "Kafka would elect it";
+              case METADATA_OLDER -> "newer than the metadata";
               case HARMS_QUORUM -> "wrong or no metadata log";
               case TRUNCATES_UNLISTED -> "would lose records of other partitions";
               default ->

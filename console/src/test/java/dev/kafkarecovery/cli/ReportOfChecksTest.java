@@ -71,7 +71,10 @@ final class ReportOfChecksTest {
   @Test
   void outage_lasts_from_one_check_to_another_and_its_differences_are_not_lost_meanwhile()
       throws IOException {
-    broker.put(partition("orders", 0).alive(2, "0:150").dead(3).isr(3)).fill(0, 100).fill(2, 120);
+    broker
+        .put(partition("orders", 0).alive(2, "0:150").dead(3).isr(3).passedOn(2))
+        .fill(0, 100)
+        .fill(2, 120);
     assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
     assertThat(topic().findValuesAsText("state")).containsExactly("OFFLINE");
     assertThat(topic().get("balances")).isEmpty();

@@ -96,7 +96,7 @@ final class StartVerdictTest {
   @Test
   void broker_that_led_with_an_empty_disk_would_truncate_all_of_a_live_replica()
       throws IOException {
-    broker.put(partition("orders", 0).alive(2, "0:100").dead(3).isr(3)).fill(2, 5);
+    broker.put(partition("orders", 0).alive(2, "0:100").dead(3).isr(3).passedOn(2)).fill(2, 5);
 
     assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
   }
@@ -214,7 +214,10 @@ final class StartVerdictTest {
 
   @Test
   void abandoned_records_on_a_live_replica_are_saved_before_it_follows() throws IOException {
-    broker.put(partition("orders", 0).alive(2, "0:150").dead(3).isr(3)).fill(0, 100).fill(2, 120);
+    broker
+        .put(partition("orders", 0).alive(2, "0:150").dead(3).isr(3).passedOn(2))
+        .fill(0, 100)
+        .fill(2, 120);
 
     assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
     assertThat(unsaved(broker.check())).containsExactly("orders-0 on broker 3, offsets 100 to 119");

@@ -19,6 +19,7 @@ public record StartRisk(
     OptionalLong bytes) {
   /** The worst first. */
   public enum Kind {
+
     /** Kafka would elect it, and replicas with newer records would truncate to its log. */
     TRUNCATES_OTHERS(StartVerdict.Kind.KEEP_DOWN),
     /** The same where a replica that is down should lead, or no replica is live. */
@@ -40,6 +41,8 @@ public record StartRisk(
     CLAIMS_EMPTY(StartVerdict.Kind.KEEP_DOWN),
     /** Its metadata log is missing, or is not this cluster's. */
     HARMS_QUORUM(StartVerdict.Kind.KEEP_DOWN),
+    /** Its disk is newer than the metadata that it would run with. */
+    METADATA_OLDER(StartVerdict.Kind.KEEP_DOWN),
     /** A remedy would set aside records that no remaining log has. */
     SETS_RECORDS_ASIDE(StartVerdict.Kind.KEEP_DOWN),
     /** It would rejoin the ISR without records that its leader has. */

@@ -50,6 +50,7 @@ final class DiskVerdict {
     verdict.checkDirectories();
     verdict.checkMetadataLog();
     verdict.checkTieredLogs();
+    MetadataAge.risk(evidence).ifPresent(verdict.risks::add);
     if (evidence.cluster().isEmpty()) {
       verdict.checkDiskAlone("no broker answers");
       return new StartVerdict(verdict.risks, List.of(), Set.of(), Set.of());

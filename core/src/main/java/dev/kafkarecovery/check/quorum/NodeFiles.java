@@ -28,7 +28,7 @@ import java.util.TreeSet;
  *     A directory without one has no node ID
  * @param replicas the topic ID of each current log; empty if the log has none
  * @param topics the name of each topic ID of which a current log has records
- * @param traces not read while the quorum has a leader
+ * @param traces not read of a running node while the quorum has a leader
  * @param brokerRoleRemoved whether an earlier step has made it a controller only
  */
 public record NodeFiles(

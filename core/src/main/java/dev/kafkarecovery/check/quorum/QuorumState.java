@@ -70,6 +70,12 @@ public record QuorumState(QuorumEvidence evidence, MetadataHistory history, Set<
     return evidence.of(node).flatMap(NodeFiles::config);
   }
 
+  /** Whether the controllers already run from the kept metadata, or are about to elect a leader. */
+  public boolean majorityRuns() {
+    return active()
+        || where(voters().keySet(), node -> running(node) && canVote(node)).size() >= majority();
+  }
+
   boolean running(int node) {
     return evidence.running().contains(node);
   }

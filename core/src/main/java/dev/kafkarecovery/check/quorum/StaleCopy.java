@@ -1,5 +1,6 @@
 package dev.kafkarecovery.check.quorum;
 
+import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.node.disk.MetadataTraces;
 import java.time.Duration;
@@ -53,19 +54,49 @@ public final class StaleCopy {
     }
   }
 
-  /** For a quorum without a leader. */
+  /** The step that refuses the newest metadata log, if there are signs against it. */
+  static Optional<QuorumStep> refusal(QuorumState state) {
+    if (signs(state).isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new QuorumStep(
+            QuorumStep.Kind.REFUSE,
+            QuorumState.where(
+                state.evidence().read(), node -> !state.files(node).replicas().isEmpty()),
+            "the newest metadata log that was read, that of node %d, is not shown to be as new as the data"
+                .formatted(state.source().orElseThrow().node())));
+  }
+
   public static List<Sign> signs(QuorumState state) {
+    return state.majorityRuns() ? againstRunningQuorum(state) : againstStoppedQuorum(state);
+  }
+
+  /**
+   * A running quorum goes on writing, so only the stopped nodes can be compared with its log. A
+   * topic that it lacks is no reason to give it up: such logs are saved before their node starts.
+   */
+  private static List<Sign> againstRunningQuorum(QuorumState state) {
+    int epoch = state.evidence().controllers().map(Controllers::epoch).orElse(0);
+    if (state.source().filter(log -> state.running(log.node()) && log.epoch() >= epoch).isEmpty()) {
+      return List.of();
+    }
+    StaleCopy check = new StaleCopy(state);
+    return state.evidence().read().stream()
+        .filter(node -> !state.running(node))
+        .flatMap(node -> check.inLogsOf(node).stream())
+        .filter(sign -> sign.kind() != Kind.TOPIC)
+        .toList();
+  }
+
+  private static List<Sign> againstStoppedQuorum(QuorumState state) {
     StaleCopy check = new StaleCopy(state);
     boolean mayHaveGoneOn =
         QuorumState.where(state.voters().keySet(), check::mayHaveVotedLater).size()
             >= state.majority();
     List<Sign> signs = new ArrayList<>();
     for (int node : state.evidence().read()) {
-      for (MetadataTraces.Log log : state.files(node).traces().logs()) {
-        for (Kind kind : check.unknownIn(node, log)) {
-          signs.add(new Sign(kind, node, Optional.of(log.id())));
-        }
-      }
+      signs.addAll(check.inLogsOf(node));
       if (mayHaveGoneOn && check.hasData(node) && !check.accountedFor(node)) {
         signs.add(new Sign(Kind.LATER_RUN, node, Optional.empty()));
       }
@@ -73,6 +104,16 @@ public final class StaleCopy {
     List<Integer> ranOn = QuorumState.where(state.voters().keySet(), check::outlivedOwnLog);
     if (signs.isEmpty() && ranOn.size() >= state.majority()) {
       ranOn.forEach(node -> signs.add(new Sign(Kind.MAJORITY_RAN_ON, node, Optional.empty())));
+    }
+    return signs;
+  }
+
+  private List<Sign> inLogsOf(int node) {
+    List<Sign> signs = new ArrayList<>();
+    for (MetadataTraces.Log log : state.files(node).traces().logs()) {
+      for (Kind kind : unknownIn(node, log)) {
+        signs.add(new Sign(kind, node, Optional.of(log.id())));
+      }
     }
     return signs;
   }

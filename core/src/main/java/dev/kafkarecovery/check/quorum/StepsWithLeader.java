@@ -27,6 +27,10 @@ final class StepsWithLeader {
   }
 
   QuorumStep next() {
+    return StaleCopy.refusal(state).orElseGet(this::towardsAllNodes);
+  }
+
+  private QuorumStep towardsAllNodes() {
     Controllers quorum = evidence.controllers().orElseThrow();
     for (int node :
         where(voters, voter -> state.running(voter) && evidence.of(voter).isPresent())) {

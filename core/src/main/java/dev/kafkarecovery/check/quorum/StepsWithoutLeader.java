@@ -53,9 +53,10 @@ final class StepsWithoutLeader {
     }
     List<Integer> able = where(voters, state::canVote);
     int missing = state.majority() - where(able, state::running).size();
+    Optional<QuorumStep> stale = StaleCopy.refusal(state);
     if (missing <= 0) {
       return evidence.cluster().isEmpty()
-          ? starts.brokers()
+          ? stale.orElseGet(starts::brokers)
           : new QuorumStep(
               Kind.WAIT,
               List.of(),
@@ -68,8 +69,8 @@ final class StepsWithoutLeader {
                 node -> evidence.log(node).orElseThrow().olderThan(state.source().orElseThrow()));
     boolean rebuild = able.size() < state.majority() || tooOld;
     boolean anyCopy = able.stream().anyMatch(node -> state.files(node).copied());
-    boolean stale = !StaleCopy.signs(state).isEmpty();
-    if (rebuild || anyCopy || stale || !state.servedOnly().isEmpty()) {
+
+    if (rebuild || anyCopy || stale.isPresent() || !state.servedOnly().isEmpty()) {
       Optional<QuorumStep> guard = beforeRebuild(stale);
       if (guard.isPresent()) {
         return guard.get();
@@ -118,7 +119,7 @@ final class StepsWithoutLeader {
   }
 
   /** What has to hold before a copy of the log becomes the quorum's. */
-  private Optional<QuorumStep> beforeRebuild(boolean stale) {
+  private Optional<QuorumStep> beforeRebuild(Optional<QuorumStep> stale) {
     List<Integer> brokers = where(state.unread(), state::running);
     if (!brokers.isEmpty()) {
       return Optional.of(
@@ -149,13 +150,8 @@ final class StepsWithoutLeader {
           QuorumStep.refuse(
               "the brokers list topics that the newest log which was read lacks, so that is an old copy. Name the running brokers' own metadata.log.dir"));
     }
-    if (stale) {
-      return Optional.of(
-          new QuorumStep(
-              Kind.REFUSE,
-              where(evidence.read(), node -> !state.files(node).replicas().isEmpty()),
-              "the newest metadata log that was read, that of node %d, is not shown to be as new as the data"
-                  .formatted(state.source().orElseThrow().node())));
+    if (stale.isPresent()) {
+      return stale;
     }
     return evidence.read().stream().flatMap(node -> state.saveFirst(node).stream()).findFirst();
   }

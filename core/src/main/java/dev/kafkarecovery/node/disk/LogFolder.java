@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ public record LogFolder(Path path, Host.Stat stat, Map<String, Host.Stat> files,
     private volatile Optional<String> topicId = Optional.empty();
     private volatile boolean corruptEpochs;
     private volatile OptionalLong firstEpochStart = OptionalLong.empty();
+    private volatile OptionalInt lastEpoch = OptionalInt.empty();
     private volatile String unread = "";
 
     Content(
@@ -65,6 +67,8 @@ public record LogFolder(Path path, Host.Stat stat, Map<String, Host.Stat> files,
           corruptEpochs = !KafkaFiles.checkpoint(epochs, /* ofEpochs= */ true);
           List<String> lines = epochs.lines().limit(3).toList();
           if (!corruptEpochs && lines.size() == 3) {
+            String last = epochs.strip().lines().reduce("", (earlier, later) -> later).strip();
+            lastEpoch = OptionalInt.of(Integer.parseInt(last.split("\\s+", -1)[0]));
             String entry = lines.get(2).strip();
             firstEpochStart =
                 OptionalLong.of(Long.parseLong(entry.substring(entry.lastIndexOf(' ') + 1)));
@@ -121,6 +125,11 @@ public record LogFolder(Path path, Host.Stat stat, Map<String, Host.Stat> files,
 
   public boolean corruptTopicFile() {
     return files.containsKey(TOPIC_FILE) && content.topicId.isEmpty() && unread().isEmpty();
+  }
+
+  /** The last leader epoch in its checkpoint; empty if that has none, or is corrupt. */
+  public OptionalInt lastEpoch() {
+    return content.lastEpoch;
   }
 
   public boolean corruptEpochs() {

@@ -103,4 +103,20 @@ final class StaleCopyTest {
     nodes.combined(2).log(3, 90, "orders").holds(written(60));
     assertSigns(StaleCopy.Kind.MAJORITY_RAN_ON, StaleCopy.Kind.MAJORITY_RAN_ON);
   }
+
+  @Test
+  void a_stopped_broker_is_compared_with_controllers_that_already_run() {
+    List.of(1, 2, 3).forEach(id -> nodes.controller(id).log(4, 95, "orders").runs());
+    nodes.ledBy(1);
+    nodes.broker(4).log(3, 90, "orders").holds("orders");
+    assertSigns();
+    FakeQuorum.Node broker =
+        nodes
+            .broker(4)
+            .log(3, 90, "orders")
+            .holds(new MetadataTraces.Log(ORDERS, "orders", 5, 1_000, LOG_END));
+    assertSigns(StaleCopy.Kind.PRODUCER_ID);
+    broker.runs();
+    assertSigns();
+  }
 }
