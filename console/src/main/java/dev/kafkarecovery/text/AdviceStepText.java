@@ -151,7 +151,7 @@ public record AdviceStepText(Advice advice, Step step) {
   /** What to know before taking the step, in sentences; may be empty. */
   public String caveat() {
     List<String> sentences = new ArrayList<>();
-    if (step.action().stops()) {
+    if (step.action().stops() || step.action() == Action.REPAIR_DIRS) {
       sentences.add(VoterText.beforeStop(advice, step.nodes()));
     }
     if (step.action().stops() && advice.onlyElectedUnread(step.nodes())) {

@@ -69,7 +69,8 @@ final class BrokerFindingText {
     byAddress.forEach((address, ids) -> lines.add(address + ": " + Words.brokers(ids)));
     return new Description(
         "clients reach only one",
-        "These brokers advertise the same address, so requests for one reach another. Correct advertised.listeners where it is wrong, and restart that broker. Its data is not at fault. A broker that was just replaced stays listed until its session has expired.",
+        "These brokers advertise the same address, so requests for one reach another. Correct advertised.listeners where it is wrong, and restart that broker. Its data is not at fault. A broker that was just replaced stays listed until its session has expired."
+            + VoterText.beforeRestart(all, finding.evidence().stream().map(Broker::id).toList()),
         lines);
   }
 
@@ -101,6 +102,9 @@ final class BrokerFindingText {
     String stopping =
         finding.step().action() == FindingAction.FIX_LEADERS
             ? " Stopping such a broker hands its partitions to other in-sync replicas."
+                + VoterText.beforeRestart(
+                    all,
+                    finding.evidence().stream().map(leader -> leader.partition().leader()).toList())
             : "";
     return new Description(
         "reads and writes fail",
@@ -133,7 +137,8 @@ final class BrokerFindingText {
         finding.is(BrokerCheck.INTERNAL_TOPIC_MISSING)
             ? "groups cannot start"
             : "transactions cannot start",
-        "Kafka creates an internal topic at its first use, and refuses to while there are too few brokers. Start more brokers, or lower the setting in server.properties and restart.",
+        "Kafka creates an internal topic at its first use, and refuses to while there are too few brokers. Start more brokers, or lower the setting in server.properties and restart."
+            + VoterText.beforeRestart(all, all.health().cluster().liveIds()),
         lines);
   }
 
@@ -162,6 +167,16 @@ final class BrokerFindingText {
       explanation +=
           " Their groups cannot be checked meanwhile, and may need a rewind: keep them stopped.";
     }
+    explanation +=
+        VoterText.beforeRestart(
+            all,
+            finding.evidence().stream()
+                .filter(
+                    coordinator ->
+                        coordinator.fault() == CoordinatorFault.NOT_LOADED
+                            && coordinator.batch().isEmpty())
+                .map(coordinator -> coordinator.partition().leader())
+                .toList());
     return new Description(
         onlyBehind ? "groups cannot be checked" : internalEffect(ids), explanation, lines);
   }

@@ -193,7 +193,9 @@ final class ReplicaFindingText {
     }
     return new Description(
         "unreadable if they lead",
-        "These followers delete segments that their leaders have not uploaded. A restart stops that, but does not bring them back. Until this finding ends, keep the present leaders running, and keep these followers from leading: put them last in the replica order, also before the restart. A reassignment in flight can still make one the leader. An open transaction holds back uploads.",
+        "These followers delete segments that their leaders have not uploaded. A restart stops that, but does not bring them back. Until this finding ends, keep the present leaders running, and keep these followers from leading: put them last in the replica order, also before the restart. A reassignment in flight can still make one the leader. An open transaction holds back uploads."
+            + VoterText.beforeRestart(
+                all, finding.evidence().stream().map(TieredReplicas.Affected::broker).toList()),
         lines);
   }
 
@@ -281,7 +283,8 @@ final class ReplicaFindingText {
             .formatted(down(all))
         + (all.offline().failedDirs().isEmpty()
             ? ""
-            : " A log directory that was repaired needs a restart of its broker.");
+            : " A log directory that was repaired needs a restart of its broker."
+                + VoterText.beforeRestart(all, all.offline().failedDirs().keySet()));
   }
 
   /** {@code broker 4 and log directory /data2 of broker 3}. */

@@ -106,10 +106,12 @@ final class TransactionFindingText {
 
   private static Description stuck(Finding<TransactionCheck.StuckId> finding, Findings all) {
     List<String> lines = new ArrayList<>();
+    List<Integer> toRestart = new ArrayList<>();
     for (TransactionCheck.StuckId id : finding.evidence()) {
       Optional<PartitionHealth> state =
           all.health().coordinator(ClusterHealth.TRANSACTIONS, id.name());
       if (id.freedByRetry() && state.isPresent()) {
+        toRestart.add(state.get().leader());
         lines.add(
             "%s: can be kept. Check the inter-broker link of its coordinator. Then move the leadership of %s or restart broker %d, so that it sends its markers again"
                 .formatted(id.name(), state.get().id(), state.get().leader()));
@@ -121,6 +123,7 @@ final class TransactionFindingText {
         finding.step().action() == FindingAction.RELOAD_COORDINATORS
             ? "Their coordinators have not delivered a marker, so initTransactions() times out. After a refusal, Kafka tries again only when the coordinator loads anew."
             : "Their coordinators were set back to a producer epoch that the partitions refuse, so initTransactions() times out. Give these applications a new transactional.id, then abandon the old ones. Kafka Streams takes new ones if you move kafka-streams-process-metadata aside, out of its state.dir.";
-    return new Description("producers cannot start", explanation, lines);
+    return new Description(
+        "producers cannot start", explanation + VoterText.beforeRestart(all, toRestart), lines);
   }
 }

@@ -2,6 +2,8 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Voters;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.cluster.Controllers;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +32,40 @@ final class VoterText {
             Verb.QUORUM.command());
   }
 
-  /** The same for a hold that the operator may choose, also for several pods. */
+  /**
+   * Sentences to append to the advice to restart serving brokers, with a leading space; empty if
+   * the quorum is known to survive that.
+   */
+  static String beforeRestart(Findings all, Collection<Integer> brokers) {
+    Controllers quorum = all.health().cluster().controllers().orElse(null);
+    if (quorum == null) {
+      return brokers.isEmpty()
+          ? ""
+          : " If such a broker is a voter, first make sure that a majority of the voters stays up.";
+    }
+    List<Integer> voting =
+        quorum.members().stream()
+            .filter(Controllers.Member::following)
+            .map(Controllers.Member::id)
+            .filter(brokers::contains)
+            .toList();
+    if (voting.size() <= quorum.spare()) {
+      return "";
+    }
+    return quorum.spare() > 0
+        ? " The controller quorum needs a majority: take down at most %d of the voters %s at a time."
+            .formatted(quorum.spare(), Words.ids(voting))
+        : " While %s%s is down, the controller quorum has no majority, and nothing can be elected.%s"
+            .formatted(
+                voting.size() > 1 ? "one of " : "",
+                Words.brokers(voting),
+                quorum.missing().isEmpty()
+                    ? ""
+                    : " First bring back the missing voters with %s."
+                        .formatted(Verb.QUORUM.command()));
+  }
+
+  /** The warning for a hold that the operator may choose, also for several pods. */
   static String beforeOptionalHold(Advice advice, int node) {
     Voters voters = advice.votersAfterStops().orElse(null);
     if (voters == null || !voters.voting().contains(node) || voters.spare() <= 0) {
