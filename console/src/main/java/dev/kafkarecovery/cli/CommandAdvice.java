@@ -293,19 +293,27 @@ final class CommandAdvice {
     return advice();
   }
 
+  /**
+   * Reads the nodes while no broker answers; empty if no source tells of them. The JSON has a step
+   * even then.
+   */
+  Optional<Advice> readWithoutCluster() throws InterruptedException {
+    collector.forgetCluster();
+    try (RecoveryWatch watch = watch(known -> {})) {
+      if (watch != null) {
+        collector.readJournals(connection.stopped(disks), Journals.store(journal, environment));
+        collector.readNodes(watch, Collector.Patience.ESTIMATES);
+      }
+    }
+    return Optional.of(advice()).filter(any -> hasNodeSource());
+  }
+
   /** Prints all that is known while no broker answers, and gives those lines. */
   List<String> withoutCluster() throws InterruptedException {
-    try (RecoveryWatch watch = watch(known -> {})) {
-      collector.forgetCluster();
-      if (watch == null) {
-        // The JSON gets the step. For a person, the error of the connection says more.
-        var unused = advice();
-        return List.of();
-      }
-      collector.readJournals(connection.stopped(disks), Journals.store(journal, environment));
-      collector.readNodes(watch, Collector.Patience.ESTIMATES);
+    Advice advice = readWithoutCluster().orElse(null);
+    if (advice == null) {
+      return List.of();
     }
-    Advice advice = advice();
     List<String> lines =
         new ArrayList<>(AdviceLine.plain(new StartText(advice, options()).withoutCluster()));
     lines.addAll(VerdictText.verified(advice, connection.verified()));

@@ -166,9 +166,10 @@ public final class ConsoleCommand extends VerbCommand {
                   saved.isPresent()
                       ? Optional.empty()
                       : Optional.of(
-                          (choices, warning) ->
-                              QuorumCommand.advise(
-                                  environment, connection, disks, contexts, choices, warning)),
+                          (choices, verdicts, warning) ->
+                              QuorumCommand.read(
+                                      environment, connection, disks, contexts, choices, warning)
+                                  .decide(verdicts)),
                   saved.isPresent()
                       ? Optional.empty()
                       : connection

@@ -1,6 +1,8 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.advice.QuorumPrecautions;
 import dev.kafkarecovery.check.quorum.QuorumAdvice;
 import dev.kafkarecovery.check.quorum.QuorumChoices;
 import dev.kafkarecovery.check.quorum.QuorumGuide;
@@ -16,6 +18,7 @@ import dev.kafkarecovery.text.QuorumStepText;
 import dev.kafkarecovery.text.ReportText;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -104,9 +107,21 @@ final class QuorumCommand extends VerbCommand {
             environment,
             journal,
             readOnly ? Optional.of("This run is read-only.") : Optional.empty());
-    QuorumAdvice advice = advise(environment, connection, disks, contexts, choices, output::error);
-    QuorumStepText text =
-        new QuorumStepText(advice, connection.asTyped(journal), /* inConsole= */ false);
+    // Taken first, since the advisor drops the directories of serving brokers from the options.
+    String options = connection.withAllSources(journal);
+    QuorumGuide.Reading reading =
+        read(environment, connection, disks, contexts, choices, output::error);
+    Optional<Advice> general = Optional.empty();
+    // Without a controller, the advisor's check waits out several timeouts.
+    if (!reading.onlyPrepares() || (format == Output.Format.json && !environment.released())) {
+      general =
+          reading.clusterAnswers()
+              ? CommandAdvice.separately(environment, connection, config(), contexts, output)
+              : new CommandAdvice(environment, connection, disks, journal, output, Set.of())
+                  .readWithoutCluster();
+    }
+    QuorumAdvice advice = reading.decide(general.map(QuorumPrecautions::verdicts).orElse(Map.of()));
+    QuorumStepText text = new QuorumStepText(advice, general, options, /* inConsole= */ false);
     List<String> lines = AdviceLine.plain(text.lines());
     output.verbatim(lines);
     QuorumStep step = advice.plan().step();
@@ -123,22 +138,8 @@ final class QuorumCommand extends VerbCommand {
                 step.nodes(),
                 text.commands().stream().map(environment::named).toList(),
                 environment.withNames(lines)));
-    if (format == Output.Format.json && !environment.released()) {
-      askAdvisor(advice, disks, contexts, output);
-    }
-    return status;
-  }
 
-  /** For the JSON envelope, which has the advisor's steps beside those for the quorum. */
-  private void askAdvisor(QuorumAdvice quorum, BrokerDisks disks, Contexts contexts, Output output)
-      throws InterruptedException {
-    if (quorum.evidence().cluster().isPresent()) {
-      var unused = CommandAdvice.separately(environment, connection, config(), contexts, output);
-    } else {
-      var unused =
-          new CommandAdvice(environment, connection, disks, journal, output, Set.of())
-              .withoutCluster();
-    }
+    return status;
   }
 
   private QuorumChoices choices() {
@@ -165,8 +166,8 @@ final class QuorumCommand extends VerbCommand {
     }
   }
 
-  /** The same step for the command and the console. Blocks. */
-  static QuorumAdvice advise(
+  /** Reads the nodes, for the command and for the console. Blocks. */
+  static QuorumGuide.Reading read(
       Environment environment,
       ConnectionOptions connection,
       BrokerDisks disks,
@@ -184,7 +185,7 @@ final class QuorumCommand extends VerbCommand {
                 Journals.stateFolder(environment)
                     .resolve("quorum")
                     .resolve(id.replaceAll("[^\\w-]", "_")));
-    return guide.advise(
+    return guide.read(
         choices,
         () -> connection.stopped(disks).brokers(),
         failure -> warning.accept(ReportText.notRecorded(failure)));

@@ -2,6 +2,10 @@ package dev.kafkarecovery.text;
 
 import static dev.kafkarecovery.text.AdviceLine.command;
 
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.QuorumPrecautions;
+import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.quorum.MetadataCopy;
 import dev.kafkarecovery.check.quorum.MetadataHistory;
 import dev.kafkarecovery.check.quorum.QuorumAdvice;
@@ -31,15 +35,26 @@ import java.util.TreeSet;
 public final class QuorumStepText {
 
   private final QuorumAdvice advice;
+  private final Optional<Advice> general;
+  private final List<Step> precautions;
   private final String connection;
   private final boolean inConsole;
   private final QuorumCommands printed;
 
   /**
+   * @param general the advisor's view; empty if its sources were not read
    * @param connection the options that reach this cluster, for printed commands
    * @param inConsole whether keys take the place of options
    */
-  public QuorumStepText(QuorumAdvice advice, String connection, boolean inConsole) {
+  public QuorumStepText(
+      QuorumAdvice advice, Optional<Advice> general, String connection, boolean inConsole) {
+    this.general = general;
+    // After the last step, the advisor's next steps begin with its precautions.
+    precautions =
+        general
+            .filter(any -> advice.plan().step().kind() != Kind.DONE)
+            .map(known -> QuorumPrecautions.before(advice, known))
+            .orElse(List.of());
     this.advice = advice;
     this.connection = connection;
     this.inConsole = inConsole;
@@ -50,6 +65,7 @@ public final class QuorumStepText {
   public List<AdviceLine> lines() {
     List<AdviceLine> lines = new ArrayList<>(new QuorumStateText(advice).lines());
     lines.add(AdviceLine.of(""));
+    lines.addAll(precautions());
     lines.addAll(step());
     advice.remedy().ifPresent(remedy -> StartText.script(remedy, lines));
     QuorumStep.Kind kind = advice.plan().step().kind();
@@ -64,10 +80,37 @@ public final class QuorumStepText {
 
   /** What the operator runs for this step, without its undo. */
   public List<String> commands() {
-    if (advice.remedy().isPresent()) {
-      return RemedyScript.lines(advice.remedy().get());
+    List<String> commands = new ArrayList<>(AdviceLine.commands(precautions()));
+    commands.addAll(
+        advice.remedy().map(RemedyScript::lines).orElseGet(() -> AdviceLine.commands(step())));
+    return commands;
+  }
+
+  private List<AdviceLine> precautions() {
+    List<AdviceLine> lines = new ArrayList<>();
+    for (Step step : precautions) {
+      lines.add(
+          AdviceLine.warning(
+              "First, " + new AdviceStepText(general.orElseThrow(), step).sentence()));
+      if (step.action() == Action.ADD_READER) {
+        lines.add(addReaders());
+      }
+      for (StepCommands.Instruction instruction :
+          new StepCommands(general.orElseThrow(), step, connection).instructions()) {
+        // A command with a lead runs another verb, and this guide says itself how to go on.
+        if (instruction.command().isEmpty()) {
+          lines.add(AdviceLine.detail(instruction.text()));
+        } else if (instruction.text().isEmpty()) {
+          lines.add(command(instruction.command().get()));
+        }
+      }
+      lines.add(AdviceLine.of(""));
     }
-    return AdviceLine.commands(step());
+    return lines;
+  }
+
+  private AdviceLine addReaders() {
+    return action("Next", "esc, and then R", Verb.READERS.command(connection));
   }
 
   private List<AdviceLine> step() {
@@ -161,7 +204,10 @@ public final class QuorumStepText {
     Set<AdviceLine> lines = new LinkedHashSet<>();
     for (int node : new TreeSet<>(nodes)) {
       Optional<NodePod> pod = advice.pod(node).filter(nodePod -> !nodePod.holdInForce());
-      if (pod.isPresent() && !advice.evidence().running().contains(node)) {
+      boolean heldFirst =
+          precautions.stream()
+              .anyMatch(step -> step.action() != Action.ADD_READER && step.nodes().contains(node));
+      if (pod.isPresent() && !heldFirst && !advice.evidence().running().contains(node)) {
         lines.add(AdviceLine.detail(PodText.summary(pod.get()) + " To hold it:"));
         lines.addAll(PodText.hold(pod.get()));
       }
@@ -176,9 +222,18 @@ public final class QuorumStepText {
             ? "Nothing is left to do for the quorum."
             : "Nothing more can be done until %s has a machine again. Run this again then."
                 .formatted(QuorumText.nodes(missing.stream().map(Controllers.Member::id).toList()));
-    return List.of(
-        AdviceLine.of(rest + " Partitions and groups were not checked."),
-        action("Next", "esc", Verb.CHECK.command(connection)));
+    if (inConsole || general.isEmpty()) {
+      return List.of(
+          AdviceLine.of(rest + " Partitions and groups were not checked."),
+          action("Next", "esc", Verb.CHECK.command(connection)));
+    }
+    List<AdviceLine> lines = new ArrayList<>(List.of(AdviceLine.of(rest)));
+    List<String> next = AdviceStepText.lines(general.get(), connection);
+    next.forEach(line -> lines.add(AdviceLine.of(line)));
+    if (next.isEmpty()) {
+      lines.add(AdviceLine.of("A check finds no other step."));
+    }
+    return lines;
   }
 
   private List<AdviceLine> read(QuorumStep step) {
@@ -186,7 +241,7 @@ public final class QuorumStepText {
       return List.of(
           AdviceLine.of(
               "Add readers to the pods whose Kafka does not run: %s.".formatted(step.reason())),
-          action("Next", "esc, and then R", Verb.READERS.command(connection)),
+          addReaders(),
           verify("Q"));
     }
     List<AdviceLine> lines =

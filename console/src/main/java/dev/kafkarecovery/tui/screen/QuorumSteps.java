@@ -1,10 +1,12 @@
 package dev.kafkarecovery.tui.screen;
 
+import dev.kafkarecovery.advice.QuorumPrecautions;
 import dev.kafkarecovery.check.controller.ControllerCheck;
 import dev.kafkarecovery.check.quorum.QuorumAdvice;
 import dev.kafkarecovery.check.quorum.QuorumChoices;
 import dev.kafkarecovery.check.quorum.QuorumStep;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.host.PerBroker;
 import dev.kafkarecovery.text.AdviceLine;
 import dev.kafkarecovery.text.QuorumStepText;
@@ -18,6 +20,7 @@ import dev.kafkarecovery.tui.widget.PromptScreen;
 import dev.kafkarecovery.tui.widget.TextScreen;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -32,8 +35,9 @@ import java.util.stream.Collectors;
 public final class QuorumSteps {
   /** Reads the nodes and decides. */
   public interface Guide {
-    /** Blocks. */
-    QuorumAdvice advise(QuorumChoices choices, Consumer<String> warning)
+    /** Blocks. The verdicts are the advisor's, by node. */
+    QuorumAdvice advise(
+        QuorumChoices choices, Map<Integer, StartVerdict> verdicts, Consumer<String> warning)
         throws InterruptedException;
   }
 
@@ -95,13 +99,14 @@ public final class QuorumSteps {
     choices = next;
     advice = Optional.empty();
     status = "Reading the cluster and its nodes...";
+    Map<Integer, StartVerdict> verdicts = QuorumPrecautions.verdicts(session.state().advice());
     session
         .jobs()
         .start(
             () ->
                 guide
                     .orElseThrow()
-                    .advise(next, warning -> session.jobs().post(() -> app.say(warning))),
+                    .advise(next, verdicts, warning -> session.jobs().post(() -> app.say(warning))),
             found -> {
               if (own == reading) {
                 advice = Optional.of(found);
@@ -115,7 +120,13 @@ public final class QuorumSteps {
   }
 
   private Optional<QuorumStepText> text() {
-    return advice.map(known -> new QuorumStepText(known, session.options(), /* inConsole= */ true));
+    return advice.map(
+        known ->
+            new QuorumStepText(
+                known,
+                Optional.of(session.state().advice()),
+                session.options(),
+                /* inConsole= */ true));
   }
 
   private List<AdviceLine> lines() {

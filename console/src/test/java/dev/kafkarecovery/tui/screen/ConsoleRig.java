@@ -69,7 +69,7 @@ import java.util.function.Consumer;
  */
 class ConsoleRig implements Display {
   QuorumSteps.Guide quorumGuide =
-      (choices, warning) -> {
+      (choices, verdicts, warning) -> {
         throw new IllegalStateException("no nodes are set up");
       };
 
@@ -174,7 +174,8 @@ class ConsoleRig implements Display {
                     stopped, new JournalStore(Optional.empty(), folder, folder, clock));
               }
             },
-            Optional.of((choices, warning) -> quorumGuide.advise(choices, warning)),
+            Optional.of(
+                (choices, verdicts, warning) -> quorumGuide.advise(choices, verdicts, warning)),
             Optional.empty(),
             new Traits(Depth.TRUE_COLOUR, ascii),
             new Theme(Map.of(), Map.of()),

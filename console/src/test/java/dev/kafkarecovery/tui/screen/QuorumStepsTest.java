@@ -35,7 +35,7 @@ final class QuorumStepsTest {
             Optional.of(Path.of("/data")),
             Optional.empty());
     console.quorumGuide =
-        (choices, warning) ->
+        (choices, verdicts, warning) ->
             new QuorumAdvice(
                 nodes.evidence(),
                 choices,

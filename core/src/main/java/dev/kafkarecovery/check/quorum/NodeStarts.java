@@ -79,8 +79,15 @@ final class NodeStarts {
               "its broker would truncate records, which can be saved while it is stopped")
           : QuorumStep.of(Kind.HOLD, node);
     }
-    return state.active()
-        ? new QuorumStep(Kind.DONE, List.of(), "")
+    if (state.active()) {
+      return new QuorumStep(Kind.DONE, List.of(), "");
+    }
+    List<Integer> keptDown =
+        where(
+            evidence.read(),
+            node -> state.files(node).broker() && !state.running(node) && state.canVote(node));
+    return state.unread().isEmpty() && !keptDown.isEmpty()
+        ? QuorumStep.of(Kind.HOLD, keptDown.get(0))
         : new QuorumStep(
             Kind.READ,
             state.unread(),

@@ -35,6 +35,7 @@ import dev.kafkarecovery.store.InputFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -63,13 +64,87 @@ public record QuorumGuide(
     Function<String, Path> folders) {
   private static final Duration LIMIT = Duration.ofSeconds(15);
 
+  /** What was read of the cluster and its nodes. */
+  public final class Reading {
+    private final QuorumEvidence own;
+    private final QuorumChoices choices;
+    private final Map<Integer, NodeDisk> read;
+    private final Map<Integer, QuorumAdvice.Place> places;
+    private final UnsavedRecords unsaved;
+    private final QuorumJournal journal;
+
+    private Reading(
+        QuorumEvidence own,
+        QuorumChoices choices,
+        Map<Integer, NodeDisk> read,
+        Map<Integer, QuorumAdvice.Place> places,
+        UnsavedRecords unsaved,
+        QuorumJournal journal) {
+      this.own = own;
+      this.choices = choices;
+      this.read = read;
+      this.places = places;
+      this.unsaved = unsaved;
+      this.journal = journal;
+    }
+
+    public boolean clusterAnswers() {
+      return own.cluster().isPresent();
+    }
+
+    /**
+     * Whether the next step only prepares a voter's files, while no node can do harm: none
+     * registers without a leader, and no pod starts by itself.
+     */
+    public boolean onlyPrepares() {
+      Set<QuorumStep.Kind> preparing =
+          EnumSet.of(
+              QuorumStep.Kind.DECLARE,
+              QuorumStep.Kind.CORRECT_VOTERS,
+              QuorumStep.Kind.PREPARE,
+              QuorumStep.Kind.COPY,
+              QuorumStep.Kind.FORMAT,
+              QuorumStep.Kind.REMOVE_BROKER_ROLE);
+      return own.controllers().isEmpty()
+          && disks.pods().isEmpty()
+          && preparing.contains(QuorumPlanner.plan(own, choices).step().kind());
+    }
+
+    /**
+     * Gives the next step, and journals it. Blocks.
+     *
+     * @param advised the advisor's verdicts, by node
+     */
+    public QuorumAdvice decide(Map<Integer, StartVerdict> advised) {
+      QuorumEvidence evidence = own.heeding(advised, choices.lost());
+      Path folder = folders.apply(clusterId(evidence, choices));
+      QuorumPlanner.Plan plan = QuorumPlanner.plan(evidence, choices);
+      Optional<Remedy> remedy = Optional.empty();
+      if (plan.state().isPresent()) {
+        try {
+          remedy = inPod(QuorumRemedies.of(plan.step(), plan.state().get(), read), plan);
+          prepareCommands(plan.step(), plan.state().get(), places, folder);
+        } catch (IOException | HostException | FileException e) {
+          plan =
+              new QuorumPlanner.Plan(
+                  QuorumStep.refuse(String.valueOf(e.getMessage())),
+                  plan.histories(),
+                  plan.state());
+        }
+        journal.record(plan.step(), plan.state().orElseThrow());
+      }
+      List<NodePod> pods = disks.pods().map(Pods::all).orElse(List.of());
+      return new QuorumAdvice(evidence, choices, plan, remedy, places, unsaved, folder, pods);
+    }
+  }
+
   /**
    * Blocks.
    *
    * @param named finds the nodes on the bootstrap hosts, if no broker answers
    * @param notJournalled takes the failure, if the journal cannot be written
    */
-  public QuorumAdvice advise(
+  public Reading read(
       QuorumChoices choices,
       BackgroundTask.Task<List<Broker>> named,
       Consumer<FileException> notJournalled)
@@ -100,7 +175,10 @@ public record QuorumGuide(
       try {
         NodeFiles found =
             NodeFiles.of(
-                disk.get(), hasLeader ? MetadataTraces.NONE : MetadataTraces.of(disk.get()));
+                disk.get(),
+                hasLeader && (disk.get().running() || running.contains(node))
+                    ? MetadataTraces.NONE
+                    : MetadataTraces.of(disk.get()));
         places.put(node, place(disk.get()));
         files.put(node, Observed.known(found));
         read.put(node, disk.get());
@@ -136,21 +214,7 @@ public record QuorumGuide(
             WholeLogs.saved(QuorumAdvice.wholeLogs(folder), read.values()),
             hasLeader ? DiskDifferences.NONE : differences(seen, read, health));
 
-    QuorumPlanner.Plan plan = QuorumPlanner.plan(evidence, choices);
-    Optional<Remedy> remedy = Optional.empty();
-    if (plan.state().isPresent()) {
-      try {
-        remedy = inPod(QuorumRemedies.of(plan.step(), plan.state().get(), read), plan);
-        prepareCommands(plan.step(), plan.state().get(), places, folder);
-      } catch (IOException | HostException | FileException e) {
-        plan =
-            new QuorumPlanner.Plan(
-                QuorumStep.refuse(String.valueOf(e.getMessage())), plan.histories(), plan.state());
-      }
-      journal.record(plan.step(), plan.state().orElseThrow());
-    }
-    List<NodePod> pods = disks.pods().map(Pods::all).orElse(List.of());
-    return new QuorumAdvice(evidence, choices, plan, remedy, places, unsaved, folder, pods);
+    return new Reading(evidence, choices, read, places, unsaved, journal);
   }
 
   /** A start verdict compares the partitions whose leader still serves. */

@@ -5,20 +5,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.check.quorum.QuorumStep.Kind;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.fake.FakeQuorum;
 import dev.kafkarecovery.host.PerBroker;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 final class QuorumPlannerTest {
   private final FakeQuorum nodes = new FakeQuorum();
+  private final Map<Integer, StartVerdict> advised = new HashMap<>();
   private OptionalInt keep = OptionalInt.empty();
 
   private QuorumPlanner.Plan plan(Integer... lost) {
     return QuorumPlanner.plan(
-        nodes.evidence(), new QuorumChoices(PerBroker.NONE, Set.of(lost), keep));
+        nodes.evidence().heeding(advised, Set.of(lost)),
+        new QuorumChoices(PerBroker.NONE, Set.of(lost), keep));
   }
 
   private static void assertStep(QuorumPlanner.Plan plan, Kind kind, Integer... of) {
@@ -229,5 +234,20 @@ final class QuorumPlannerTest {
     nodes.broker(5);
     assertStep(plan(1, 2, 3), Kind.DECLARE, 1, 2, 3, 5);
     assertStep(plan(1, 2, 3, 5), Kind.COPY, 1);
+  }
+
+  @Test
+  void no_broker_is_started_against_the_advisors_verdict() {
+    List.of(1, 3).forEach(id -> nodes.combined(id).log(3, 90, "orders").holds("orders").runs());
+    nodes.ledBy(1);
+    nodes.combined(2).log(3, 90, "orders").holds("orders");
+    advised.put(2, StartVerdict.of(StartRisk.Kind.DISK_NOT_READ, ""));
+    assertStep(plan(), Kind.START, 2);
+    advised.put(2, StartVerdict.of(StartRisk.Kind.REPAIR_NOT_VISIBLE, ""));
+    assertStep(plan(), Kind.HOLD, 2);
+    advised.put(2, StartVerdict.of(StartRisk.Kind.TRUNCATES_OTHERS, ""));
+    assertStep(plan(), Kind.HOLD, 2);
+    nodes.controller(2).log(3, 90, "orders");
+    assertStep(plan(), Kind.START, 2);
   }
 }

@@ -1,0 +1,78 @@
+package dev.kafkarecovery.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.Controllers;
+import dev.kafkarecovery.fake.Partitions;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the verbs say of a quorum of the brokers 1 to 3. */
+final class QuorumAdviceTest {
+  private Rig rig;
+
+  @BeforeEach
+  void start(@TempDir Path folder) {
+    rig = new Rig(folder);
+  }
+
+  private void voting(Integer... following) {
+    rig.fake.controllers(
+        new Controllers(
+            /* zooKeeper= */ false,
+            1,
+            1,
+            Stream.of(1, 2, 3)
+                .map(id -> new Controllers.Member(id, "", "", 0, List.of(following).contains(id)))
+                .toList(),
+            List.of()));
+  }
+
+  @Test
+  void advice_to_restart_a_voter_says_what_the_quorum_can_spare() {
+    rig.fake.put(
+        Partitions.partition("pay", 0).alive(1, "0:10").alive(2, "0:10").leader(1).isr(1, 2));
+    rig.fake.repairs().hosts.putAll(Map.of(1, "same", 2, "same"));
+    voting(1, 2, 3);
+    assertThat(rig.verb("check").out())
+        .containsIgnoringWhitespaces("at most 1 of the voters 1 and 2");
+    voting(1, 3);
+    assertThat(rig.verb("check").out())
+        .containsIgnoringWhitespaces(
+            "While broker 1 is down, the controller quorum has no majority");
+    rig.fake.controllers(Controllers.ZOOKEEPER);
+    assertThat(rig.verb("check").out()).doesNotContain("majority");
+  }
+
+  @Test
+  void a_whole_quorum_ends_with_the_advisors_next_step() {
+    rig.fake.put(Partitions.partition("pay", 0).alive(1, "0:10").dead(4).isr(4));
+    voting(1, 2, 3);
+    String next = rig.verb("check --output=json").tree().at("/steps/0/text").asText();
+    Rig.Run quorum = rig.verb("quorum");
+    assertThat(next).contains("broker 4");
+    assertThat(quorum.out()).containsIgnoringCase("Next: " + next);
+    assertThat(quorum.status()).isZero();
+  }
+
+  @Test
+  void a_stop_that_prevents_harm_comes_before_the_step_for_a_voter() {
+    rig.fake.put(
+        Partitions.partition("pay", 0)
+            .alive(1, "0:10")
+            .alive(4, "")
+            .dead(5)
+            .elr(5)
+            .lastKnownElr(4));
+    voting(1, 2);
+    assertThat(rig.verb("check --output=json").tree().at("/steps/0/action").asText())
+        .isEqualTo("STOP_EMPTY_LEADER");
+    assertThat(rig.verb("quorum").out())
+        .containsSubsequence("First, stop broker 4", "has to read node 3");
+  }
+}
