@@ -72,6 +72,12 @@ record StaleCopyText(QuorumAdvice advice, QuorumCommands printed) {
     if (sign.partition().isPresent()) {
       return "%s on node %d".formatted(sign.partition().get(), sign.node());
     }
+    if (sign.kind() == StaleCopy.Kind.LONGER_LOG) {
+      return "node %d (end offset %s)"
+          .formatted(
+              sign.node(),
+              Words.number(advice.evidence().log(sign.node()).orElseThrow().endOffset()));
+    }
     Instant lastWrite =
         advice.evidence().of(sign.node()).orElseThrow().traces().lastWrite().orElseThrow();
     return "node %d (last write %s)".formatted(sign.node(), Words.moment(lastWrite));
@@ -89,6 +95,9 @@ record StaleCopyText(QuorumAdvice advice, QuorumCommands printed) {
               .formatted(where);
       case PRODUCER_ID ->
           "It lacks producer IDs of %s. New producers would get them again, and their acknowledged writes be dropped as duplicates."
+              .formatted(where);
+      case LONGER_LOG ->
+          "It ends before the metadata log of %s. Unless the controllers were restored or rebuilt, those records were never committed, and this passes as they write on."
               .formatted(where);
       case MAJORITY_RAN_ON ->
           "A majority of the voters wrote data after it ends: %s. That is so if their metadata was restored from a backup. If it was not, because they only could not reach each other or you copied their disks without the file times, save what differs with kafka-recovery save --differences, and start them as they are."

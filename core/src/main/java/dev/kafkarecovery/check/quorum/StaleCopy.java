@@ -27,6 +27,8 @@ public final class StaleCopy {
     REPLICA,
     LEADER_EPOCH,
     PRODUCER_ID,
+    /** The end of a stopped broker's own metadata log. */
+    LONGER_LOG,
     /** The time in which a node ran that has lost its own metadata log. */
     LATER_RUN,
     /** The time in which a majority of the voters ran, whose own logs may be from a backup. */
@@ -82,11 +84,18 @@ public final class StaleCopy {
       return List.of();
     }
     StaleCopy check = new StaleCopy(state);
-    return state.evidence().read().stream()
-        .filter(node -> !state.running(node))
-        .flatMap(node -> check.inLogsOf(node).stream())
-        .filter(sign -> sign.kind() != Kind.TOPIC)
-        .toList();
+    List<Sign> signs = new ArrayList<>();
+    for (int node : QuorumState.where(state.evidence().read(), id -> !state.running(id))) {
+      signs.addAll(check.inLogsOf(node));
+      // A voter may have led without a majority, and so have a long tail that was never committed.
+      if (!state.voters().containsKey(node)
+          && check.hasOwnLog(node)
+          && state.evidence().log(node).orElseThrow().endOffset() > check.copy.endOffset()) {
+        signs.add(new Sign(Kind.LONGER_LOG, node, Optional.empty()));
+      }
+    }
+    signs.removeIf(sign -> sign.kind() == Kind.TOPIC);
+    return signs;
   }
 
   private static List<Sign> againstStoppedQuorum(QuorumState state) {

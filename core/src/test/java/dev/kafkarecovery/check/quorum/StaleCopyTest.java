@@ -119,4 +119,14 @@ final class StaleCopyTest {
     broker.runs();
     assertSigns();
   }
+
+  @Test
+  void running_controllers_must_have_reached_the_end_of_a_stopped_brokers_log() {
+    List.of(1, 2, 3).forEach(id -> nodes.controller(id).log(4, 95, "orders").runs());
+    nodes.ledBy(1);
+    nodes.broker(4).log(3, 95, "orders").holds("orders");
+    assertSigns();
+    nodes.broker(4).log(3, 96, "orders").holds("orders");
+    assertSigns(StaleCopy.Kind.LONGER_LOG);
+  }
 }
