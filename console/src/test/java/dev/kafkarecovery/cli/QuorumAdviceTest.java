@@ -3,7 +3,11 @@ package dev.kafkarecovery.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.Controllers;
+import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.node.disk.DiskFolder;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -74,5 +78,23 @@ final class QuorumAdviceTest {
         .isEqualTo("STOP_EMPTY_LEADER");
     assertThat(rig.verb("quorum").out())
         .containsSubsequence("First, stop broker 4", "has to read node 3");
+  }
+
+  @Test
+  void a_configuration_does_not_replace_a_named_directory(@TempDir Path host) throws IOException {
+    rig.fake.put(Partitions.partition("pay", 0).alive(1, "0:10").dead(3).leader(1).isr(1));
+    voting(1, 2);
+    Path copy = new DiskFolder(host.resolve("backup/data"), 3, FakeCluster.ID).directory;
+    Path own = new DiskFolder(host.resolve("own/data"), 3, FakeCluster.ID).directory;
+    Path config =
+        Files.writeString(
+            host.resolve("3.properties"),
+            "node.id=3\nprocess.roles=broker,controller\nlog.dirs=" + own);
+
+    Rig.Run run =
+        rig.verb("quorum --output json", "--log-dirs=" + copy, "--node-config=3=" + config);
+
+    assertThat(run.tree().at("/result/step").asText()).isEqualTo("READ");
+    assertThat(run.tree().at("/result/text").toString()).contains("does not list", "backup/data");
   }
 }

@@ -201,7 +201,7 @@ final class NodeReader {
 
   /**
    * By the named file, else by the directories that were found, else by a file where the others
-   * have theirs.
+   * have theirs. No file replaces a directory that the operator named.
    */
   private Optional<NodeLayout> layout(int node, BrokerSite site, List<NodeConfig> peers)
       throws IOException {
@@ -227,8 +227,18 @@ final class NodeReader {
               .filter(
                   nodeConfig ->
                       nodeConfig.complete() && nodeConfig.nodeId().equals(Optional.of(node)));
-      if (config.isPresent()) {
-        return Optional.of(NodeLayout.of(site.host(), config.get()));
+      if (config.isEmpty()) {
+        continue;
+      }
+      NodeLayout configured = NodeLayout.of(site.host(), config.get());
+      Optional<Path> unlisted = site.named() ? configured.firstUnlisted(site) : Optional.empty();
+      if (unlisted.isEmpty()) {
+        return Optional.of(configured);
+      }
+      if (configs.of(node).isPresent()) {
+        throw new IOException(
+            "%s does not list %s, which --log-dirs names: leave one of them out"
+                .formatted(file, unlisted.get()));
       }
     }
     return found.filter(

@@ -125,6 +125,14 @@ public record NodeLayout(
     return unnamed;
   }
 
+  /** Returns a directory of the site that exists, and is none of this layout's. Blocks. */
+  public Optional<Path> firstUnlisted(BrokerSite site) throws IOException {
+    Locator locator = new Locator(site.host());
+    Map<String, Path> others = locator.locate(site.directories()).byIdentity();
+    others.keySet().removeAll(locator.locate(directories).byIdentity().keySet());
+    return others.values().stream().findFirst();
+  }
+
   /** Returns this layout with a reason why the node may use other directories. */
   NodeLayout inDoubt(String why) {
     return new NodeLayout(
