@@ -137,7 +137,7 @@ class ApplyCommand extends VerbCommand {
       ElectionBasis basis;
       try (RecoveryWatch watch = sources.watch(known -> {})) {
         ElectionBasis.Reading reading =
-            ElectionBasis.Reading.beforeElection(options, /* waits= */ false);
+            ElectionBasis.Reading.beforeElection(options, /* waits= */ false, /* limited= */ false);
         basis =
             ElectionBasis.read(sources, context, seen, targets, watch, reading, output)
                 .asTyped(sources);

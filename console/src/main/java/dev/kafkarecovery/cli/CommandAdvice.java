@@ -43,7 +43,7 @@ final class CommandAdvice {
   private final Set<Integer> lost;
   private final Collector collector;
   private Advice last;
-  private boolean remembersDisks;
+  private RememberedDisks remembered = RememberedDisks.NONE;
 
   /**
    * @param lost the brokers that the options declare lost
@@ -176,11 +176,11 @@ final class CommandAdvice {
     RecoveryContext context = opened.searching(connection.electionSources(disks));
     var unused = collector.connect(context, connection.errorLog(disks));
     if (!environment.released()) {
-      RememberedDisks remembered = collector.openRememberedDisks();
+      remembered = collector.openRememberedDisks();
       remembered
           .failed()
           .forEach((disk, why) -> output.error(JournalText.diskNotResumed(disk, why)));
-      remembersDisks = !remembered.opened().isEmpty();
+
       disks
           .directories()
           .forEach(
@@ -196,7 +196,7 @@ final class CommandAdvice {
 
   /** Whether {@link #connect} has opened disks, so that earlier snapshots lack their logs. */
   boolean remembersDisks() {
-    return remembersDisks;
+    return !remembered.opened().isEmpty();
   }
 
   /** Whether any file is known in which a check could find elections by others. */
@@ -215,7 +215,7 @@ final class CommandAdvice {
   void remember() {
     try {
       if (!environment.released()) {
-        collector.remember(lost);
+        collector.remember(lost, remembered);
       }
     } catch (FileException e) {
       output.error(JournalText.notRecorded(e));

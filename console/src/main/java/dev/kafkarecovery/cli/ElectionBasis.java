@@ -40,10 +40,10 @@ record ElectionBasis(
   /** How much is read besides the command's partitions. */
   enum Reading {
     /**
-     * For an unattended election that may lose nothing. No warning depends on it, so its closing
-     * check gives them all.
+     * For an unattended election that may lose nothing, or has a time limit. Its closing check
+     * gives the warnings.
      */
-    LOSSLESS,
+    AT_ONCE,
     /**
      * For other unattended elections: all that a review warns of, and no estimate of a log
      * recovery.
@@ -54,13 +54,12 @@ record ElectionBasis(
     ALL;
 
     /** Returns what is read before an election with these options. */
-    static Reading beforeElection(RunOptions options, boolean waits) {
+    static Reading beforeElection(RunOptions options, boolean waits, boolean limited) {
       if (!options.yes()) {
         return ALL;
       }
-      return options.maxLoss().equals(OptionalLong.of(0)) && !waits && !options.dryRun()
-          ? LOSSLESS
-          : UNATTENDED;
+      boolean urgent = limited || options.maxLoss().equals(OptionalLong.of(0));
+      return urgent && !waits && !options.dryRun() ? AT_ONCE : UNATTENDED;
     }
   }
 
@@ -82,7 +81,7 @@ record ElectionBasis(
     collector.take(snapshot);
     // Without files or an earlier election, a check finds nothing that an election could harm.
     boolean atOnce =
-        reading == Reading.LOSSLESS
+        reading == Reading.AT_ONCE
             || (reading == Reading.UNATTENDED
                 && context.readOnly().isEmpty()
                 && !sources.hasFiles()
@@ -94,7 +93,7 @@ record ElectionBasis(
       collector.readNodes(
           watch,
           switch (reading) {
-            case LOSSLESS -> Collector.Patience.FIRST_ANSWER;
+            case AT_ONCE -> Collector.Patience.FIRST_ANSWER;
             case UNATTENDED -> Collector.Patience.VERDICTS;
             case NO_STEPS, ALL -> Collector.Patience.ESTIMATES;
           });

@@ -46,6 +46,9 @@ record LogRecoveryRun(
     Optional<String> failure = Optional.empty();
     while (!environment.stop().requested()) {
       Object document = report(snapshot, failure);
+      if (failure.isEmpty() && !environment.released()) {
+        output.verbatim(sources.next(sources.advice()));
+      }
       output.line("");
       if (!print(document, status(snapshot), failure)) {
         break;

@@ -67,6 +67,9 @@ final class RecoveryRun {
   /** The lost brokers of the options, and of the journals once those are read. */
   private Set<Integer> lost;
 
+  /** Whether the operator has typed a time limit for the reading. */
+  private boolean limited;
+
   RecoveryRun(
       RecoveryRequest request,
       Environment environment,
@@ -116,11 +119,12 @@ final class RecoveryRun {
 
   private int onCluster(ConfigFile config) throws InterruptedException {
     Duration timeLimit = request.timeLimit();
+    limited = config.typed("--recovery-duration-ms");
     BrokerDisks disks =
         mode.choosesLeaders()
             ? connection.disks(environment)
             : connection.disksIncludingRunning(environment);
-    if (config.typed("--recovery-duration-ms")) {
+    if (limited) {
       disks.limitWaits(timeLimit);
     }
     CommandAdvice sources = sources(disks);
@@ -132,7 +136,7 @@ final class RecoveryRun {
     }
     try (Cluster cluster = connection.open(environment, disks)) {
       environment.progress().watch(cluster);
-      if (config.typed("--recovery-duration-ms")) {
+      if (limited) {
         cluster.enforce(timeLimit);
       }
       // Reports unusable options before anything is connected to.
@@ -151,7 +155,7 @@ final class RecoveryRun {
       if (connection.hosts().select(config, snapshot.clusterId())) {
         snapshot = cluster.snapshot(targets, timeLimit);
       }
-      if (mode.choosesLeaders() || config.typed("--recovery-duration-ms")) {
+      if (mode.choosesLeaders() || limited) {
         snapshot = SlowBrokers.await(cluster, snapshot, targets, timeLimit, output);
       }
       connection.progress().select(config, snapshot.clusterId());
@@ -184,7 +188,8 @@ final class RecoveryRun {
 
   private ElectionBasis.Reading reading() {
     if (mode.changesLeaders()) {
-      return ElectionBasis.Reading.beforeElection(options, request.waitLimit().isPresent());
+      return ElectionBasis.Reading.beforeElection(
+          options, request.waitLimit().isPresent(), limited);
     }
     if (mode == Mode.WATCH_LOG_RECOVERY) {
       return ElectionBasis.Reading.UNATTENDED;

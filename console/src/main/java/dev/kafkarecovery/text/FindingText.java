@@ -19,7 +19,7 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
       "No blocking problem found (checked: leaders, minimum ISR, coordinators, offsets, transactions)";
   private static final String AFFECTED = "Applications are still affected.";
   private static final String UNKNOWN = "It is unknown whether applications work.";
-  public static final String UNFINISHED = CLEAR + ", but the recovery is not finished.";
+  private static final String UNFINISHED = CLEAR + ", but the recovery is not finished.";
 
   /**
    * The details say what it means, then who is affected.

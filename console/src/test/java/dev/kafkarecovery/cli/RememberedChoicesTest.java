@@ -125,6 +125,17 @@ final class RememberedChoicesTest {
   }
 
   @Test
+  void other_directories_of_a_broker_replace_the_remembered_ones() throws IOException {
+    new DiskFolder(folder.resolve("backup/disk"), 3, FakeCluster.ID)
+        .log(rig.cluster.state(new TopicPartition("orders", 0)))
+        .fill(0, 10);
+    ask("check --log-dirs @backup/disk");
+    ask("check --log-dirs @host/disk");
+
+    assertThat(rig.tools.verb("check").err()).contains("host/disk").doesNotContain("backup/disk");
+  }
+
+  @Test
   void a_move_gives_up_only_the_declared_broker() {
     rig.cluster.put(partition("orders", 0).alive(1, "0:10").dead(3).dead(4).leader(1).isr(1));
     ask("partitions --lost-brokers 3");

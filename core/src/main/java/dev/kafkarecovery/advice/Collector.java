@@ -278,8 +278,12 @@ public final class Collector {
     ClusterCheck current = Objects.requireNonNull(check);
     try {
       Findings found = run(current, scope);
-      Optional<RecordTotals> net = found.report().map(IncidentReport::net);
+
       boolean anyTiered = !found.incident().salvage().tiered().isEmpty();
+      boolean anySource = !nodes.isEmpty() || !found.searched().isEmpty();
+      // The report of a large incident takes a while, so it is made only if a step depends on it.
+      Optional<RecordTotals> net =
+          anyTiered || anySource ? found.report().map(IncidentReport::net) : Optional.empty();
       remoteSegmentsOpen =
           ElectionCheck.segmentsUnlisted(found)
               || (anyTiered && net.filter(RecordTotals::needsRemoteCopy).isPresent());
@@ -361,7 +365,7 @@ public final class Collector {
    *
    * @throws FileException if the journal cannot be written
    */
-  public void remember(Set<Integer> lost) {
+  public void remember(Set<Integer> lost, RememberedDisks remembered) {
     ClusterSnapshot now = cluster.asOptional().orElseThrow();
     JournalState known = journals.asOptional().orElseThrow();
     Set<Integer> stopped = new TreeSet<>(known.unsaved().unread());
@@ -373,14 +377,8 @@ public final class Collector {
     List<IncidentEvent> news = new ArrayList<>(IncidentEvent.Declared.lost(declared));
     Map<String, Integer> directories = disks.directories();
     directories.values().retainAll(stopped);
-    known
-        .history()
-        .orElseThrow()
-        .declarations(now)
-        .disks(now)
-        .forEach(disk -> directories.remove(disk.directory()));
-    directories.forEach(
-        (directory, broker) -> news.add(new IncidentEvent.DiskSupplied(broker, directory)));
+    news.addAll(
+        remembered.news(directories, known.history().orElseThrow().declarations(now).disks(now)));
     if (!news.isEmpty()) {
       context().remember(news, List.of());
     }

@@ -37,6 +37,9 @@ public final class Declarations {
         lost.remove(declared.broker());
       }
     } else if (event instanceof IncidentEvent.DiskSupplied disk) {
+      if (disk.replaces().orElse(false)) {
+        disks.values().removeIf(earlier -> earlier.broker() == disk.broker());
+      }
       disks.put(disk.directory(), new Disk(disk.broker(), disk.directory(), at));
     } else if (event instanceof IncidentEvent.BrokerSeen seen && seen.change().serving()) {
       int broker = seen.change().broker();

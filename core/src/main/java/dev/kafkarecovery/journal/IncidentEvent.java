@@ -227,8 +227,13 @@ public sealed interface IncidentEvent {
     }
   }
 
-  /** A console was given a log directory of a stopped broker. */
-  record DiskSupplied(int broker, String directory) implements IncidentEvent {}
+  /**
+   * A run was given a log directory of a stopped broker.
+   *
+   * @param replaces present if the broker's earlier directories no longer count
+   */
+  record DiskSupplied(int broker, String directory, Optional<Boolean> replaces)
+      implements IncidentEvent {}
 
   /** Offsets that an election or a disk has only in remote storage. */
   record Remote(RemoteRange range) implements IncidentEvent {}

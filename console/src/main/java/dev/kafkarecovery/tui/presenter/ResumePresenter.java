@@ -32,11 +32,13 @@ public final class ResumePresenter {
    * What was read of the journals when the console connected.
    *
    * @param disks the brokers whose disks are read again
+   * @param supplied the events for the disks of the options
    * @param led the partitions of the incident that have a leader
    */
   public record Resumed(
       ResumedIncident earlier,
       Set<Integer> disks,
+      List<IncidentEvent> supplied,
       Map<TopicPartition, PartitionState> led,
       List<String> problems) {}
 
@@ -70,10 +72,11 @@ public final class ResumePresenter {
     context.log().journals().missing().map(JournalText::missing).ifPresent(problems::add);
     RememberedDisks remembered = RememberedDisks.open(earlier.disks(), disks, snapshot.clusterId());
     remembered.failed().forEach((disk, why) -> problems.add(JournalText.diskNotResumed(disk, why)));
+    List<IncidentEvent> supplied = remembered.news(disks.directories(), earlier.disks());
     Set<TopicPartition> back = new HashSet<>(earlier.outages().keySet());
     snapshot.partitions().forEach(partition -> back.remove(partition.id()));
     return new Resumed(
-        earlier, remembered.opened(), led(context.cluster(), back, timeLimit), problems);
+        earlier, remembered.opened(), supplied, led(context.cluster(), back, timeLimit), problems);
   }
 
   /** Those of these partitions that have a leader. */
@@ -95,6 +98,8 @@ public final class ResumePresenter {
     connected = true;
     resumed.earlier().disks().forEach(disk -> recordedDisks.add(disk.directory()));
 
+    recordedDisks.addAll(disks.directories().keySet());
+    unwritten.add(new Batch(console.context(), resumed.supplied(), List.of()));
     state.choices().resume(resumed.earlier());
     state.resume(resumed.earlier().outages(), resumed.led());
     Optional<String> taken = JournalText.resumed(resumed.earlier(), resumed.disks());
@@ -137,7 +142,7 @@ public final class ResumePresenter {
         .forEach(
             (directory, broker) -> {
               if (recordedDisks.add(directory)) {
-                decisions.add(new IncidentEvent.DiskSupplied(broker, directory));
+                decisions.add(new IncidentEvent.DiskSupplied(broker, directory, Optional.empty()));
               }
             });
     unwritten.add(new Batch(console.context(), decisions, choices.takeLeaders()));
