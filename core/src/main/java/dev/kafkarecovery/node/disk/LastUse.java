@@ -17,8 +17,13 @@ enum LastUse {
   /** The broker led nothing last, or it crashed and may have been elected when already dead. */
   UNKNOWN;
 
-  /** By the logs that were scanned. Never blocks. */
-  static LastUse of(DirectoryLogs disk, List<PartitionState> partitions) {
+  /**
+   * Judges a directory by the logs that were scanned. Never blocks.
+   *
+   * @param named whether the operator named it. One more epoch then proves nothing against it,
+   *     since a cancelled reassignment takes one
+   */
+  static LastUse of(DirectoryLogs disk, List<PartitionState> partitions, boolean named) {
     boolean ledLater = false;
     for (PartitionState partition : partitions) {
       if (!partition.ledLastBy(disk.broker())) {
@@ -32,7 +37,8 @@ enum LastUse {
           if (recorded.get() >= partition.leaderEpoch() - 1) {
             return CONFIRMED;
           }
-          ledLater = true;
+          ledLater |=
+              !named || !PartitionState.sameOutage(recorded.get() + 1, partition.leaderEpoch());
         }
       }
     }

@@ -58,7 +58,7 @@ final class LastUses {
                 partition -> partition.offline() && partition.replica(disk.broker()).isPresent())
             .map(partition -> new DiskProof.Offline(partition.id(), partition.leaderEpoch()))
             .toList();
-    LastUse now = LastUse.of(disk, partitions);
+    LastUse now = LastUse.of(disk, partitions, /* named= */ !guessed(disk));
     if (now != LastUse.CONFIRMED
         && !outages.isEmpty()
         && earlier(disk).stream().anyMatch(proof -> proof.confirms(outages))) {

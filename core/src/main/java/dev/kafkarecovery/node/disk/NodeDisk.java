@@ -255,7 +255,7 @@ public record NodeDisk(
 
     return stopped().disks().stream()
         .filter(disk -> !layout.named() || LastUse.canRefute(disk))
-        .filter(disk -> LastUse.of(disk, described) == LastUse.OUTDATED)
+        .filter(disk -> LastUse.of(disk, described, layout.named()) == LastUse.OUTDATED)
         .findFirst()
         .map(LastUse::uncertainty)
         .filter(why -> !why.equals(layout.uncertainty()));

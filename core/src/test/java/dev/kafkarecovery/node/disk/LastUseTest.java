@@ -28,6 +28,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A directory that is found where a live broker has its own, and may be an old copy. */
 @EnabledOnOs(OS.LINUX)
@@ -102,15 +103,19 @@ final class LastUseTest {
         .containsExactly(MissingEvidence.Kind.GUESSED_LOG_DIRS);
   }
 
-  @Test
-  void named_directory_needs_no_proof() throws Exception {
-    assertThat(inDoubt(disks(3, /* clean= */ false, folder + "/d{id}"), PAY)).isFalse();
+  /**
+   * A reassignment that was cancelled during the outage leaves the real directory one epoch behind.
+   */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void named_directory_needs_no_proof(boolean clean) throws Exception {
+    assertThat(inDoubt(disks(3, clean, folder + "/d{id}"), PAY)).isFalse();
     assertThat(gaps).isEmpty();
   }
 
   @Test
   void named_old_copy_is_read_and_proves_nothing() throws Exception {
-    BrokerDisks disks = disks(3, /* clean= */ true, folder + "/d{id}");
+    BrokerDisks disks = disks(2, /* clean= */ true, folder + "/d{id}");
     assertThat(counts(disks, PAY)).isTrue();
     assertThat(gaps)
         .extracting(MissingEvidence::kind)
@@ -123,7 +128,7 @@ final class LastUseTest {
   @Test
   void old_copy_stays_one_in_later_runs_until_it_changes() throws Exception {
     String named = folder + "/d{id}";
-    journalReading(disks(3, /* clean= */ true, named), List.of(PAY));
+    journalReading(disks(2, /* clean= */ true, named), List.of(PAY));
 
     BrokerDisks later = laterRun(named);
     BrokerSite site = later.site(DOWN).join();
