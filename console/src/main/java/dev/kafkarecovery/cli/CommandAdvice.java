@@ -10,6 +10,7 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.common.BackgroundTask;
+import dev.kafkarecovery.journal.Declarations;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.progress.InvalidOptionException;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
@@ -175,8 +176,10 @@ final class CommandAdvice {
   RecoveryContext connect(RecoveryContext opened) throws InterruptedException {
     RecoveryContext context = opened.searching(connection.electionSources(disks));
     var unused = collector.connect(context, connection.errorLog(disks));
+    List<Declarations.Disk> journalled =
+        collector.recall(broker -> output.error(JournalText.overtaken(broker)));
     if (!environment.released()) {
-      remembered = collector.openRememberedDisks();
+      remembered = RememberedDisks.open(journalled, disks, context.log().clusterId());
       remembered
           .failed()
           .forEach((disk, why) -> output.error(JournalText.diskNotResumed(disk, why)));

@@ -106,6 +106,11 @@ public final class JournalText {
     return "The disk of broker %d is no longer read: %s.".formatted(disk.broker(), why);
   }
 
+  public static String overtaken(int broker) {
+    return "Broker %d was in sync before a new outage, and may have served. An earlier declaration or disk of it no longer counts."
+        .formatted(broker);
+  }
+
   public static String servesAgain(int broker) {
     return "Broker %d serves again, so it is no longer declared lost.".formatted(broker);
   }

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -133,6 +134,21 @@ final class RememberedChoicesTest {
     ask("check --log-dirs @host/disk");
 
     assertThat(rig.tools.verb("check").err()).contains("host/disk").doesNotContain("backup/disk");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"check", "check --read-only", "elect --all-offline-partitions --dry-run"})
+  void nothing_is_remembered_of_a_broker_that_was_in_sync_since(String verb) {
+    ask("partitions --lost-brokers 3 --log-dirs @host/disk");
+    TopicPartition orders = new TopicPartition("orders", 0);
+    rig.cluster.lead(orders, OptionalInt.of(3));
+    rig.cluster.lead(orders, OptionalInt.empty());
+
+    for (JsonNode node :
+        List.of(ask(verb).at("/stoppedNodes/0"), ask("brokers").at("/stoppedNodes/0"))) {
+      assertThat(node.get("declaredLost").asBoolean()).isFalse();
+      assertThat(node.get("verdict").asText()).isEqualTo("UNKNOWN");
+    }
   }
 
   @Test

@@ -231,7 +231,7 @@ final class ResumeTest {
     rig.cluster.put(partition("later", 0).alive(1, "0:1").dead(3).isr(3));
     rig.cluster.fence(3);
     if (watched) {
-      assertThat(console.settled()).contains("broker 3 is safe to start");
+      assertThat(console.awaitFirstReadings()).contains("broker 3 is safe to start");
     }
     assertThat(rig.console().press())
         .contains("broker 3 is safe to start")

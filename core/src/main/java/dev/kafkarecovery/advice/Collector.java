@@ -37,6 +37,7 @@ import dev.kafkarecovery.store.SnapshotFile;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -348,15 +349,23 @@ public final class Collector {
     return lost;
   }
 
-  /** Opens the disks that the journals name. Blocks. */
-  public RememberedDisks openRememberedDisks() throws InterruptedException {
+  /**
+   * Tests the declarations of earlier runs against the cluster, and returns the disks that still
+   * count. Blocks.
+   *
+   * @param overtaken takes each broker whose declarations have ended
+   */
+  public List<Declarations.Disk> recall(Consumer<Integer> overtaken) throws InterruptedException {
     IncidentHistory history = context().history();
-    List<Declarations.Disk> journalled = List.of();
-    if (history.anyDiskSupplied()) {
-      ClusterSnapshot now = context().cluster().snapshot(Targets.of(Set.of()), READ_LIMIT);
-      journalled = history.declarations(now).disks(now);
+    if (!history.anyDeclaration()) {
+      return List.of();
     }
-    return RememberedDisks.open(journalled, disks, context().log().clusterId());
+    Map<TopicPartition, Integer> newOutages =
+        new HashMap<>(context().cluster().offline(READ_LIMIT));
+    newOutages.entrySet().removeIf(outage -> history.knows(outage.getKey(), outage.getValue()));
+    ClusterSnapshot now = context().cluster().snapshot(Targets.of(newOutages.keySet()), LOG_LIMIT);
+    context().endOvertakenDeclarations(history, now).forEach(overtaken);
+    return history.declarations(now).disks(now);
   }
 
   /**
@@ -380,6 +389,8 @@ public final class Collector {
     news.addAll(
         remembered.news(directories, known.history().orElseThrow().declarations(now).disks(now)));
     if (!news.isEmpty()) {
+      // A declaration holds for the outages that are journalled with it.
+      news.addAll(0, context().log().sightings(now.partitions()));
       context().remember(news, List.of());
     }
   }

@@ -5,7 +5,9 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The brokers that the operator declared lost, and the disks that were supplied. */
 public final class Declarations {
@@ -41,6 +43,8 @@ public final class Declarations {
         disks.values().removeIf(earlier -> earlier.broker() == disk.broker());
       }
       disks.put(disk.directory(), new Disk(disk.broker(), disk.directory(), at));
+    } else if (event instanceof IncidentEvent.InSyncSince since) {
+      end(since.broker());
     } else if (event instanceof IncidentEvent.BrokerSeen seen && seen.change().serving()) {
       int broker = seen.change().broker();
       lost.computeIfPresent(
@@ -77,8 +81,17 @@ public final class Declarations {
         .toList();
   }
 
-  boolean anyDisk() {
-    return !disks.isEmpty();
+  /** The brokers that are declared lost or have a disk. */
+  Set<Integer> brokers() {
+    Set<Integer> brokers = new TreeSet<>();
+    lost.values().stream().filter(Lost::holds).forEach(declared -> brokers.add(declared.broker()));
+    disks.values().forEach(disk -> brokers.add(disk.broker()));
+    return brokers;
+  }
+
+  void end(int broker) {
+    lost.computeIfPresent(broker, (id, declared) -> declared.ended());
+    disks.values().removeIf(disk -> disk.broker() == broker);
   }
 
   /** The disks of brokers that are not live. */

@@ -55,6 +55,7 @@ import java.util.TreeMap;
   @JsonSubTypes.Type(name = "order", value = IncidentEvent.Order.class),
   @JsonSubTypes.Type(name = "noted", value = IncidentEvent.Noted.class),
   @JsonSubTypes.Type(name = "broker", value = IncidentEvent.BrokerSeen.class),
+  @JsonSubTypes.Type(name = "in-sync-since", value = IncidentEvent.InSyncSince.class),
   @JsonSubTypes.Type(name = "declared", value = IncidentEvent.Declared.class),
   @JsonSubTypes.Type(name = "disk", value = IncidentEvent.DiskSupplied.class),
   @JsonSubTypes.Type(name = "remote", value = IncidentEvent.Remote.class),
@@ -234,6 +235,12 @@ public sealed interface IncidentEvent {
    */
   record DiskSupplied(int broker, String directory, Optional<Boolean> replaces)
       implements IncidentEvent {}
+
+  /**
+   * A broker was in sync before an outage that began after it was declared lost, or after its disk
+   * was supplied. It may have served unseen, so neither holds any longer.
+   */
+  record InSyncSince(int broker) implements IncidentEvent {}
 
   /** Offsets that an election or a disk has only in remote storage. */
   record Remote(RemoteRange range) implements IncidentEvent {}

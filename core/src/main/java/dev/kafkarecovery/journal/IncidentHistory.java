@@ -261,6 +261,7 @@ public final class IncidentHistory {
     return event instanceof IncidentEvent.BrokerSeen
         || event instanceof IncidentEvent.Declared
         || event instanceof IncidentEvent.DiskSupplied
+        || event instanceof IncidentEvent.InSyncSince
         || event instanceof IncidentEvent.Unsaved
         || event instanceof IncidentEvent.WholeLogsSaved
         || (event instanceof IncidentEvent.Repairs repair
@@ -478,9 +479,25 @@ public final class IncidentHistory {
     return continues ? Optional.of(first) : Optional.empty();
   }
 
-  /** Whether {@link #declarations} may have a disk, which can be told without a snapshot. */
-  public boolean anyDiskSupplied() {
-    return declarations.anyDisk();
+  /**
+   * Whether {@link #declarations} may have any that holds, which can be told without a snapshot.
+   */
+  public boolean anyDeclaration() {
+    return !declarations.brokers().isEmpty();
+  }
+
+  /** The brokers of the declarations that were in sync before an outage which is not journalled. */
+  public Set<Integer> inSyncSinceDeclared(ClusterSnapshot now) {
+    Set<Integer> brokers = declarations.brokers();
+    brokers.removeIf(
+        broker ->
+            now.partitions().stream()
+                .noneMatch(
+                    state ->
+                        state.offline()
+                            && !knows(state.id(), state.leaderEpoch())
+                            && state.wasInSync(broker)));
+    return brokers;
   }
 
   /** The declarations as of this snapshot. Those of an incident that is over have ended. */
@@ -488,6 +505,7 @@ public final class IncidentHistory {
     if (continuedBy(now).isEmpty()) {
       declarations.end(now.takenAt().minus(QUIET));
     }
+    inSyncSinceDeclared(now).forEach(declarations::end);
     return declarations;
   }
 

@@ -4,8 +4,10 @@ import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.common.Ticker;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentHistory;
@@ -184,6 +186,23 @@ public final class RecoveryContext {
       log.keepDigest(history);
     }
     return history;
+  }
+
+  /**
+   * Journals the end of the declarations that this snapshot's outages have overtaken, and returns
+   * their brokers. It has to come before those outages are journalled.
+   */
+  public Set<Integer> endOvertakenDeclarations(IncidentHistory history, ClusterSnapshot now) {
+    Set<Integer> brokers = history.inSyncSinceDeclared(now);
+    try {
+      if (readOnly.isEmpty()) {
+        log.record(brokers.stream().map(IncidentEvent.InSyncSince::new).toList());
+      }
+    } catch (FileException e) {
+      // The outages cannot be journalled either, so later runs come to the same result.
+      DebugLog.failure("journalling the end of a declaration", e);
+    }
+    return brokers;
   }
 
   /** The history after journalling the outages that began or ended since, unless read-only. */

@@ -11,12 +11,14 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
  * What a console takes over from the journals when it connects.
  *
  * @param since when the incident was first seen; empty if none is going on
+ * @param overtaken the brokers whose declarations and disks have just ended
  * @param outages the last one of each partition in that incident
  * @param unread what could not be read of the journals
  */
@@ -24,6 +26,7 @@ public record ResumedIncident(
     Optional<Instant> since,
     List<Declarations.Lost> lost,
     List<Declarations.Disk> disks,
+    Set<Integer> overtaken,
     LeaderChoices choices,
     Map<TopicPartition, Outage> outages,
     List<String> unread) {
@@ -31,11 +34,13 @@ public record ResumedIncident(
     IncidentHistory history = context.history();
     LastSeenState lastSeen = context.log().lastSeen();
     Optional<Instant> since = history.continuedBy(now);
+    Set<Integer> overtaken = context.endOvertakenDeclarations(history, now);
     Declarations declared = history.declarations(now);
     return new ResumedIncident(
         since,
         declared.holding(now),
         declared.disks(now),
+        overtaken,
         lastSeen.choices(now, history),
         since.isPresent() ? history.outages() : Map.of(),
         Stream.concat(history.unreadable().stream(), lastSeen.unread().stream()).toList());

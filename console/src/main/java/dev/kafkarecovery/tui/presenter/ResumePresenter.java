@@ -70,6 +70,7 @@ public final class ResumePresenter {
     List<String> problems =
         new ArrayList<>(earlier.unread().stream().map(JournalText::unread).toList());
     context.log().journals().missing().map(JournalText::missing).ifPresent(problems::add);
+    earlier.overtaken().forEach(broker -> problems.add(JournalText.overtaken(broker)));
     RememberedDisks remembered = RememberedDisks.open(earlier.disks(), disks, snapshot.clusterId());
     remembered.failed().forEach((disk, why) -> problems.add(JournalText.diskNotResumed(disk, why)));
     List<IncidentEvent> supplied = remembered.news(disks.directories(), earlier.disks());
