@@ -44,6 +44,7 @@ final class CommandAdvice {
   private final Set<Integer> lost;
   private final Collector collector;
   private Advice last;
+  private boolean journalsDisks;
   private RememberedDisks remembered = RememberedDisks.NONE;
 
   /**
@@ -179,6 +180,7 @@ final class CommandAdvice {
     List<Declarations.Disk> journalled =
         collector.recall(broker -> output.error(JournalText.overtaken(broker)));
     if (!environment.released()) {
+      journalsDisks = context.readOnly().isEmpty();
       remembered = RememberedDisks.open(journalled, disks, context.log().clusterId());
       remembered
           .failed()
@@ -241,8 +243,8 @@ final class CommandAdvice {
     last = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(declared), last);
     // The quorum's steps read running nodes too.
     boolean needsQuorum = last.steps().stream().anyMatch(step -> step.stage() == Stage.CONTROLLER);
-    Map<String, Integer> inUse = new HashMap<>(disks.directories());
-    inUse
+    Map<String, Integer> leftOut = new HashMap<>(disks.directories());
+    leftOut
         .values()
         .removeIf(
             id ->
@@ -251,7 +253,16 @@ final class CommandAdvice {
                         .flatMap(seen -> seen.broker(id))
                         .filter(Broker::serving)
                         .isEmpty());
-    connection.leaveOut(inUse.keySet());
+    // The journal keeps an old copy until the right directories are named, which then replace it.
+    disks
+        .directories()
+        .forEach(
+            (directory, id) -> {
+              if (journalsDisks && disks.oldCopy(id).isPresent()) {
+                leftOut.put(directory, id);
+              }
+            });
+    connection.leaveOut(leftOut.keySet());
     if (last.cluster().isPresent()) {
       connection.stillStopped(last.nodes().keySet());
     }

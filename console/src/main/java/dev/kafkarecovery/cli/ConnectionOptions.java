@@ -568,7 +568,7 @@ final class ConnectionOptions {
     return added.isEmpty() ? "" : " --log-dirs " + Words.shell(String.join(",", added));
   }
 
-  /** Printed commands leave out these local directories, since a change refuses those in use. */
+  /** Printed commands leave out these local directories, which are in use or outdated. */
   void leaveOut(Set<String> directories) {
     inUse = directories;
   }
