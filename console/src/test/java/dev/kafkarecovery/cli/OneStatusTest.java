@@ -8,6 +8,9 @@ import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -76,5 +79,25 @@ final class OneStatusTest {
     assertThat(document.get("exitStatus").asInt()).isEqualTo(1);
     assertThat(actions(document)).containsExactly("READ_DISK", "DECLARE_LOST");
     assertThat(actions(ask("partitions --lost-brokers 3"))).isEmpty();
+  }
+
+  @Test
+  void a_save_of_an_earlier_outage_does_not_cover_the_next() throws IOException {
+    TopicPartition id = new TopicPartition("orders", 0);
+    Partitions orders = partition("orders", 0).alive(1, "0:10").onDisk(3, "0:20").isr(3);
+    rig.cluster.put(orders);
+    new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID).log(orders.build()).fill(0, 20);
+    assertThat(rig.recover().status()).isZero();
+    assertThat(rig.tools.program("kafka-salvage", "collect", "@saved", "--log-dirs=@disk").status())
+        .isZero();
+    rig.cluster.change(
+        id,
+        any ->
+            ScenarioState.inEpoch(
+                partition("orders", 0).alive(1, "0:10 1:30").dead(3).isr(3).build(), 9));
+    assertThat(rig.recover().status()).isZero();
+    rig.cluster.change(id, state -> state.withReplicas(state.replicas().subList(0, 1)));
+
+    assertThat(actions(ask("check"))).contains("READ_DISK");
   }
 }

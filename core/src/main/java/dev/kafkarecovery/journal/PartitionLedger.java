@@ -42,6 +42,9 @@ final class PartitionLedger {
   /** Brokers whose disks were compared with the leader in full. */
   private final Set<Integer> collected = new HashSet<>();
 
+  /** The brokers that were compared since the partition last went offline. */
+  private final Set<Integer> collectedInOutage = new HashSet<>();
+
   private final RemoteLedger remote = new RemoteLedger();
   private Optional<IncidentEvent.Untracked> untracked = Optional.empty();
   private int beforeElection;
@@ -115,6 +118,7 @@ final class PartitionLedger {
   /** Whoever leads next may truncate what was kept so far. */
   void wentOffline() {
     savedInOutage.clear();
+    collectedInOutage.clear();
     kept.clear();
 
     nextLeader = OptionalInt.empty();
@@ -194,6 +198,14 @@ final class PartitionLedger {
 
   void collected(int broker) {
     collected.add(broker);
+    collectedInOutage.add(broker);
+  }
+
+  /** These brokers may have records of a later outage, which their earlier saves lack. */
+  void electedWithout(List<Integer> unread) {
+    unread.stream()
+        .filter(broker -> !collectedInOutage.contains(broker))
+        .forEach(collected::remove);
   }
 
   boolean isCollected(int broker) {

@@ -89,6 +89,7 @@ public final class SalvageLedger {
       collectedSinceElection.clear();
       Optional.ofNullable(partitions.get(decided.id())).ifPresent(PartitionLedger::elected);
       Optional.ofNullable(earlier.get(decided.id())).ifPresent(PartitionLedger::elected);
+      of(decided.id()).electedWithout(decided.impact().loss().unreadBrokers());
     } else if (event instanceof IncidentEvent.Settled settled && settled.returnedWhole()) {
       Optional.ofNullable(partitions.get(settled.id()))
           .ifPresent(ledger -> ledger.returnedWhole(settled.leader().orElseThrow()));
