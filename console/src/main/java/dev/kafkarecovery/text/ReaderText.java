@@ -25,7 +25,7 @@ public final class ReaderText {
       remarks.add(
           "A reader is a container of the pod's own image that mounts its volumes read-only, except those of the type Secret. Others may hold copies of passwords. Kafka is neither stopped nor restarted.");
       remarks.add(
-          "It ends after ten minutes without use, and when the console that added it quits. The pod's status lists it until the pod is replaced.");
+          "It ends ten minutes after Kafka is back, after a day without use, and when the console that added it quits. The pod's status lists it until the pod is replaced.");
       remarks.add("");
     }
     for (NodePod pod : operation.pods()) {

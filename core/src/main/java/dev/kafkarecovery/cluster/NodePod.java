@@ -98,12 +98,37 @@ public record NodePod(
    * @param refusal why there can be none; empty if there can
    */
   public record Helper(String readOnly, String writable, String asRoot, String refusal) {
+    /** Sets {@code n} to the number of processes in the script's own container. */
+    private static final String COUNT_PROCESSES =
+        "n=0; for p in /proc/[0-9]*; do [ $p/root -ef / ] && n=$((n+1)); done";
+
     /**
      * Runs until nothing else has run in its container for ten minutes, so none is left after a
      * kill.
      */
     public static final String UNTIL_IDLE =
-        "trap \"exit 0\" TERM; idle=0; while [ $idle -lt 600 ]; do sleep 1; n=0; for p in /proc/[0-9]*; do [ $p/root -ef / ] && n=$((n+1)); done; [ $n = 1 ] && idle=$((idle+1)) || idle=0; done";
+        "trap \"exit 0\" TERM; idle=0; while [ $idle -lt 600 ]; do sleep 1; "
+            + COUNT_PROCESSES
+            + "; [ $n = 1 ] && idle=$((idle+1)) || idle=0; done";
+
+    /**
+     * The variable that gives a reader Kafka's ports, as /proc/net/tcp writes them: {@code
+     * 2384|2385}.
+     */
+    public static final String PORTS = "KAFKA_RECOVERY_PORTS";
+
+    /**
+     * Keeps a reader for as long as Kafka is down, since no step can read the disk without it. It
+     * ends after ten idle minutes in which Kafka has listened, and after an idle day in any case,
+     * so none is left for ever after a kill.
+     */
+    public static final String WHILE_NEEDED =
+        "trap \"exit 0\" TERM; idle=0; up=0; while [ $idle -lt 86400 ] && [ $up -lt 600 ]; do sleep 1; idle=$((idle+1)); "
+            + "grep -Eqs \":($"
+            + PORTS
+            + ") 0+:0000 0A\" /proc/net/tcp6 /proc/net/tcp && up=$((up+1)) || up=0; "
+            + COUNT_PROCESSES
+            + "; [ $n = 1 ] || idle=0 up=0; done";
 
     /** Ends its own container's processes, also where the pod's containers share them. */
     public static final String STOP =

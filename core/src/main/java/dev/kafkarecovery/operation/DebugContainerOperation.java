@@ -93,7 +93,7 @@ public final class DebugContainerOperation
       return stopping(pod.name(), pod.reader());
     }
     List<String> arguments = new ArrayList<>(pod.debug(name));
-    arguments.addAll(List.of("--", "sh", "-c", NodePod.Helper.UNTIL_IDLE));
+    arguments.addAll(List.of("--", "sh", "-c", NodePod.Helper.WHILE_NEEDED));
     return arguments;
   }
 
@@ -189,9 +189,7 @@ public final class DebugContainerOperation
         .isPresent();
   }
 
-  /**
-   * Ends the readers that this has added, and no others. One that it misses ends once it is idle.
-   */
+  /** Ends the readers that this has added, and no others. One that it misses ends by itself. */
   public void cleanUp() {
     List<NodePod> own = new ArrayList<>(pods);
     own.removeIf(pod -> cluster.of(pod.node()).filter(now -> now.reader().equals(name)).isEmpty());

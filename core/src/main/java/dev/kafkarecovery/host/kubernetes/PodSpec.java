@@ -19,6 +19,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A pod's JSON, and what is the same in it for every distribution. */
@@ -199,6 +200,19 @@ record PodSpec(JsonNode json) {
         refusal);
   }
 
+  /**
+   * The port for clients, which opens last, or else all ports of a controller. See {@link
+   * NodePod.Helper#PORTS}.
+   */
+  private String servingPorts() {
+    OptionalInt client = clientPort(/* tls= */ false);
+    List<Integer> ports =
+        client.isPresent()
+            ? List.of(client.getAsInt())
+            : container().findValues("containerPort").stream().map(JsonNode::asInt).toList();
+    return ports.stream().map(port -> "%04X".formatted(port)).collect(Collectors.joining("|"));
+  }
+
   private static boolean isPart(JsonNode mount) {
     return mount.has("subPath") || mount.has("subPathExpr");
   }
@@ -208,6 +222,13 @@ record PodSpec(JsonNode json) {
         JsonNodeFactory.instance.objectNode().put("imagePullPolicy", "IfNotPresent");
     if (securityContext.isObject()) {
       settings.set("securityContext", securityContext);
+    }
+    if (!writes) {
+      settings
+          .putArray("env")
+          .addObject()
+          .put("name", NodePod.Helper.PORTS)
+          .put("value", servingPorts());
     }
     ArrayNode mounts = settings.putArray("volumeMounts");
     Set<String> paths = new HashSet<>();
