@@ -1,8 +1,11 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.kubernetes.KubernetesCluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
@@ -11,6 +14,8 @@ import dev.kafkarecovery.text.ReaderText;
 import dev.kafkarecovery.text.Review;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -51,7 +56,7 @@ final class ReadersCommand extends VerbCommand {
             .orElseThrow(() -> new UsageException("readers needs --kubernetes NAMESPACE"));
     Output output = new Output(environment, Output.Format.table);
     Contexts contexts = change.contexts(environment, journal);
-    Optional<String> readOnly = contexts.readOnly().apply(clusterId());
+    Optional<String> readOnly = contexts.readOnly().apply(askKafka(cluster));
     if (readOnly.isEmpty()) {
       change.checkMayChange(environment, "changing pods");
     }
@@ -78,24 +83,35 @@ final class ReadersCommand extends VerbCommand {
           .flatMap(done -> done.results().stream())
           .forEach(result -> output.line(ReaderText.result(operation.action(), result)));
     }
-    if (!stop && !change.dryRun()) {
-      cluster.readAgain();
-      CommandAdvice.printNextSeparately(environment, connection, config(), contexts, output);
-    }
+    cluster.readAgain();
+    CommandAdvice.printNextSeparately(environment, connection, config(), contexts, output);
     return runner.status();
   }
 
   /**
-   * Only for a cluster that is read-only by its ID. Empty if there is none, or no broker answers.
+   * Tells the pods which brokers serve, since a probe can pass in a crash loop, and returns the
+   * cluster ID for a read-only setting. Empty if neither is needed, or no broker answers.
    */
-  private String clusterId() throws InterruptedException {
-    if (ConfigFile.withoutCluster(environment.variables()).byCluster("read-only").isEmpty()) {
+  private String askKafka(KubernetesCluster pods) throws InterruptedException {
+    boolean anyRestarted =
+        !stop
+            && pods.all().stream()
+                .anyMatch(pod -> pod.broker() && pod.runs() && pod.history().restarts() > 0);
+    if (!anyRestarted
+        && ConfigFile.withoutCluster(environment.variables()).byCluster("read-only").isEmpty()) {
       return "";
     }
     try (Cluster cluster = connection.open(environment, BrokerDisks.none())) {
-      return cluster.clusterId(Collector.READ_LIMIT);
+      ClusterSnapshot snapshot = cluster.snapshot(Targets.of(Set.of()), Collector.READ_LIMIT);
+      pods.serving(
+          Optional.of(
+              snapshot.brokers().stream()
+                  .filter(Broker::serving)
+                  .map(Broker::id)
+                  .collect(Collectors.toSet())));
+      return snapshot.clusterId();
     } catch (ClusterException e) {
-      DebugLog.failure("asking for the cluster ID", e);
+      DebugLog.failure("asking which brokers serve", e);
       return "";
     }
   }

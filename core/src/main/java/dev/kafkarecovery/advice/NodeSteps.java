@@ -97,7 +97,7 @@ record NodeSteps(
       // The script of a remedy holds the pod itself.
       actions.add(Action.HOLD_POD);
     }
-    boolean mayServeSoon = starting && !pod.history().failsRepeatedly();
+    boolean mayServeSoon = starting && !pod.crashLoops();
     // Also beside a hold, which may be refused: nothing can be saved without a reader.
     if (pod.needsReader() && (harmful || (!mayServeSoon && !lost.contains(node.node())))) {
       actions.add(Action.ADD_READER);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /**
  * A node's pod, as Kubernetes last reported it.
@@ -73,6 +74,7 @@ public record NodePod(
    *
    * @param lastReason Kubernetes' word for the last end, such as {@code OOMKilled}
    * @param lastRun how long the run that ended last had lasted
+   * @param thisRun how long its container has been running; empty if it does not run
    * @param probe the failure of a probe for which it was last ended
    * @param blocker why Kubernetes cannot start it
    */
@@ -81,14 +83,38 @@ public record NodePod(
       OptionalInt lastExit,
       String lastReason,
       Optional<Duration> lastRun,
+      Optional<Duration> thisRun,
       Optional<Duration> restartIn,
       String probe,
       String blocker) {
-    /** Whether Kafka itself has ended its last run within a minute, and that was not the first. */
+    /** The exit statuses after SIGKILL and SIGTERM. Strimzi turns the second into 0. */
+    public static final Set<Integer> SIGNALLED = Set.of(137, 143, 0);
+
+    private static final Duration SHORT_RUN = Duration.ofMinutes(5);
+    private static final Duration MARGIN = Duration.ofSeconds(10);
+
+    /** Whether the last run was short, and no run has lasted twice as long since. */
+    public boolean mayEndAgain() {
+      return lastRun
+          .filter(last -> last.compareTo(SHORT_RUN) < 0)
+          .filter(
+              last ->
+                  thisRun.orElse(Duration.ZERO).compareTo(last.multipliedBy(2).plus(MARGIN)) < 0)
+          .isPresent();
+    }
+
+    /**
+     * Whether at least two runs have ended, the last in a failure that may repeat. A run that a
+     * hold or a person ended is no failure.
+     */
     public boolean failsRepeatedly() {
-      return restarts > 1
-          && lastExit.orElse(0) == 1
-          && lastRun.filter(run -> run.toMinutes() == 0).isPresent();
+      int endedRuns = thisRun.isPresent() ? restarts : restarts + 1;
+      boolean failed = !SIGNALLED.contains(lastExit.orElse(0)) || outOfMemory() || !probe.isEmpty();
+      return endedRuns > 1 && failed && mayEndAgain();
+    }
+
+    public boolean outOfMemory() {
+      return lastReason.equals("OOMKilled");
     }
   }
 
@@ -173,6 +199,11 @@ public record NodePod(
 
   public boolean runs() {
     return state == State.READY || state == State.RUNNING;
+  }
+
+  /** Whether the pod is in a crash loop. The answer is the same during a run and between two. */
+  public boolean crashLoops() {
+    return (state == State.RUNNING || state == State.RESTARTING) && history.failsRepeatedly();
   }
 
   /**

@@ -66,7 +66,7 @@ final class BrokerInspection implements AutoCloseable {
       List.of(
           new Thread(() -> logWork.run(this::followLog), "broker-log"),
           new Thread(() -> diskWork.run(this::checkDisk), "disk-check"));
-  private final CrashLoop crashLoop = new CrashLoop(System::nanoTime);
+  private final CrashLoop crashLoop = new CrashLoop();
   private final CountDownLatch logRead = new CountDownLatch(1);
 
   /** Wakes the thread that publishes the result, and the one that reads the disk. */
@@ -218,6 +218,10 @@ final class BrokerInspection implements AutoCloseable {
     return disks.pods().flatMap(pods -> pods.of(broker.id()));
   }
 
+  private boolean crashLoops() {
+    return pod().filter(NodePod::crashLoops).isPresent();
+  }
+
   private BrokerRecovery withPod(BrokerRecovery byLog, Optional<DiskCheck> checked) {
     Optional<NodePod> pod = pod();
     return pod.isPresent()
@@ -301,8 +305,11 @@ final class BrokerInspection implements AutoCloseable {
         List<BrokerRun> runs = own.map(ServerLog::runs).orElse(List.of());
         stuckOn = runs.isEmpty() ? Set.of() : runs.get(runs.size() - 1).stuckOn();
         logOwner = logOwner.isPresent() ? logOwner : source.owner();
+        Optional<NodePod> pod = pod();
+        BrokerRecovery byLog =
+            LogVerdict.of(broker.id(), read.get(), checked, /* alone= */ pod.isPresent());
         return Optional.of(
-            LogVerdict.of(broker.id(), read.get(), checked, /* alone= */ pod().isPresent()));
+            pod.isPresent() ? CrashLoop.withExpectedFaults(byLog, pod.get(), runs) : byLog);
       }
     } catch (IOException | HostException | InvalidPathException e) {
       return Optional.of(
@@ -356,7 +363,9 @@ final class BrokerInspection implements AutoCloseable {
             known.verdict(),
             known.remedy(),
             Optional.empty());
-    if (faults.isEmpty() || byLog.comingBack() || byLog.silent()) {
+    boolean mayStillServe =
+        (byLog.comingBack() || byLog.silent()) && (logged.isEmpty() || !crashLoops());
+    if (faults.isEmpty() || mayStillServe) {
       return (locked && byLog.timeLeft().isUnknown(Reason.NOT_REQUESTED) ? byLock() : byLog)
           .with(start);
     }

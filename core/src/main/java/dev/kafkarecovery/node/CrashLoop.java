@@ -1,48 +1,62 @@
 package dev.kafkarecovery.node;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.NodePod;
-import java.time.Duration;
+import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.node.log.BrokerRun;
+import java.util.List;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
 /**
- * Keeps the diagnosis of a pod through the short starts of its crash loop. Otherwise each of them
- * would replace the cause, the warnings and the remedy with the advice to wait. For one thread.
+ * Judges a crash-looping pod by its last failure, also while its next run is going on. Otherwise
+ * each run would replace the cause and the remedy with the advice to wait. For one thread.
  */
 final class CrashLoop {
-  /** A start that fails later than this has progress to show. */
-  private static final Duration SHORT = Duration.ofSeconds(60);
+  private Optional<BrokerRecovery> lastComplete = Optional.empty();
 
-  private static final Duration MARGIN = Duration.ofSeconds(10);
-
-  private final LongSupplier nanoTime;
-  private Optional<BrokerRecovery> betweenStarts = Optional.empty();
-  private long lastSeenDown;
-
-  CrashLoop(LongSupplier nanoTime) {
-    this.nanoTime = nanoTime;
+  /**
+   * Returns the reading with the faults that the pod's current run is expected to end in. The disk
+   * or the cluster can still show that they are mended.
+   *
+   * @param runs in the pod's log, oldest first
+   */
+  static BrokerRecovery withExpectedFaults(
+      BrokerRecovery byLog, NodePod pod, List<BrokerRun> runs) {
+    if (!pod.crashLoops() || byLog.willNotStart()) {
+      return byLog;
+    }
+    List<StartFault> logged = List.of();
+    if (runs.size() > 1) {
+      BrokerRun failed = runs.get(runs.size() - 2);
+      if (runs.get(runs.size() - 1).cameFurtherThan(failed)) {
+        return byLog;
+      }
+      logged = failed.faults();
+    }
+    List<StartFault> faults = PodEvidence.lastEnd(pod.history()).map(List::of).orElse(logged);
+    // The log's notes would repeat these faults.
+    return faults.isEmpty()
+        ? byLog
+        : byLog.with(
+            BrokerStart.withoutVerdict(
+                faults,
+                byLog.start().loadedEnds(),
+                List.of(),
+                /* diskChecked= */ false,
+                /* pending= */ false));
   }
 
-  /** What to show, given the latest reading. A start that outlasts the failed one ends the loop. */
+  /**
+   * Returns what to show. Each failure has the disk judged again, and the last diagnosis stands
+   * meanwhile.
+   */
   BrokerRecovery steady(BrokerRecovery reading, NodePod pod) {
-    if (pod.state() == NodePod.State.RESTARTING) {
-      lastSeenDown = nanoTime.getAsLong();
-      boolean incomplete = reading.start().pending() || reading.start().running();
-      if (!incomplete || betweenStarts.isEmpty()) {
-        betweenStarts = Optional.of(reading).filter(BrokerRecovery::willNotStart);
-      }
-      return betweenStarts.orElse(reading);
+    if (!pod.crashLoops()) {
+      lastComplete = Optional.empty();
+    } else if (!reading.start().pending()) {
+      lastComplete = Optional.of(reading).filter(BrokerRecovery::willNotStart);
     }
-    Duration failedAfter = pod.history().lastRun().orElse(SHORT);
-    boolean mayRepeat =
-        pod.runs()
-            && failedAfter.compareTo(SHORT) < 0
-            && nanoTime.getAsLong() - lastSeenDown
-                < failedAfter.multipliedBy(2).plus(MARGIN).toNanos();
-    if (!mayRepeat) {
-      betweenStarts = Optional.empty();
-    }
-    return betweenStarts.orElse(reading);
+    return lastComplete.orElse(reading);
   }
 }

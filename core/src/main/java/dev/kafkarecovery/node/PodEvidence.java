@@ -29,11 +29,13 @@ final class PodEvidence {
     Optional<StartFault> lastEnd = lastEnd(history);
     List<String> notes = new ArrayList<>(byLog.start().notes());
     if (pod.runs()) {
-      lastEnd.ifPresent(
-          fault ->
-              notes.add(
-                  "Its last run ended because %s. %s"
-                      .formatted(fault.clause(), String.join(" ", fault.advice()))));
+      lastEnd
+          .filter(fault -> !byLog.start().faults().contains(fault))
+          .ifPresent(
+              fault ->
+                  notes.add(
+                      "Its last run ended because %s. %s"
+                          .formatted(fault.clause(), String.join(" ", fault.advice()))));
       return byLog.with(start(byLog.start().faults(), byLog.start().loadedEnds(), notes));
     }
     List<StartFault> faults = new ArrayList<>(byLog.start().faults());
@@ -52,6 +54,7 @@ final class PodEvidence {
       faults.add(0, Causes.POD_WAITING.fault("").withFinding(history.blocker()));
     } else if (lastEnd.isPresent()) {
       faults.removeIf(fault -> List.of(Causes.KILLED, Causes.UNKNOWN).contains(Causes.of(fault)));
+      faults.remove(lastEnd.get());
       faults.add(0, lastEnd.get());
     } else if (endsAtFormat && history.lastExit().orElse(0) == 1 && backsOff(history)) {
       faults.add(0, Causes.SILENT_FORMAT.fault(""));
@@ -82,8 +85,9 @@ final class PodEvidence {
     return history.restartIn().filter(left -> left.compareTo(STATUS_LAG) > 0).isPresent();
   }
 
-  private static Optional<StartFault> lastEnd(NodePod.History history) {
-    if (history.lastReason().equals("OOMKilled")) {
+  /** The cause of the last end, if Kubernetes itself has ended that run. */
+  static Optional<StartFault> lastEnd(NodePod.History history) {
+    if (history.outOfMemory()) {
       return Optional.of(Causes.OOM_KILLED.fault(""));
     }
     return history.probe().isEmpty()

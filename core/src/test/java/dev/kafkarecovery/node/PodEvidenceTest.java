@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -52,6 +51,7 @@ final class PodEvidenceTest {
             OptionalInt.of(lastReason.equals("Error") ? 1 : 137),
             lastReason,
             Optional.of(Duration.ofSeconds(5)),
+            Optional.empty(),
             Optional.of(Duration.ofMinutes(1)),
             probe,
             blocker);
@@ -70,28 +70,6 @@ final class PodEvidenceTest {
         state == NodePod.State.HELD ? NodePod.Hold.SET : NodePod.Hold.NONE,
         List.of(),
         /* othersHeld= */ false);
-  }
-
-  @ParameterizedTest
-  @CsvSource({"RESTARTING, 19, oom-killed", "RESTARTING, 21, ''", "HELD, 1, ''"})
-  void a_cause_stands_until_a_start_outlasts_the_failed_one_or_the_pod_was_held(
-      NodePod.State between, int seconds, String cause) {
-    AtomicLong now = new AtomicLong();
-    CrashLoop loop = new CrashLoop(now::get);
-    BrokerRecovery byLog = Logs.verdict(3, Logs.read("INFO Loading logs from log dirs [/d]"));
-    for (NodePod.State state : List.of(NodePod.State.RESTARTING, between)) {
-      NodePod down = pod(state, "OOMKilled", "", "");
-      var unused = loop.steady(PodEvidence.add(byLog, down, /* endsAtFormat= */ false), down);
-    }
-    now.set(Duration.ofSeconds(seconds).toNanos());
-    NodePod running = pod(NodePod.State.RUNNING, "OOMKilled", "", "");
-
-    BrokerRecovery shown =
-        loop.steady(PodEvidence.add(byLog, running, /* endsAtFormat= */ false), running);
-
-    assertThat(String.join(",", Logs.causes(shown))).isEqualTo(cause);
-    assertThat(shown.with(shown.start().in(running, /* hasItsFiles= */ true)).mayComeBack())
-        .isTrue();
   }
 
   @ParameterizedTest

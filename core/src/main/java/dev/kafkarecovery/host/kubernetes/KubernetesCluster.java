@@ -320,7 +320,10 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
             "--"));
   }
 
-  /** The log of a container that runs does not say how the run before it ended. */
+  /**
+   * The log of a container that runs does not say how the run before it ended. In a crash loop the
+   * next run may have begun since the pod was looked at.
+   */
   @Override
   public ShellCommand log(int node) {
     NodePod pod = require(node);
@@ -329,7 +332,7 @@ public final class KubernetesCluster implements Pods, PortForwards.Targets {
             List.of(
                 "logs", pod.name(), "--container=" + pod.container(), "--timestamps", LOG_LINES));
     String previous =
-        pod.state() == NodePod.State.RUNNING && pod.history().restarts() > 0
+        pod.crashLoops() || (pod.state() == NodePod.State.RUNNING && pod.history().restarts() > 0)
             ? "\"$@\" --previous 2>/dev/null; "
             : "";
     List<String> words =

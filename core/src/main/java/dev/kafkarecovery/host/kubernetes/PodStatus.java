@@ -26,7 +26,7 @@ public record PodStatus(PodSpec pod, List<JsonNode> events, Instant now) {
   private static final long FIRST_BACK_OFF_S = 10;
   private static final long LONGEST_BACK_OFF_S = 300;
   private static final int LONGEST_MESSAGE = 400;
-  private static final Duration SHORT_RUN = Duration.ofMinutes(5);
+
   private static final Duration OVERDUE = Duration.ofMinutes(1);
   private static final String STRANDED =
       "Its node does not report, so it is unknown whether Kafka runs. A hold ends with this pod. Before you force its deletion, cordon the nodes that could take its replacement, and hold that one while it is pending.";
@@ -34,9 +34,6 @@ public record PodStatus(PodSpec pod, List<JsonNode> events, Instant now) {
   /** The reasons for which a container waits in any start. */
   private static final Set<String> ORDINARY =
       Set.of("", "CrashLoopBackOff", "ContainerCreating", "PodInitializing");
-
-  /** The exit statuses after SIGKILL and SIGTERM. Strimzi turns the second into 0. */
-  private static final Set<Integer> SIGNALLED = Set.of(137, 143, 0);
 
   /** An event counts for a run that ended within this time after it. */
   private static final Duration GRACE = Duration.ofMinutes(3);
@@ -93,14 +90,13 @@ public record PodStatus(PodSpec pod, List<JsonNode> events, Instant now) {
         : NodePod.State.WAITING;
   }
 
-  /** A combined node can pass its probe in each run of a crash loop, by its controller's port. */
+  /**
+   * A pod can pass its probe in each run of a crash loop. A combined node does so by its
+   * controller's port, before it loads any log.
+   */
   private boolean mayFailAgain() {
-    Optional<Duration> failedAfter = lastRun().filter(run -> run.compareTo(SHORT_RUN) < 0);
-    Optional<Instant> began = time(container().at("/state/running/startedAt"));
-    return pod.role() == NodePod.Role.COMBINED
-        && failedAfter.isPresent()
-        && began.isPresent()
-        && began.get().plus(failedAfter.get().multipliedBy(2)).isAfter(now);
+    NodePod.History history = history();
+    return pod.role() == NodePod.Role.COMBINED ? history.mayEndAgain() : history.failsRepeatedly();
   }
 
   private Optional<Duration> lastRun() {
@@ -128,13 +124,15 @@ public record PodStatus(PodSpec pod, List<JsonNode> events, Instant now) {
 
   NodePod.History history() {
     JsonNode end = lastEnd();
-    String ownBlocker = held() || container().at("/state").has("running") ? "" : cut(blocker());
+    boolean runs = container().path("state").has("running");
+    String ownBlocker = held() || runs ? "" : cut(blocker());
     return new NodePod.History(
         container().path("restartCount").asInt(),
         end.has("exitCode") ? OptionalInt.of(end.path("exitCode").asInt()) : OptionalInt.empty(),
         end.path("reason").asText(),
         lastRun(),
-        state() == NodePod.State.RESTARTING ? restartIn() : Optional.empty(),
+        time(container().at("/state/running/startedAt")).map(began -> Duration.between(began, now)),
+        !runs && state() == NodePod.State.RESTARTING ? restartIn() : Optional.empty(),
         probe(),
         stranded() ? STRANDED : ownBlocker);
   }
@@ -168,7 +166,8 @@ public record PodStatus(PodSpec pod, List<JsonNode> events, Instant now) {
               && at.plus(GRACE).isAfter(ended.get());
       // The kubelet drops a pod's events after some restarts, so the last kill may have none.
       boolean repeats =
-          event.path("count").asInt() > 1 && SIGNALLED.contains(lastEnd().path("exitCode").asInt());
+          event.path("count").asInt() > 1
+              && NodePod.History.SIGNALLED.contains(lastEnd().path("exitCode").asInt());
       if ((inLastRun || repeats)
           && event.path("reason").asText().equals("Killing")
           && event.path("message").asText().contains("probe")) {

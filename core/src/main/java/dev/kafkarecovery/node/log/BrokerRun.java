@@ -236,7 +236,7 @@ public final class BrokerRun {
   }
 
   /** Why it gave up; nothing if it has not. */
-  List<StartFault> faults() {
+  public List<StartFault> faults() {
     // A JVM that runs out of memory often ends without another word. An excerpt may be of one that
     // serves.
     boolean outOfMemory =
@@ -340,5 +340,10 @@ public final class BrokerRun {
   /** It began to load its logs, and neither finished nor gave a reason. */
   boolean interrupted() {
     return stage == Stage.LOADING && (!dead || failedOn(Causes.SIGKILL));
+  }
+
+  /** Whether this run has reached a later stage of the start than the other one did. */
+  public boolean cameFurtherThan(BrokerRun other) {
+    return stage().compareTo(other.stage()) > 0;
   }
 }

@@ -152,6 +152,7 @@ final class KubernetesClusterTest {
                 OptionalInt.of(137),
                 "OOMKilled",
                 Optional.of(Duration.ofSeconds(110)),
+                Optional.empty(),
                 Optional.of(Duration.ofSeconds(70)),
                 "",
                 ""));
