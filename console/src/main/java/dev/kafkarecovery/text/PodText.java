@@ -4,6 +4,7 @@ import static dev.kafkarecovery.text.AdviceLine.command;
 
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.PodOwner;
@@ -14,6 +15,7 @@ import dev.kafkarecovery.plan.StartAdvice;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -26,6 +28,9 @@ public final class PodText {
       "hold their pods as their start verdicts say, and add readers (f and R in the console)";
   static final String IF_REFUSED =
       "If Kubernetes refuses the image name, nothing is held: save the records at once.";
+
+  static final String WHAT_ENDS_A_HOLD =
+      "Release a pod once its verdict is safe, or take its node out of the cluster's resource or chart. Do not just delete it: its replacement starts Kafka.";
 
   private PodText() {}
 
@@ -46,7 +51,10 @@ public final class PodText {
     clauses.add(
         switch (pod.state()) {
           case READY -> "runs, and seems ready";
-          case RUNNING -> "runs, and is not known to serve";
+          case RUNNING ->
+              pod.crashLoops()
+                  ? "runs again after repeated failures"
+                  : "runs, and is not known to serve";
           case RESTARTING ->
               "restarts by itself "
                   + history
@@ -155,7 +163,8 @@ public final class PodText {
           AdviceLine.detail(
               "To read its disk, add a reader: a container that mounts its volumes read-only (kafka-recovery brokers readers, or R in the console)."));
     } else if (advice.faulty() && pod.runs()) {
-      lines.add(AdviceLine.detail("Its disk is judged between two starts: look again then."));
+      lines.add(
+          AdviceLine.detail("Its start cannot be shown to be safe while Kafka runs on its disk."));
     }
     if (start.faults().stream().anyMatch(fault -> fault.cause().equals(StartFault.FULL_VOLUME))) {
       for (String claim : new TreeSet<>(pod.claims().values())) {
@@ -259,19 +268,36 @@ public final class PodText {
   /** Reminds of the pods that are held, and of owners that are still paused; may be empty. */
   public static List<String> left(Pods pods) {
     List<String> lines = new ArrayList<>(AdviceLine.plain(resume(NodePod.leftPaused(pods.all()))));
-    List<NodePod> held =
-        pods.all().stream().filter(pod -> pod.state() == NodePod.State.HELD).toList();
-    if (!held.isEmpty()) {
-      String threats = whyNotInForce(held);
-      lines.add(
-          "Still held: %s. %s; its start verdict has the commands."
-              .formatted(
-                  named(held),
-                  threats.isEmpty()
-                      ? "Kubernetes does not start a held pod"
-                      : "A held pod may be replaced, because " + threats));
-    }
+    stillHeld(pods.all()).ifPresent(lines::add);
     return lines;
+  }
+
+  /** Reminds of the held pods, also of a lost broker's, unless a next step is about that hold. */
+  static Optional<String> stillHeld(Advice advice) {
+    Set<Integer> others = new TreeSet<>(advice.nodes().keySet());
+    for (Step step : advice.upcoming()) {
+      if (step.action().starts()
+          || step.action() == Action.END_HOLD
+          || step.action() == Action.RESTORE_HOLD) {
+        step.nodes().forEach(others::remove);
+      }
+    }
+    return stillHeld(others.stream().flatMap(node -> advice.pod(node).stream()).toList());
+  }
+
+  private static Optional<String> stillHeld(List<NodePod> pods) {
+    List<NodePod> held = pods.stream().filter(pod -> pod.state() == NodePod.State.HELD).toList();
+    if (held.isEmpty()) {
+      return Optional.empty();
+    }
+    String threats = whyNotInForce(held);
+    return Optional.of(
+        "Still held: %s. %s; its start verdict has the commands."
+            .formatted(
+                named(held),
+                threats.isEmpty()
+                    ? "Kubernetes does not start a held pod"
+                    : "A held pod may be replaced, because " + threats));
   }
 
   /** For the pods of {@link NodePod#leftPaused}. */

@@ -6,21 +6,28 @@ import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PodOwner;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.fake.Advised;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.plan.UnsavedRecords;
+import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -76,7 +83,8 @@ public final class PodTextTest {
     assertThat(AdviceLine.plain(text.all())).noneMatch(line -> line.contains("--broker-shell"));
   }
 
-  private static Map<Integer, BrokerRecovery> down(NodePod pod, Optional<StartVerdict> verdict) {
+  /** Broker 3, which is down in this pod. */
+  public static Map<Integer, BrokerRecovery> down(NodePod pod, Optional<StartVerdict> verdict) {
     BrokerStart start =
         new BrokerStart(
             List.of(),
@@ -177,6 +185,24 @@ public final class PodTextTest {
     String printed = String.join("\n", AdviceLine.plain(new StartText(advice, "").all()));
     assertThat(printed.substring(0, printed.indexOf(NodePod.HELD)).contains(Verb.QUORUM.command()))
         .isEqualTo(warned);
+  }
+
+  @Test
+  void the_hold_of_a_lost_broker_is_named_while_other_steps_come_first() {
+    ClusterSnapshot offline =
+        new FakeCluster(Clock.systemUTC())
+            .put(Partitions.partition("pay", 0).alive(1, "0:100").dead(3).isr(3))
+            .snapshot(Targets.ALL_OFFLINE, Duration.ZERO);
+    Advice advice =
+        Advised.advice(
+            offline,
+            down(pod(NodePod.State.HELD, ""), Optional.empty()),
+            UnsavedRecords.NONE,
+            Set.of(3));
+
+    assertThat(advice.steps().get(0).action()).isEqualTo(Action.ELECT);
+    assertThat(PodText.stillHeld(advice).orElseThrow())
+        .startsWith("Still held: broker 3 (pod k-3).");
   }
 
   private static Advice advise(Map<Integer, BrokerRecovery> nodes, UnsavedRecords unsaved) {

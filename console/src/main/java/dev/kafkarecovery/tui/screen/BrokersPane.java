@@ -109,7 +109,7 @@ final class BrokersPane {
   void draw(Canvas canvas, boolean withCursor) {
     focused = withCursor;
     int all = snapshot.brokers().size();
-    String serving = "%d of %d serving".formatted(all - absent.size(), all);
+    String serving = holds() + "%d of %d serving".formatted(all - absent.size(), all);
     Canvas inside =
         Frame.draw(
             canvas,
@@ -126,6 +126,24 @@ final class BrokersPane {
     }
     footnote(inside.width())
         .ifPresent(note -> canvas.put(2, canvas.height() - 1, " " + note + " ", Role.NOTICE));
+  }
+
+  /**
+   * Names the nodes whose pods are held. It stands in the frame, since a row may be full or cut
+   * off.
+   */
+  private String holds() {
+    List<String> held =
+        state.recovery().values().stream()
+            .flatMap(node -> node.start().pod().stream())
+            .filter(pod -> pod.state() == NodePod.State.HELD)
+            .map(NodePod::node)
+            .sorted()
+            .map(String::valueOf)
+            .toList();
+    return held.isEmpty()
+        ? ""
+        : "%s of %s held; ".formatted(held.size() == 1 ? "pod" : "pods", Words.few(held));
   }
 
   /** Why progress is missing. A narrow row has no room for it. */

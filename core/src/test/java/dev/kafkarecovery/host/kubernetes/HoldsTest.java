@@ -11,11 +11,14 @@ import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.advice.OperatorChoices;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.advice.Voters;
+import dev.kafkarecovery.check.RepairRig;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
+import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PodOwner;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
@@ -24,6 +27,7 @@ import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.log.LogVerdict;
 import dev.kafkarecovery.store.Json;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -93,18 +97,21 @@ final class HoldsTest {
         Optional.of(new Controllers(/* zooKeeper= */ false, ids[0], 1, members, List.of()));
   }
 
-  /** Brokers 2 and 3 do not serve, and the disks of these have this risk. */
-  private Advice refresh(StartRisk.Kind risk, Integer... nodes) throws IOException {
+  private Collector collector() throws IOException {
     write("pods", "{'items':%s}".formatted(pods.values()));
     cluster.refresh();
-    Collector collector =
-        new Collector(
-            new BrokerDisks(
-                List.of(),
-                BrokerDisks.Running.REFUSED,
-                new BrokerShells(),
-                List.of(),
-                Optional.of(cluster)));
+    return new Collector(
+        new BrokerDisks(
+            List.of(),
+            BrokerDisks.Running.REFUSED,
+            new BrokerShells(),
+            List.of(),
+            Optional.of(cluster)));
+  }
+
+  /** Brokers 2 and 3 do not serve, and the disks of these have this risk. */
+  private Advice refresh(StartRisk.Kind risk, Integer... nodes) throws IOException {
+    Collector collector = collector();
     ClusterSnapshot seen =
         kafka.snapshot(Targets.ALL_OFFLINE, Duration.ZERO).withControllers(controllers);
     collector.take(seen);
@@ -252,5 +259,32 @@ final class HoldsTest {
     assertThat(refresh(StartRisk.Kind.DISK_NOT_READ).paused()).isEmpty();
     cluster.serving(Optional.of(Set.of(1, 2, 3)));
     assertThat(NodePod.leftPaused(cluster.all())).hasSize(3);
+  }
+
+  @Test
+  void the_hold_of_a_lost_broker_is_a_step_until_its_pod_is_gone() throws Exception {
+    write("kafkas", KAFKA.formatted("", "Ready"));
+    pods.remove(3);
+    assertThat(withBroker3Lost().status()).isEqualTo(Advice.Status.DONE);
+
+    write("kafkas", KAFKA.formatted(true, "ReconciliationPaused"));
+    pod(3, "i:1+held", "waiting");
+    Advice held = withBroker3Lost();
+    assertThat(held.steps()).map(Step::action).containsExactly(Action.END_HOLD);
+    assertThat(held.status()).isEqualTo(Advice.Status.STEPS_REMAIN);
+  }
+
+  /** After its replicas were moved. */
+  private Advice withBroker3Lost() throws Exception {
+    RepairRig rig = new RepairRig(folder);
+    rig.cluster.put(partition("orders", 0).alive(1, "0:10").alive(2, "0:10").leader(1).isr(1, 2));
+    Collector collector = collector();
+    collector.connect(rig.context(), ErrorLog.NONE);
+    var unused = collector.readAll(null, Collector.Scope.ONCE);
+    for (NodePod pod : cluster.of(3).stream().toList()) {
+      BrokerRecovery unread = LogVerdict.unknown(3, Observed.Reason.NOT_LIVE, "");
+      collector.takeNodes(Map.of(3, unread.with(unread.start().in(pod, /* hasItsFiles= */ true))));
+    }
+    return Advisor.advise(collector.evidence(), OperatorChoices.ofLost(Set.of(3)));
   }
 }
