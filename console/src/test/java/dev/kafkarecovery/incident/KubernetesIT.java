@@ -88,9 +88,12 @@ final class KubernetesIT {
     }
   }
 
-  private PodOperator move(Lab lab, PodModel model, Integer... alsoStarted) {
-    return new PodOperator(
-        KubernetesLab.of(lab, model, Set.of(alsoStarted), Progress.silent()), folder);
+  private PodOperator move(Lab lab, PodModel model, Integer... crashLooping) {
+    PodOperator operator =
+        new PodOperator(
+            KubernetesLab.of(lab, model, Set.of(crashLooping), Progress.silent()), folder);
+    Set.of(crashLooping).forEach(operator::awaitCrashLoop);
+    return operator;
   }
 
   private static Map<String, Long> allRecords(Lab lab) {
@@ -170,23 +173,22 @@ final class KubernetesIT {
       unused = pods.kubectl("config", "set-credentials", "oncall", "--token=" + token);
       unused = pods.kubectl("config", "set-context", "oncall", "--cluster=lab", "--user=oncall");
       unused = pods.kubectl("config", "use-context", "oncall");
-      pods.awaitPod(
-          BROKEN, "jsonpath={.status.containerStatuses[0].lastState.terminated.exitCode}=1");
 
-      String readers = PodOperator.verb(operator.await(Action.ADD_READER));
-      Tool.Run refused =
-          operator.repeatUntil(readers + " --yes", out -> out.contains("ephemeralcontainers"));
+      String readers = PodOperator.verb(operator.next(Action.ADD_READER));
+      Tool.Run refused = operator.shell(readers + " --yes");
+      assertThat(refused.out()).contains("ephemeralcontainers");
       assertThat(refused.status()).isEqualTo(1);
-      Tool.Run printed =
-          operator.repeatUntil(
-              readers + " --read-only", out -> !PodOperator.commands(out).isEmpty());
+      Tool.Run printed = operator.shell(readers + " --read-only");
+      assertThat(PodOperator.commands(printed.out())).contains("debug " + model.pod(BROKEN));
       assertThat(operator.helpers()).isEmpty();
 
       bind(pods, "kafka-recovery-change");
       unused = operator.succeed(PodOperator.commands(printed.out()));
-      String repair = PodOperator.commands(operator.checkUntil("mv -n"));
+      ClusterContract.soon(() -> assertThat(operator.helpers()).isNotEmpty());
+      operator.awaitRunning(BROKEN);
+      String repair = PodOperator.commands(operator.check("mv -n"));
       unused = operator.succeed(repair);
-      String start = operator.checkUntil("set image");
+      String start = operator.check("set image");
       unused = operator.succeed(PodOperator.commands(start));
       pods.awaitServing(BROKEN);
       for (MatchResult resume : COMMENTED.matcher(start).results().toList()) {
@@ -199,8 +201,10 @@ final class KubernetesIT {
               pods.kubectl(
                   "get", "pod", model.pod(BROKEN), "--output=jsonpath={.spec.containers[0].image}"))
           .doesNotContain("held");
-      unused =
-          operator.succeed("bin/kafka-recovery brokers readers --stop --yes" + operator.options());
+      Tool.Run stopped =
+          operator.shell("bin/kafka-recovery brokers readers --stop --yes" + operator.options());
+      assertThat(stopped.status()).as(stopped.err()).isZero();
+      assertThat(stopped.err()).containsAnyOf("Next: ", "No required step is left");
       ClusterContract.soon(() -> assertThat(operator.helpers()).isEmpty());
       if (model.combined()) {
         majority.assertKept();
@@ -227,15 +231,15 @@ final class KubernetesIT {
       PodOperator operator = move(lab, PodModel.BITNAMI_COMBINED, BROKEN);
       Majority majority = Majority.of(operator);
 
-      String giveUp = PodOperator.verb(operator.await(Action.DECLARE_LOST));
+      String giveUp = PodOperator.verb(operator.step(Action.DECLARE_LOST));
       Map<Action, JsonNode> steps = operator.steps(giveUp);
       assertThat(steps).containsKey(Action.ELECT);
       Tool.Run elected = operator.shell(PodOperator.verb(steps.get(Action.ELECT)) + " --yes");
       assertThat(operator.records()).as(elected.err()).containsEntry("orders.events-0", 130L);
       holdDespiteAPolicy(operator);
       var unused = save(operator);
-      unused = operator.succeed(PodOperator.commands(operator.checkUntil("mv -n")));
-      unused = operator.succeed(PodOperator.commands(operator.checkUntil("set image")));
+      unused = operator.succeed(PodOperator.commands(operator.check("mv -n")));
+      unused = operator.succeed(PodOperator.commands(operator.check("set image")));
       operator.pods().awaitServing(BROKEN);
       unused = operator.succeed(next(operator, "kafka-recovery restore") + " --yes");
 
@@ -296,11 +300,26 @@ final class KubernetesIT {
       written.keySet().removeIf(id -> !id.startsWith("orders.events"));
       PodOperator operator = move(lab, PodModel.STRIMZI, BROKEN);
 
+      assertThat(
+              operator
+                  .shell("bin/kafka-recovery brokers readers --dry-run" + operator.options())
+                  .err())
+          .contains("Next: add a reader");
+      String elect = "bin/kafka-recovery elect --all-offline-partitions" + operator.options();
+      List<String> reviewed =
+          operator
+              .shell(elect + " --dry-run")
+              .err()
+              .lines()
+              .filter(line -> line.startsWith("Before this change, hold"))
+              .toList();
       Tool.Run elected =
           operator.shell(
               "bin/kafka-unclean-recovery.sh --all-offline-partitions --automated-recovery --yes"
                   + operator.options());
-      String hold = PodOperator.commands(operator.checkUntil("set image"));
+      assertThat(reviewed).hasSize(1);
+      assertThat(elected.err()).contains(reviewed);
+      String hold = PodOperator.commands(operator.check("set image"));
       assertThat(elected.err()).contains(hold.lines().toList());
       KubernetesLab pods = operator.pods();
       var unused = pods.kubectl("annotate", STRIMZI, "lab/busy=true");
@@ -341,9 +360,9 @@ final class KubernetesIT {
                   pods.kubectl("get", "pod", pod, "--output=jsonpath={.status.podIP}").strip());
       unused = Shell.sh(route.formatted("add"));
       unused = pods.kubectl("set", "image", "pod/" + pod, "kafka=lab.invalid/kafka:1");
-      pods.awaitPod(BROKEN, "jsonpath={.status.containerStatuses[0].state.running}");
+      operator.awaitRunning(BROKEN);
 
-      String printed = operator.checkUntil("+held");
+      String printed = operator.check("+held");
       assertThat(printed).contains("runs, and is not known to serve");
       unused = operator.succeed(PodOperator.commands(printed));
       operator.awaitHeld(BROKEN);
@@ -382,13 +401,10 @@ final class KubernetesIT {
     assertThat(operator.run(BROKEN)).startsWith("lab.invalid/kafka:1+held");
   }
 
-  /** Checks until it names this command as a next step. */
+  /** Asserts that a single check names this command as a next step. */
   private static String next(PodOperator operator, String command) throws Exception {
     Pattern step = Pattern.compile("(?m)^  .*: (bin/%s .*)$".formatted(command));
-    String printed = "";
-    for (int attempt = 0; attempt < 10 && !step.matcher(printed).find(); attempt++) {
-      printed = operator.shell("bin/kafka-recovery check" + operator.options()).out();
-    }
+    String printed = operator.shell("bin/kafka-recovery check" + operator.options()).out();
     assertThat(printed).containsPattern(step);
     return step.matcher(printed).results().findFirst().orElseThrow().group(1);
   }
@@ -430,7 +446,7 @@ final class KubernetesIT {
       var unused =
           pods.kubectl(
               "set", "image", "pod/" + pods.model().pod(BROKEN), "kafka=lab.invalid/kafka:1");
-      pods.awaitPod(BROKEN, "jsonpath={.status.containerStatuses[0].state.running}");
+      operator.awaitRunning(BROKEN);
       unused =
           operator.succeed(
               "kubectl -n kafka logs -f %s | grep -q -m 8 'Completed load of Log.*/logs'"

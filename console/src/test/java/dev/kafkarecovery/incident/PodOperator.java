@@ -16,7 +16,6 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -24,7 +23,6 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** An operator who has only a kubeconfig, and runs what the tools print. */
 record PodOperator(KubernetesLab pods, Path folder) {
-  private static final int CHECKS = 30;
 
   /** What each command needs to reach the cluster. */
   String options() {
@@ -53,21 +51,13 @@ record PodOperator(KubernetesLab pods, Path folder) {
         .collect(Collectors.joining("\n"));
   }
 
-  /** Checks until it prints commands that contain this, and gives all that it printed. */
-  String checkUntil(String command) throws Exception {
-    return repeatUntil(
-            "bin/kafka-recovery check" + options(), printed -> commands(printed).contains(command))
-        .out();
-  }
-
-  /** Repeats a script until its output is the expected one. A crash-looping pod can look ready. */
-  Tool.Run repeatUntil(String script, Predicate<String> expected) throws Exception {
-    Tool.Run run = shell(script);
-    for (int attempt = 1; attempt < CHECKS && !expected.test(run.out()); attempt++) {
-      run = shell(script);
-    }
-    assertThat(run.out()).as("%s%n%s", script, run.err()).matches(expected);
-    return run;
+  /**
+   * Asserts that a single check prints commands that contain this, and gives all that it printed.
+   */
+  String check(String command) throws Exception {
+    Tool.Run run = shell("bin/kafka-recovery check" + options());
+    assertThat(commands(run.out())).as("%s%s", run.out(), run.err()).contains(command);
+    return run.out();
   }
 
   /** The steps of one check, in their order. Of those with the same action, the first. */
@@ -84,12 +74,9 @@ record PodOperator(KubernetesLab pods, Path folder) {
     return steps;
   }
 
-  /** Checks until it has this step: a pod that crash-loops is judged between two starts. */
-  JsonNode await(Action action) throws Exception {
+  /** Asserts that a single check has this among its steps. */
+  JsonNode step(Action action) throws Exception {
     Map<Action, JsonNode> steps = steps();
-    for (int attempt = 1; attempt < CHECKS && !steps.containsKey(action); attempt++) {
-      steps = steps();
-    }
     assertThat(steps).containsKey(action);
     return steps.get(action);
   }
@@ -111,6 +98,20 @@ record PodOperator(KubernetesLab pods, Path folder) {
     return step.findValuesAsText("command").stream()
         .filter(command -> command.startsWith("kubectl "))
         .collect(Collectors.joining(" && "));
+  }
+
+  /** Waits until Kubernetes has restarted a pod twice. */
+  void awaitCrashLoop(int node) {
+    String count = "--output=jsonpath={.status.containerStatuses[0].restartCount}";
+    int restarts =
+        Integer.parseInt(pods.kubectl("get", "pod", pods.model().pod(node), count).strip());
+    for (int next = restarts + 1; next <= 2; next++) {
+      pods.awaitPod(node, "jsonpath={.status.containerStatuses[0].restartCount}=" + next);
+    }
+  }
+
+  void awaitRunning(int node) {
+    pods.awaitPod(node, "jsonpath={.status.containerStatuses[0].state.running}");
   }
 
   void awaitHeld(int node) {
