@@ -94,9 +94,8 @@ final class ReadersCommand extends VerbCommand {
    */
   private String askKafka(KubernetesCluster pods) throws InterruptedException {
     boolean anyRestarted =
-        !stop
-            && pods.all().stream()
-                .anyMatch(pod -> pod.broker() && pod.runs() && pod.history().restarts() > 0);
+        pods.all().stream()
+            .anyMatch(pod -> pod.broker() && pod.runs() && pod.history().restarts() > 0);
     if (!anyRestarted
         && ConfigFile.withoutCluster(environment.variables()).byCluster("read-only").isEmpty()) {
       return "";
