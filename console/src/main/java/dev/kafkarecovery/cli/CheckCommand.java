@@ -8,6 +8,8 @@ import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.text.AdviceLine;
+import dev.kafkarecovery.text.PodText;
 import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.Words;
 import java.nio.file.Path;
@@ -80,9 +82,8 @@ final class CheckCommand extends VerbCommand {
         }
       }
       run.warnings.addAll(sources.verdicts(advice));
-      List<String> paused = run.connection.leftOnKubernetes();
-      run.warnings.addAll(paused);
-      output.verbatim(paused);
+      run.warnings.addAll(run.connection.leftOnKubernetes());
+      output.verbatim(AdviceLine.plain(PodText.resume(advice.paused())));
 
       run.show(advice, output, /* details= */ true);
       int status =

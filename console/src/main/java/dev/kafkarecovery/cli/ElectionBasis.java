@@ -72,11 +72,15 @@ record ElectionBasis(
       ClusterSnapshot seen,
       Targets targets,
       @Nullable RecoveryWatch watch,
-      Reading reading,
+      Reading wanted,
       Output output)
       throws InterruptedException {
-
     Collector collector = sources.collector();
+    // A pod starts by itself, so its verdict can call for a hold before any election.
+    Reading reading =
+        wanted == Reading.AT_ONCE && !collector.evidence().pods().isEmpty()
+            ? Reading.UNATTENDED
+            : wanted;
     ClusterSnapshot snapshot = context.log().lastSeen().withLastSeen(seen, targets);
     collector.take(snapshot);
     // Without files or an earlier election, a check finds nothing that an election could harm.

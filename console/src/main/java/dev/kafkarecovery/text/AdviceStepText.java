@@ -44,6 +44,7 @@ public record AdviceStepText(Advice advice, Step step) {
   public static List<String> lines(Advice advice, String connection, boolean hasPlan) {
     List<String> lines = new ArrayList<>();
     unread(advice).filter(any -> advice.cluster().isPresent()).ifPresent(lines::add);
+    PodText.stillHeld(advice).ifPresent(lines::add);
     String lead = "Next: ";
     for (Step step : advice.upcoming()) {
 
@@ -161,8 +162,18 @@ public record AdviceStepText(Advice advice, Step step) {
     if (step.action() == Action.HOLD_POD) {
       sentences.add(PodText.IF_REFUSED);
     }
+    if (step.action() == Action.END_HOLD) {
+      sentences.add(PodText.WHAT_ENDS_A_HOLD);
+    }
     if (step.action() == Action.READ_SOURCES) {
-      sentences.add("Correct its option, or leave that out if the source is gone for good.");
+      boolean inPods =
+          advice.failedSources().stream()
+              .allMatch(
+                  source -> advice.pod(source.node()).filter(NodePod::needsReader).isPresent());
+      sentences.add(
+          inPods
+              ? "A pod needs a reader for that: %s.".formatted(Verb.READERS.command())
+              : "Correct its option, or leave that out if the source is gone for good.");
     }
     if (step.action() == Action.RESTORE_HOLD) {
       sentences.add("A new pod starts by itself, so take the next steps at once.");

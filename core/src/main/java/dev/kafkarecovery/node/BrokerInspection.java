@@ -188,6 +188,9 @@ final class BrokerInspection implements AutoCloseable {
     disk = Optional.of(read.check());
     // Its lock may be invisible from here.
     boolean runs = starting || read.running();
+    if (runs && crashLoops() && !log.faults().isEmpty()) {
+      return inspection.diagnoseCrashLoop(read, log, beforeLoading);
+    }
     return runs
         ? inspection.diagnoseRunning(read, log, beforeLoading)
         : inspection.diagnose(read, log);

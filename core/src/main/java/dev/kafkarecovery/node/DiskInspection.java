@@ -120,6 +120,36 @@ final class DiskInspection {
     return confirmStuck(disk, log).with(warnings);
   }
 
+  /**
+   * For a pod that runs again after repeated failures. Its files may change, so they only confirm
+   * or clear the faults of its last run. A confirmed one gets its remedy, whose script holds the
+   * pod and checks the files before it changes any.
+   *
+   * @param beforeLoading see {@link #diagnoseRunning}
+   */
+  Diagnosis diagnoseCrashLoop(NodeDisk disk, FromLog log, boolean beforeLoading)
+      throws IOException, InterruptedException {
+    StartVerdict earlier = warnings;
+    Diagnosis found = diagnose(disk, log);
+    List<StartFault> standing =
+        found.faults().stream()
+            .filter(fault -> !fault.logLine().isEmpty() || log.faults().contains(fault))
+            .toList();
+    boolean confirmed =
+        found.remedy().isPresent()
+            && standing.stream().anyMatch(fault -> Causes.of(fault).probe().isPresent());
+    if (!confirmed && !beforeLoading) {
+      warnings = earlier;
+    }
+    return new Diagnosis(
+            log.faults(),
+            confirmed ? found.faults() : standing,
+            found.notes(),
+            Optional.of(StartVerdict.of(StartRisk.Kind.RUNNING, "")),
+            confirmed ? found.remedy() : Optional.empty())
+        .with(warnings);
+  }
+
   /** For a node whose disk was not read. */
   Diagnosis diagnoseUnread(FromLog log, List<String> notes) throws InterruptedException {
     Diagnosis found = Diagnosis.ofLog(log.faults(), notes);

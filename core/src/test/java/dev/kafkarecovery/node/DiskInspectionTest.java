@@ -3,6 +3,7 @@ package dev.kafkarecovery.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.causes.Causes;
@@ -11,6 +12,8 @@ import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.node.disk.LocalDisks;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import dev.kafkarecovery.node.log.DiskTrouble;
+import dev.kafkarecovery.node.log.Logs;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -51,5 +54,39 @@ final class DiskInspectionTest {
     cluster.loseQuorumWith(4);
     assertThat(inspection.diagnose(disk, log).faults()).containsExactly(own, effect);
     assertThat(inspection.diagnoseUnread(log, List.of()).faults()).containsExactly(own, effect);
+  }
+
+  @Test
+  void during_a_run_of_a_crash_loop_the_disk_confirms_or_clears_the_last_fault(@TempDir Path folder)
+      throws Exception {
+    Path directory = new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID).directory;
+    Path checkpoint =
+        Files.writeString(directory.resolve("recovery-point-offset-checkpoint"), "garbage\n");
+    String failure =
+        Files.readString(Path.of("src/test/resources/causes/checkpoint.log"))
+            .replace("/data/1", directory.toString());
+    var log =
+        new DiskInspection.FromLog(
+            Logs.verdict(3, Logs.read(failure)).start().faults(),
+            Set.of(),
+            List.of(),
+            OptionalLong.empty(),
+            DiskTrouble.NONE);
+    DiskInspection inspection =
+        new DiskInspection(3, BrokerDisks.none(), StartInspector.Clusters.NONE);
+
+    Diagnosis broken =
+        inspection.diagnoseCrashLoop(
+            LocalDisks.read(3, List.of(directory)), log, /* beforeLoading= */ false);
+    Files.delete(checkpoint);
+    Diagnosis mended =
+        inspection.diagnoseCrashLoop(
+            LocalDisks.read(3, List.of(directory)), log, /* beforeLoading= */ false);
+
+    assertThat(broken.faults()).map(StartFault::cause).containsExactly("checkpoint");
+    assertThat(broken.remedy()).isPresent();
+    assertThat(mended.faults()).isEmpty();
+    assertThat(mended.remedy()).isEmpty();
+    assertThat(mended.verdict().orElseThrow().has(StartRisk.Kind.RUNNING)).isTrue();
   }
 }
