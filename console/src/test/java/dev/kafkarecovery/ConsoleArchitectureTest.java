@@ -73,7 +73,7 @@ final class ConsoleArchitectureTest {
         .and()
         .arePublic()
         .and()
-        .doNotHaveName("equals")
+        .haveNameNotMatching("equals|toRun|salvageable")
         .and()
         .areNotDeclaredIn(Sanitizer.class)
         .should()

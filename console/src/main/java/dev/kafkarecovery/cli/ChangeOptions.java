@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Whether a command may change the cluster, and whether it asks first: a picocli mixin. */
-class ChangeOptions {
+public class ChangeOptions {
   @Option(names = "--yes", description = "Skip the confirmation. Required without a terminal.")
   private boolean yes;
 
@@ -20,11 +20,11 @@ class ChangeOptions {
       description = "Refuse any change to the cluster, and write no journal.")
   private boolean readOnly;
 
-  boolean yes() {
+  public boolean yes() {
     return yes;
   }
 
-  boolean dryRun() {
+  public boolean dryRun() {
     return dryRun;
   }
 
@@ -33,7 +33,7 @@ class ChangeOptions {
    *
    * @param what would be done, for the sentence
    */
-  void checkMayChange(Environment environment, String what) {
+  public void checkMayChange(Environment environment, String what) {
     if (dryRun) {
       return;
     }
@@ -49,14 +49,10 @@ class ChangeOptions {
   }
 
   /** The contexts of a command with these options. */
-  Contexts contexts(Environment environment, @Nullable Path journal) {
+  public Contexts contexts(Environment environment, @Nullable Path journal) {
     return Contexts.of(
         environment,
         journal,
         dryRun || readOnly ? Optional.of("This run is read-only.") : Optional.empty());
-  }
-
-  OperationRunner runner(Environment environment, Output output) {
-    return new OperationRunner(environment, output, yes, dryRun);
   }
 }

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import java.util.Properties;
 
 /** Reads the client properties file that Kafka's own tools take. */
-final class ClientProperties {
+public final class ClientProperties {
   private ClientProperties() {}
 
   /**
@@ -26,7 +26,7 @@ final class ClientProperties {
    *
    * @throws UsageException naming the file, never a value in it
    */
-  static Properties load(Path file, String option) {
+  public static Properties load(Path file, String option) {
     byte[] bytes = read(file, option);
     Properties properties = new Properties();
     try (Reader reader = new StringReader(decode(bytes, file, option))) {

@@ -35,7 +35,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the collector a command's sources, and prints what the advisor makes of them. */
-final class CommandAdvice {
+public final class CommandAdvice {
   private final Environment environment;
   private final ConnectionOptions connection;
   private final BrokerDisks disks;
@@ -50,7 +50,7 @@ final class CommandAdvice {
   /**
    * @param lost the brokers that the options declare lost
    */
-  CommandAdvice(
+  public CommandAdvice(
       Environment environment,
       ConnectionOptions connection,
       BrokerDisks disks,
@@ -63,7 +63,7 @@ final class CommandAdvice {
   /**
    * @param missingJournal the journal, if this command was to read it and it does not exist
    */
-  CommandAdvice(
+  public CommandAdvice(
       Environment environment,
       ConnectionOptions connection,
       BrokerDisks disks,
@@ -83,7 +83,7 @@ final class CommandAdvice {
   }
 
   /** For a command that has its context, and takes no lost brokers. */
-  static CommandAdvice of(
+  public static CommandAdvice of(
       Environment environment,
       ConnectionOptions connection,
       ConfigFile config,
@@ -103,7 +103,7 @@ final class CommandAdvice {
    * Reads on a connection of its own, for a command that does not use the disks and must not fail
    * because of them. Empty if that fails, or the command was told to stop.
    */
-  static Optional<Advice> separately(
+  public static Optional<Advice> separately(
       Environment environment,
       ConnectionOptions connection,
       ConfigFile config,
@@ -141,7 +141,7 @@ final class CommandAdvice {
   }
 
   /** Ends such a command with the next steps. */
-  static void printNextSeparately(
+  public static void printNextSeparately(
       Environment environment,
       ConnectionOptions connection,
       ConfigFile config,
@@ -158,7 +158,7 @@ final class CommandAdvice {
   }
 
   /** Takes the sources that were saved for this cluster ID; true if there are any. */
-  boolean selectSavedSources(ConfigFile config, String clusterId) {
+  public boolean selectSavedSources(ConfigFile config, String clusterId) {
     try {
       return new ConfiguredSources(
               connection, config, environment, disks, journal, id -> Optional.empty())
@@ -174,7 +174,7 @@ final class CommandAdvice {
    * Turns to the cluster that has answered; gives its context with the files to search for
    * elections.
    */
-  RecoveryContext connect(RecoveryContext opened) throws InterruptedException {
+  public RecoveryContext connect(RecoveryContext opened) throws InterruptedException {
     RecoveryContext context = opened.searching(connection.electionSources(disks));
     var unused = collector.connect(context, connection.errorLog(disks));
     List<Declarations.Disk> journalled =
@@ -200,7 +200,7 @@ final class CommandAdvice {
   }
 
   /** Whether {@link #connect} has opened disks, so that earlier snapshots lack their logs. */
-  boolean remembersDisks() {
+  public boolean remembersDisks() {
     return !remembered.opened().isEmpty();
   }
 
@@ -228,7 +228,7 @@ final class CommandAdvice {
   }
 
   /** Null if no source tells of the brokers that do not serve. The caller closes it. */
-  @Nullable RecoveryWatch watch(Consumer<Map<Integer, BrokerRecovery>> listener) {
+  public @Nullable RecoveryWatch watch(Consumer<Map<Integer, BrokerRecovery>> listener) {
     return hasNodeSource() ? connection.recoveryWatch(environment, disks, listener) : null;
   }
 
@@ -276,7 +276,7 @@ final class CommandAdvice {
   }
 
   /** Reads every source again. */
-  Advice readAll(Collector.Scope scope) throws InterruptedException {
+  public Advice readAll(Collector.Scope scope) throws InterruptedException {
     try (RecoveryWatch watch = watch(known -> {})) {
       var unused = collector.readAll(watch, scope);
     }
@@ -311,7 +311,7 @@ final class CommandAdvice {
    * Reads the nodes while no broker answers; empty if no source tells of them. The JSON has a step
    * even then.
    */
-  Optional<Advice> readWithoutCluster() throws InterruptedException {
+  public Optional<Advice> readWithoutCluster() throws InterruptedException {
     collector.forgetCluster();
     try (RecoveryWatch watch = watch(known -> {})) {
       if (watch != null) {
@@ -323,7 +323,7 @@ final class CommandAdvice {
   }
 
   /** Prints all that is known while no broker answers, and gives those lines. */
-  List<String> withoutCluster() throws InterruptedException {
+  public List<String> withoutCluster() throws InterruptedException {
     Advice advice = readWithoutCluster().orElse(null);
     if (advice == null) {
       return List.of();
@@ -340,7 +340,7 @@ final class CommandAdvice {
    * Runs a first reading of the cluster. If that fails, the steps that remain are printed before
    * its error.
    */
-  <T> T orWithoutCluster(BackgroundTask.Task<T> reading) throws InterruptedException {
+  public <T> T orWithoutCluster(BackgroundTask.Task<T> reading) throws InterruptedException {
     try {
       return reading.run();
     } catch (ClusterException e) {
@@ -350,7 +350,7 @@ final class CommandAdvice {
   }
 
   /** Prints the verdict on each stopped node, and gives those lines. */
-  List<String> verdicts(Advice advice) {
+  public List<String> verdicts(Advice advice) {
     List<String> lines = new ArrayList<>(AdviceLine.plain(new StartText(advice, options()).all()));
     lines.addAll(LostBrokerText.declared(advice));
     lines.addAll(VerdictText.verified(advice, connection.verified()));
@@ -362,12 +362,12 @@ final class CommandAdvice {
     return lines.stream().filter(line -> !line.isEmpty()).toList();
   }
 
-  List<String> next(Advice advice) {
+  public List<String> next(Advice advice) {
     return AdviceStepText.lines(advice, options());
   }
 
   /** Ends a command with the next steps, unless it was told to stop. */
-  void printNext() throws InterruptedException {
+  public void printNext() throws InterruptedException {
     if (!environment.stop().requested()) {
       next(tryToReadAll()).forEach(output::error);
     }

@@ -16,7 +16,6 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -198,7 +197,7 @@ final class Commands {
           .setUsageHelpWidth(100)
           .setUsageHelpLongOptionsMaxWidth(32)
           .setExpandAtFiles(false)
-          .registerConverter(Path.class, Commands::path)
+          .registerConverter(Path.class, StandardInput::path)
           .registerConverter(String.class, Commands::word)
           .setParameterExceptionHandler(
               (mistake, given) -> {
@@ -238,15 +237,6 @@ final class Commands {
     }
     if (parsed.matchedOptionValue("--output", Output.Format.table) == Output.Format.json) {
       verb.environment.envelope().ifPresent(JsonEnvelope::request);
-    }
-  }
-
-  static Path path(String text) {
-    try {
-      return Path.of(ShellWord.read(text));
-    } catch (InvalidPathException e) {
-      throw new TypeConversionException(
-          "'%s' is not a valid file name in this locale: set LC_ALL=C.UTF-8".formatted(text));
     }
   }
 

@@ -34,10 +34,10 @@ import picocli.CommandLine.Model.OptionSpec;
  * {@code --cluster prod-eu-1} names. The command line goes before the file. Name, theme, read-only
  * and the sources of progress can also be set by cluster ID.
  */
-final class ConfigFile implements IDefaultValueProvider {
+public final class ConfigFile implements IDefaultValueProvider {
   private static final String CLUSTER = "--cluster";
-  static final String CURRENT = "current-cluster";
-  static final String VARIABLE = "KAFKA_RECOVERY_CLUSTER";
+  public static final String CURRENT = "current-cluster";
+  public static final String VARIABLE = "KAFKA_RECOVERY_CLUSTER";
 
   /** With one of these, the command line says what to work on, and no current cluster applies. */
   private static final List<String> OTHER_TARGETS =
@@ -106,12 +106,12 @@ final class ConfigFile implements IDefaultValueProvider {
    *
    * @throws UsageException for a setting or a cluster that does not exist
    */
-  ConfigFile(Map<String, String> variables, String... arguments) {
+  public ConfigFile(Map<String, String> variables, String... arguments) {
     this(variables, List.of(arguments), /* choosing= */ true);
   }
 
   /** The file alone, whichever cluster is the current one. */
-  static ConfigFile withoutCluster(Map<String, String> variables) {
+  public static ConfigFile withoutCluster(Map<String, String> variables) {
     return new ConfigFile(variables, List.of(), /* choosing= */ false);
   }
 
@@ -143,23 +143,23 @@ final class ConfigFile implements IDefaultValueProvider {
   }
 
   /** The configuration that a running command was given. */
-  static ConfigFile of(@Nullable CommandSpec command) {
+  public static ConfigFile of(@Nullable CommandSpec command) {
     return (ConfigFile) Objects.requireNonNull(command).defaultValueProvider();
   }
 
   /** The cluster for commands that name none; empty if there is none. */
-  String current() {
+  public String current() {
     return currentByVariable()
         ? variables.getOrDefault(VARIABLE, "").strip()
         : values.getOrDefault(CURRENT, "");
   }
 
-  boolean currentByVariable() {
+  public boolean currentByVariable() {
     return !variables.getOrDefault(VARIABLE, "").isBlank();
   }
 
   /** Where each cluster is that can be chosen by its name. */
-  Map<String, String> places() {
+  public Map<String, String> places() {
     Map<String, String> places = byCluster("bootstrap-server");
     Map<String, String> contexts = byCluster("kube-context");
     String otherwise = values.getOrDefault("kube-context", "that is current");
@@ -174,7 +174,7 @@ final class ConfigFile implements IDefaultValueProvider {
   }
 
   /** About lines that have no effect. */
-  List<String> warnings() {
+  public List<String> warnings() {
     return List.copyOf(warnings);
   }
 
@@ -285,13 +285,13 @@ final class ConfigFile implements IDefaultValueProvider {
   }
 
   /** Whether the command line has this option. */
-  boolean typed(String option) {
+  public boolean typed(String option) {
     return arguments.stream()
         .anyMatch(argument -> argument.equals(option) || argument.startsWith(option + "="));
   }
 
   /** The value of {@code cluster.X.setting} for each X that has one. */
-  Map<String, String> byCluster(String setting) {
+  public Map<String, String> byCluster(String setting) {
     Map<String, String> found = new TreeMap<>();
     for (String id : clusters) {
       String value = values.getOrDefault(PREFIX + id + "." + setting, "");
@@ -319,7 +319,7 @@ final class ConfigFile implements IDefaultValueProvider {
    * The IDs that the settings give the chosen cluster's name, and that name if it is among these
    * IDs.
    */
-  Set<String> idsOfCluster(Collection<String> known) {
+  public Set<String> idsOfCluster(Collection<String> known) {
     Map<String, String> names = byCluster("name");
     names.values().removeIf(name -> !name.equals(cluster));
     Set<String> ids = new TreeSet<>(names.keySet());
@@ -331,13 +331,13 @@ final class ConfigFile implements IDefaultValueProvider {
   }
 
   /** Whether any cluster has a shell of its own, which applies once its ID is known. */
-  boolean anyClusterHasShell() {
+  public boolean anyClusterHasShell() {
     return values.keySet().stream()
         .anyMatch(key -> key.startsWith(PREFIX) && key.endsWith(".broker-shell"));
   }
 
   /** Saves a setting under the name given by {@code --cluster}, or else under the cluster ID. */
-  void save(String clusterId, String setting, String value) {
+  public void save(String clusterId, String setting, String value) {
     // Unescaped, such a value would be refused as two joined lines.
     String special = SWALLOWED.matcher(value).find() ? "=: " : "";
     SettingsWriter.set(
@@ -345,16 +345,16 @@ final class ConfigFile implements IDefaultValueProvider {
   }
 
   /** The keys whose values the running command has taken so far. */
-  List<String> usedKeys() {
+  public List<String> usedKeys() {
     return List.copyOf(used);
   }
 
-  Path file() {
+  public Path file() {
     return file;
   }
 
   /** Names a cluster's key and this file, for messages. */
-  String place(String clusterId, String setting) {
+  public String place(String clusterId, String setting) {
     return "%s%s.%s in %s".formatted(PREFIX, clusterId, setting, file);
   }
 
@@ -366,7 +366,7 @@ final class ConfigFile implements IDefaultValueProvider {
   }
 
   /** Adds the key and the file to an error about an option or path that came from here. */
-  String explain(String error) {
+  public String explain(String error) {
     Set<String> words = Set.copyOf(List.of(error.split("[\\s':;,()]+", -1)));
     for (String key : used) {
       String value = values.getOrDefault(key, "");

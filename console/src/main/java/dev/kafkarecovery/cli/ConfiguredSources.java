@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param salvage gives the salvage directory for a cluster ID; empty if nothing may be saved
  */
-record ConfiguredSources(
+public record ConfiguredSources(
     ConnectionOptions connection,
     ConfigFile config,
     Environment environment,

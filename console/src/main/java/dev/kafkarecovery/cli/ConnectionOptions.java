@@ -58,7 +58,7 @@ import picocli.CommandLine.Spec;
  * How to reach the cluster, and who tells of brokers that do not serve yet: a picocli mixin. What
  * stays the same for a cluster belongs into the configuration file.
  */
-final class ConnectionOptions {
+public final class ConnectionOptions {
 
   @Option(
       names = "--bootstrap-server",
@@ -136,11 +136,11 @@ final class ConnectionOptions {
   private Predicate<Integer> isStopped = broker -> true;
 
   /** The name of the cluster in the configuration file or on Kubernetes; empty if it has none. */
-  String clusterName() {
+  public String clusterName() {
     return cluster == null ? kubernetes.name() : cluster + kubernetes.currentContext();
   }
 
-  String address() {
+  public String address() {
     return bootstrapServer == null
         ? kubernetes.cluster().map(this::addressesOf).orElse("")
         : bootstrapServer;
@@ -163,39 +163,39 @@ final class ConnectionOptions {
   }
 
   /** Blocks. The holds and pauses that are left on Kubernetes. */
-  List<String> leftOnKubernetes() {
+  public List<String> leftOnKubernetes() {
     kubernetes.cluster().ifPresent(KubernetesCluster::readAgain);
     return kubernetes.cluster().map(PodText::left).orElse(List.of());
   }
 
   /** Empty without {@code --kubernetes}. */
-  Optional<KubernetesCluster> kubernetes() {
+  public Optional<KubernetesCluster> kubernetes() {
     return kubernetes.cluster();
   }
 
-  KafkaTools kafkaTools() {
+  public KafkaTools kafkaTools() {
     return new KafkaTools(this::address, Optional.ofNullable(commandConfig));
   }
 
-  static CommandSpec model() {
+  public static CommandSpec model() {
     return new ProgressOptions.Listed()
         .transform(CommandSpec.forAnnotatedObject(new ConnectionOptions()));
   }
 
   /** The options that have no effect on a run which reads only its own files. */
-  static List<String> namesOfSources() {
+  public static List<String> namesOfSources() {
     List<String> names = new ArrayList<>(model().optionsMap().keySet());
     names.removeAll(List.of("--verbose", DebugLogOption.NAME, "--cluster"));
     return names;
   }
 
   /** The options that reach this cluster and this journal, if one was named. */
-  String asTyped(@Nullable Path journal) {
+  public String asTyped(@Nullable Path journal) {
     return asTyped() + journalOption(journal);
   }
 
   /** The same with the logs and gauges, so that the next command advises by the same sources. */
-  String withAllSources(@Nullable Path journal) {
+  public String withAllSources(@Nullable Path journal) {
     return asTyped(/* withLogs= */ true)
         + progress.asTyped()
         + addOnOptions()
@@ -216,7 +216,7 @@ final class ConnectionOptions {
   }
 
   /** The options that reach this cluster, as one would type them. */
-  String asTyped() {
+  public String asTyped() {
     return asTyped(/* withLogs= */ false);
   }
 
@@ -255,7 +255,7 @@ final class ConnectionOptions {
    * @throws UsageException for a missing or malformed option and for an unusable file; it holds no
    *     value out of the file
    */
-  Properties properties() {
+  public Properties properties() {
     if (!namesCluster()) {
       throw new UsageException(
           "--bootstrap-server is required: host:port of one or more brokers. On Kubernetes, --kubernetes NAMESPACE will do");
@@ -272,12 +272,12 @@ final class ConnectionOptions {
     return load(commandConfig, "--command-config");
   }
 
-  boolean namesCluster() {
+  public boolean namesCluster() {
     return bootstrapServer != null || kubernetes.given();
   }
 
   /** Whether there is no cluster to ask, but disks, logs or ports of single brokers. */
-  boolean withoutCluster() {
+  public boolean withoutCluster() {
     return !namesCluster() && (!logDirs.isEmpty() || hasProgressSource());
   }
 
@@ -291,7 +291,7 @@ final class ConnectionOptions {
     return copy;
   }
 
-  Cluster open(Environment environment, BrokerDisks disks) {
+  public Cluster open(Environment environment, BrokerDisks disks) {
     hosts.requireNodeIds();
     legacy.rpcNotice().ifPresent(environment.err()::println);
     return environment.clusters().open(properties(), addOns(), disks, environment.clock());
@@ -302,7 +302,7 @@ final class ConnectionOptions {
    * that the same options work after its start. Those of one that only runs are refused, since
    * their records could not be saved.
    */
-  BrokerDisks disks(Environment environment) throws InterruptedException {
+  public BrokerDisks disks(Environment environment) throws InterruptedException {
     BrokerDisks disks = disks(environment, BrokerDisks.Running.DEFERRED, hosts);
     if (disks.anyRunning()) {
       disks.leaveOutServing(servingBrokers(environment));
@@ -320,7 +320,7 @@ final class ConnectionOptions {
   }
 
   /** The same for a command that only looks, so that it can be repeated after a start. */
-  BrokerDisks disksIncludingRunning(Environment environment) {
+  public BrokerDisks disksIncludingRunning(Environment environment) {
     return disks(
         environment,
         hasProgressSource() ? BrokerDisks.Running.ACCEPTED : BrokerDisks.Running.DEFERRED,
@@ -328,12 +328,12 @@ final class ConnectionOptions {
   }
 
   /** The directories of nodes that may be running. */
-  BrokerDisks disksOfAnyNode(Environment environment) {
+  public BrokerDisks disksOfAnyNode(Environment environment) {
     return disks(environment, BrokerDisks.Running.ACCEPTED, hosts);
   }
 
   /** Opens this cluster with other disks; nothing without an address. */
-  StartInspector.Clusters clusters(Environment environment) {
+  public StartInspector.Clusters clusters(Environment environment) {
     return disks ->
         !namesCluster()
             ? Optional.empty()
@@ -374,19 +374,19 @@ final class ConnectionOptions {
   }
 
   /** Where the paths of this cluster's brokers are remembered. */
-  PathsFolder pathsFolder(Environment environment) {
+  public PathsFolder pathsFolder(Environment environment) {
     return new PathsFolder(
         Journals.stateFolder(environment).resolve("paths"),
         Set.copyOf(new BootstrapServers(address()).addresses()));
   }
 
   /** The logs of live brokers, from the same sources as those of stopped ones. */
-  ErrorLog errorLog(BrokerDisks disks) {
+  public ErrorLog errorLog(BrokerDisks disks) {
     return new LiveBrokerLogs(hosts.logs(), disks);
   }
 
   /** Where elections by others are looked for. */
-  ElectionSources electionSources(BrokerDisks disks) {
+  public ElectionSources electionSources(BrokerDisks disks) {
     return new ElectionTraceReader(hosts::logs, disks, hosts.metadataLogs());
   }
 
@@ -394,7 +394,7 @@ final class ConnectionOptions {
    * Also has the configured salvage directory, for the commands that a verb without that option
    * prints.
    */
-  NamedSources named(Optional<Path> missingJournal) {
+  public NamedSources named(Optional<Path> missingJournal) {
     CommandSpec command = Objects.requireNonNull(spec).commandLine().getCommandSpec();
     Optional<Path> salvage =
         Optional.ofNullable(command.findOption("--salvage-dir"))
@@ -406,7 +406,7 @@ final class ConnectionOptions {
         salvage.filter(directory -> !directory.toString().equals("none")));
   }
 
-  HostOptions hosts() {
+  public HostOptions hosts() {
     return hosts;
   }
 
@@ -442,7 +442,7 @@ final class ConnectionOptions {
   }
 
   /** The brokers that the options tell of. Blocks while it asks the bootstrap hosts. */
-  StoppedCluster stopped(BrokerDisks disks) throws InterruptedException {
+  public StoppedCluster stopped(BrokerDisks disks) throws InterruptedException {
     return stopped(disks, Targets.Disks.AWAITED);
   }
 
@@ -461,7 +461,7 @@ final class ConnectionOptions {
         (broker, page) -> hosts.route(broker, page).or(kubernetes::tunnel));
   }
 
-  ProgressOptions progress() {
+  public ProgressOptions progress() {
     return progress;
   }
 
@@ -492,7 +492,7 @@ final class ConnectionOptions {
    *
    * @throws UsageException naming the option and what to write, without any secret
    */
-  RecoveryWatch recoveryWatch(
+  public RecoveryWatch recoveryWatch(
       Environment environment, BrokerDisks disks, Consumer<Map<Integer, BrokerRecovery>> listener) {
     List<RecoverySource> sources = new ArrayList<>();
     try {
@@ -508,12 +508,12 @@ final class ConnectionOptions {
   }
 
   /** Whether anything is named that tells of brokers that do not serve. */
-  boolean hasNodeSource() {
+  public boolean hasNodeSource() {
     return hasProgressSource() || !logDirs.isEmpty();
   }
 
   /** Refuses what would be left out with a saved snapshot. */
-  void checkForSnapshot() {
+  public void checkForSnapshot() {
     if (!logDirs.isEmpty()) {
       throw new UsageException(
           "--snapshot cannot be combined with --log-dirs: specify those when the"
@@ -522,7 +522,7 @@ final class ConnectionOptions {
   }
 
   /** Refuses {@code --wait} if nothing would show that a broker is starting. */
-  void checkCanWait() {
+  public void checkCanWait() {
     if (!hasProgressSource()) {
       throw new UsageException(
           "--wait needs --jmx, --metrics-url or --addon, or a log through --broker-shell, --kubernetes or --broker-log, to detect that a broker is starting");
@@ -530,19 +530,19 @@ final class ConnectionOptions {
   }
 
   /** Whether anybody is named who tells of the log recovery of starting brokers. */
-  boolean hasProgressSource() {
+  public boolean hasProgressSource() {
     return (addOn != null && !addOn.equals("none"))
         || !progress.configured().isEmpty()
         || reachesDisks();
   }
 
   /** The time between two readings of log recovery. */
-  Duration progressInterval() {
+  public Duration progressInterval() {
     return legacy.progressInterval();
   }
 
   /** Whether the options lead to disks that are not mounted here. */
-  boolean reachesDisks() {
+  public boolean reachesDisks() {
     return hosts.any() || kubernetes.given();
   }
 
@@ -562,24 +562,24 @@ final class ConnectionOptions {
   }
 
   /** The option for the local directories that were added in the console; may be empty. */
-  String addedDirectories(BrokerDisks disks) {
+  public String addedDirectories(BrokerDisks disks) {
     Set<String> added = new TreeSet<>(disks.directories().keySet());
     logDirs.forEach(named -> added.remove(absolute(named)));
     return added.isEmpty() ? "" : " --log-dirs " + Words.shell(String.join(",", added));
   }
 
   /** Printed commands leave out these local directories, which are in use or outdated. */
-  void leaveOut(Set<String> directories) {
+  public void leaveOut(Set<String> directories) {
     inUse = directories;
   }
 
   /** Printed commands ask to verify only those brokers that are among these. */
-  void stillStopped(Set<Integer> brokers) {
+  public void stillStopped(Set<Integer> brokers) {
     isStopped = brokers::contains;
   }
 
   /** The brokers of {@code --verify-disks}. */
-  Set<Integer> verified() {
+  public Set<Integer> verified() {
     return verified;
   }
 

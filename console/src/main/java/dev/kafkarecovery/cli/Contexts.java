@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param readOnly why nothing may be changed in the cluster with this ID; empty if it may
  * @param salvage where the records of the cluster with these journals are saved
  */
-record Contexts(
+public record Contexts(
     JournalStore journals,
     Function<String, Optional<String>> readOnly,
     Function<IncidentLog, Optional<SalvageTarget>> salvage,
@@ -32,7 +32,8 @@ record Contexts(
    * @param journal the file of {@code --journal}; null for the default
    * @param refusal why the options allow no change. The configuration can forbid it too
    */
-  static Contexts of(Environment environment, @Nullable Path journal, Optional<String> refusal) {
+  public static Contexts of(
+      Environment environment, @Nullable Path journal, Optional<String> refusal) {
     ConfigFile config = ConfigFile.withoutCluster(environment.variables());
     return new Contexts(
         Journals.store(journal, environment),
@@ -47,11 +48,11 @@ record Contexts(
   }
 
   /** For a command that never changes the cluster, and is there to write files. */
-  Contexts neverReadOnly() {
+  public Contexts neverReadOnly() {
     return new Contexts(journals, id -> Optional.empty(), salvage, settings);
   }
 
-  Contexts savingTo(Function<IncidentLog, Optional<SalvageTarget>> target) {
+  public Contexts savingTo(Function<IncidentLog, Optional<SalvageTarget>> target) {
     return new Contexts(journals, readOnly, target, settings);
   }
 
@@ -59,7 +60,7 @@ record Contexts(
     return new Contexts(journals, readOnly, salvage, settings.withRetries(retries));
   }
 
-  RecoveryContext open(Cluster cluster, String clusterId) {
+  public RecoveryContext open(Cluster cluster, String clusterId) {
     IncidentLog log = new IncidentLog(journals, clusterId);
     return new RecoveryContext(
         cluster,
@@ -71,14 +72,14 @@ record Contexts(
   }
 
   /** The same after a first snapshot, which also finds a broker whose metadata is current. */
-  RecoveryContext connect(Cluster cluster) throws InterruptedException {
+  public RecoveryContext connect(Cluster cluster) throws InterruptedException {
     return open(cluster, cluster.snapshot(Targets.of(Set.of()), CONNECT).clusterId());
   }
 
   /**
    * The same after asking only for the ID, for a command that begins with a snapshot of its own.
    */
-  RecoveryContext identify(Cluster cluster) throws InterruptedException {
+  public RecoveryContext identify(Cluster cluster) throws InterruptedException {
     return open(cluster, cluster.clusterId(CONNECT));
   }
 }

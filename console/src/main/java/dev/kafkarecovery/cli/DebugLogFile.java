@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** Has Logback append the {@link DebugLog} and the Kafka client's warnings to a file. */
-final class DebugLogFile implements AutoCloseable {
+public final class DebugLogFile implements AutoCloseable {
   private static final String OWN_LOGGER = "dev.kafkarecovery.debug";
   private static final String PATTERN =
       "%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z',UTC} %-5level [%thread] %msg%n%nopex";
@@ -52,7 +52,7 @@ final class DebugLogFile implements AutoCloseable {
    *
    * @throws FileException if the file cannot be written, or holds something else
    */
-  static DebugLogFile open(Path file) {
+  public static DebugLogFile open(Path file) {
     if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext logback)) {
       throw new UsageException("--debug-log needs Logback: remove the slf4j.provider property");
     }

@@ -9,8 +9,8 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 
 /** {@code --debug-log}: a picocli mixin. */
-final class DebugLogOption {
-  static final String NAME = "--debug-log";
+public final class DebugLogOption {
+  public static final String NAME = "--debug-log";
 
   @Option(
       names = NAME,
@@ -20,7 +20,7 @@ final class DebugLogOption {
   private @Nullable Path file;
 
   /** Starts the log if the command line asks for one, and writes the command to it. */
-  static Optional<DebugLogFile> open(ParseResult parsed) {
+  public static Optional<DebugLogFile> open(ParseResult parsed) {
     ParseResult command = parsed;
     while (command.hasSubcommand()) {
       command = command.subcommand();

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot of the command's partitions, with the logs that were last seen
  * @param choices of earlier runs
  */
-record ElectionBasis(
+public record ElectionBasis(
     RecoveryContext context,
     ClusterSnapshot snapshot,
     IncidentHistory history,
@@ -38,7 +38,7 @@ record ElectionBasis(
     Advice advice) {
 
   /** How much is read besides the command's partitions. */
-  enum Reading {
+  public enum Reading {
     /**
      * For an unattended election that may lose nothing, or has a time limit. Its closing check
      * gives the warnings.
@@ -54,7 +54,7 @@ record ElectionBasis(
     ALL;
 
     /** Returns what is read before an election with these options. */
-    static Reading beforeElection(RunOptions options, boolean waits, boolean limited) {
+    public static Reading beforeElection(RunOptions options, boolean waits, boolean limited) {
       if (!options.yes()) {
         return ALL;
       }
@@ -66,7 +66,7 @@ record ElectionBasis(
   /**
    * @param watch null if no source tells of the brokers that do not serve
    */
-  static ElectionBasis read(
+  public static ElectionBasis read(
       CommandAdvice sources,
       RecoveryContext context,
       ClusterSnapshot seen,
@@ -127,7 +127,7 @@ record ElectionBasis(
   }
 
   /** Returns this basis without the lost brokers that only the journals name. */
-  ElectionBasis asTyped(CommandAdvice sources) {
+  public ElectionBasis asTyped(CommandAdvice sources) {
     return new ElectionBasis(context, snapshot, history, choices, sources.adviceAsTyped());
   }
 

@@ -34,7 +34,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Prints the reviews and results of a command's elections, and its JSON document. */
-final class ElectionOutput {
+public final class ElectionOutput {
   private final Environment environment;
   private final RunOptions options;
   private final Output output;
@@ -49,7 +49,7 @@ final class ElectionOutput {
   private boolean hasPlan;
   private Optional<Path> journal = Optional.empty();
 
-  ElectionOutput(
+  public ElectionOutput(
       Environment environment,
       ConnectionOptions connection,
       RunOptions options,
@@ -61,7 +61,7 @@ final class ElectionOutput {
     this.output = output;
     this.report = report;
     tools = connection.kafkaTools();
-    runner = options.runner(environment, output);
+    runner = new OperationRunner(environment, output, options);
     environment
         .stop()
         .finalOutput(
@@ -73,20 +73,20 @@ final class ElectionOutput {
   }
 
   /** The operator has a plan, so the next step offers no command that chooses the leaders again. */
-  void hasPlan() {
+  public void hasPlan() {
     hasPlan = true;
   }
 
-  void failed() {
+  public void failed() {
     runner.failed();
   }
 
   /** See {@link OperationRunner#admit}. */
-  RecoveryContext admit(RecoveryContext context) {
+  public RecoveryContext admit(RecoveryContext context) {
     return runner.admit(context, connection);
   }
 
-  void warn(List<String> sentences) {
+  public void warn(List<String> sentences) {
     for (String sentence : tools.complete(sentences)) {
       report.warn(sentence);
       output.error(sentence);
@@ -97,7 +97,7 @@ final class ElectionOutput {
    * Journals what a review rests on, before its question can be interrupted. The election reports
    * an unusable journal.
    */
-  void record(ElectionBasis basis) {
+  public void record(ElectionBasis basis) {
     var unused = basis.record(/* reviewed= */ !options.yes());
   }
 
@@ -117,7 +117,7 @@ final class ElectionOutput {
    *
    * @param wait what the operation holds back
    */
-  void run(ElectionBasis basis, LeaderOperation operation, BrokerWait wait)
+  public void run(ElectionBasis basis, LeaderOperation operation, BrokerWait wait)
       throws InterruptedException {
     ElectionProposal proposal = operation.withClients();
     leaveOut(proposal.overLimit());
@@ -263,7 +263,7 @@ final class ElectionOutput {
   }
 
   /** After a change: writes the incident report, and says what still blocks applications. */
-  void conclude(CommandAdvice sources, ElectionBasis basis) throws InterruptedException {
+  public void conclude(CommandAdvice sources, ElectionBasis basis) throws InterruptedException {
     RecoveryContext context = basis.context();
     if (journal.isEmpty()) {
       // The review may have been open for a long time.
@@ -300,7 +300,7 @@ final class ElectionOutput {
   }
 
   /** Prints the document in JSON mode; gives the exit status. */
-  int finish() {
+  public int finish() {
     int status = runner.status();
     output.document(() -> report.document(status));
     return status;

@@ -25,7 +25,7 @@ import java.util.Optional;
  * @param variables the environment variables
  * @param envelope of the verb that runs; empty for a released program
  */
-record Environment(
+public record Environment(
     PrintStream out,
     PrintStream err,
     BufferedReader in,
@@ -37,11 +37,11 @@ record Environment(
     StopSignal stop,
     ProgressNotice progress,
     Optional<JsonEnvelope> envelope) {
-  Environment {
+  public Environment {
     variables = Map.copyOf(variables);
   }
 
-  Environment(
+  public Environment(
       PrintStream out,
       PrintStream err,
       BufferedReader in,
@@ -66,7 +66,7 @@ record Environment(
         Optional.empty());
   }
 
-  Environment with(JsonEnvelope ofVerb) {
+  public Environment with(JsonEnvelope ofVerb) {
     return new Environment(
         out,
         err,
@@ -82,28 +82,28 @@ record Environment(
   }
 
   /** Whether a released program runs, which keeps its defaults, exit statuses and JSON. */
-  boolean released() {
+  public boolean released() {
     return envelope.isEmpty();
   }
 
   /** A command under the name that the running program has for it. */
-  String named(String command) {
+  public String named(String command) {
     return released() ? LegacyCommandNames.ofCommand(command) : command;
   }
 
   /** The same for the commands in a text. */
-  String withNames(String text) {
+  public String withNames(String text) {
     return released() && text.contains(Verb.PROGRAM) ? LegacyCommandNames.inText(text) : text;
   }
 
-  List<String> withNames(List<String> lines) {
+  public List<String> withNames(List<String> lines) {
     return lines.stream().map(this::withNames).toList();
   }
 
   /**
    * Signals are left to the JVM: it ends with the right status, and a hook gives the terminal back.
    */
-  static Environment ofConsole(boolean terminal) {
+  public static Environment ofConsole(boolean terminal) {
     return new Environment(
         System.out,
         System.err,
@@ -118,7 +118,7 @@ record Environment(
   }
 
   /** The real one; hands over the signals. */
-  static Environment system(WatchedStream out) {
+  public static Environment system(WatchedStream out) {
     Map<String, String> variables = System.getenv();
     boolean ascii = Traits.ascii(variables);
     Charset charset = ascii ? StandardCharsets.US_ASCII : StandardCharsets.UTF_8;
@@ -146,7 +146,7 @@ record Environment(
   }
 
   /** This program's folder below one that a variable names, or else below the user's home. */
-  static Path folder(Map<String, String> variables, String variable, String belowHome) {
+  public static Path folder(Map<String, String> variables, String variable, String belowHome) {
     Path named = Path.of(variables.getOrDefault(variable, ""));
     String home = variables.getOrDefault("HOME", System.getProperty("user.home", ""));
     // Java calls it "?" where a user id has no name: a relative path, wherever one is.

@@ -30,15 +30,16 @@ import java.util.Optional;
  *
  * @param connection the options that the next command needs
  */
-record FindingsOutput(Advice advice, Findings findings, String connection, KafkaTools tools) {
+public record FindingsOutput(
+    Advice advice, Findings findings, String connection, KafkaTools tools) {
   private static final int DETAILS = 6;
 
-  FindingsOutput(Advice checked, String connection, KafkaTools tools) {
+  public FindingsOutput(Advice checked, String connection, KafkaTools tools) {
     this(checked, checked.findings().orElseThrow(), connection, tools);
   }
 
   /** A finding in the JSON document. */
-  record Row(
+  public record Row(
       String kind,
       Severity severity,
       long count,
@@ -55,7 +56,7 @@ record FindingsOutput(Advice advice, Findings findings, String connection, Kafka
    * @param verdict on a start as things are
    * @param remedy only if it may be run
    */
-  record Stopped(
+  public record Stopped(
       int broker, StartVerdict.Kind verdict, String explanation, Optional<Script> remedy) {}
 
   /**
@@ -71,7 +72,7 @@ record FindingsOutput(Advice advice, Findings findings, String connection, Kafka
     }
   }
 
-  static List<Stopped> stopped(Advice all, Environment environment) {
+  public static List<Stopped> stopped(Advice all, Environment environment) {
     List<Stopped> rows = new ArrayList<>();
     for (StartAdvice advice : all.nodes().values()) {
       rows.add(
@@ -90,7 +91,7 @@ record FindingsOutput(Advice advice, Findings findings, String connection, Kafka
         .toList();
   }
 
-  List<Row> rows(Environment environment) {
+  public List<Row> rows(Environment environment) {
     List<Row> rows = new ArrayList<>();
     for (FindingText text : texts()) {
       FindingSummary summary = text.finding().summary();
@@ -111,7 +112,7 @@ record FindingsOutput(Advice advice, Findings findings, String connection, Kafka
   }
 
   /** Prints the table, the verdict and the next steps. */
-  void print(Output output, boolean details) {
+  public void print(Output output, boolean details) {
     List<FindingText> texts = texts();
     if (!texts.isEmpty()) {
       TextTable table = new TextTable().column("PROBLEM", Align.LEFT).column("EFFECT", Align.LEFT);
@@ -156,7 +157,7 @@ record FindingsOutput(Advice advice, Findings findings, String connection, Kafka
   }
 
   /** The same in sentences, for a JSON document that has no place for findings. */
-  List<String> sentences() {
+  public List<String> sentences() {
     List<String> sentences = new ArrayList<>();
     texts().forEach(text -> sentences.add("%s: %s.".formatted(text.problem(), text.effect())));
     sentences.addAll(AdviceStepText.lines(advice, connection));

@@ -31,10 +31,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** The options that reach brokers where they run: a picocli mixin. Every command accepts them. */
-final class HostOptions {
+public final class HostOptions {
 
   /** The options whose values are commands. */
-  static final List<String> COMMAND_OPTIONS =
+  public static final List<String> COMMAND_OPTIONS =
       List.of("--broker-shell", "--broker-log-command", "--connect-via");
 
   private static final int SPARE_SHELLS = 4;
@@ -93,7 +93,7 @@ final class HostOptions {
   }
 
   /** Takes the settings of this cluster ID; true if the configuration has any. */
-  boolean select(ConfigFile config, String clusterId) {
+  public boolean select(ConfigFile config, String clusterId) {
     List<SourceAddresses> saved =
         Stream.of(SourceAddresses.Kind.values())
             .filter(kind -> !kind.gauges())
@@ -188,7 +188,7 @@ final class HostOptions {
   }
 
   /** Refuses to wait for a log that somebody would have to type. */
-  void requirePipe(Environment environment) {
+  public void requirePipe(Environment environment) {
     if (environment.terminal() && logFiles.stream().anyMatch(file -> file.matches("(?:\\d+=)?-"))) {
       throw new UsageException(
           "--broker-log: standard input is a terminal: pipe the log into kafka-recovery brokers, or name its file");
@@ -196,7 +196,7 @@ final class HostOptions {
   }
 
   /** Refuses a log that names no node, where it would have to be matched with a broker. */
-  void requireNodeIds() {
+  public void requireNodeIds() {
     if (logs().named().contains(ServerLogSources.UNNAMED)) {
       throw new UsageException(
           "--broker-log: the log does not say whose it is: name the broker, as in 3=FILE");
@@ -204,7 +204,7 @@ final class HostOptions {
   }
 
   /** The folders of {@code --metadata-log}. */
-  List<Path> metadataLogs() {
+  public List<Path> metadataLogs() {
     for (Path directory : metadataLogs) {
       if (MetadataElections.folder(Host.local(), directory).isEmpty()) {
         throw new UsageException(
@@ -298,7 +298,7 @@ final class HostOptions {
   }
 
   /** Notes that this run does not journal what it finds in the logs. */
-  void repeatSources() {
+  public void repeatSources() {
     unjournalled = true;
   }
 

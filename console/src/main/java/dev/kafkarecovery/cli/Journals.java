@@ -24,13 +24,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Where this user's journals are, and what the commands say about them. */
-final class Journals {
+public final class Journals {
   private Journals() {}
 
   /**
    * @param asked the file of {@code --journal}; null for the default
    */
-  static JournalStore store(@Nullable Path asked, Environment environment) {
+  public static JournalStore store(@Nullable Path asked, Environment environment) {
     return new JournalStore(
         Optional.ofNullable(asked),
         stateFolder(environment),
@@ -43,7 +43,7 @@ final class Journals {
    *
    * @param clusterId empty for the only cluster with an incident, in the chosen journal if any
    */
-  static IncidentLog withIncident(JournalStore store, String clusterId) {
+  public static IncidentLog withIncident(JournalStore store, String clusterId) {
     if (!clusterId.isEmpty()) {
       return new IncidentLog(store, clusterId);
     }
@@ -78,14 +78,15 @@ final class Journals {
   }
 
   /** Lets a command's first snapshot, which comes before its context, use the journalled proofs. */
-  static void recallProofs(BrokerDisks disks, @Nullable Path asked, Environment environment) {
+  public static void recallProofs(
+      BrokerDisks disks, @Nullable Path asked, Environment environment) {
     disks
         .proofs()
         .recallFrom(id -> new IncidentLog(store(asked, environment), id).lastSeen().diskProofs());
   }
 
   /** What could not be read of the journals, and a chosen one that does not exist. */
-  static List<String> notices(IncidentLog log, IncidentHistory history) {
+  public static List<String> notices(IncidentLog log, IncidentHistory history) {
     return Stream.concat(
             log.journals().missing().map(JournalText::missing).stream(),
             Stream.concat(history.unreadable().stream(), log.lastSeen().unread().stream())
@@ -93,12 +94,12 @@ final class Journals {
         .toList();
   }
 
-  static List<String> notices(IncidentLog log) {
+  public static List<String> notices(IncidentLog log) {
     return notices(log, log.history());
   }
 
   /** What earlier runs on this cluster left undone, each with the command that helps. */
-  static List<String> leftUndone(
+  public static List<String> leftUndone(
       Advice advice, @Nullable Path asked, ConnectionOptions connection) {
     return advice.changedOrders().stream()
         .map(
@@ -116,7 +117,7 @@ final class Journals {
    *
    * @param applied whether this run goes by them all the same
    */
-  static Optional<String> declaredEarlier(
+  public static Optional<String> declaredEarlier(
       IncidentHistory history, ClusterSnapshot now, Set<Integer> given, boolean applied) {
     List<Declarations.Lost> lost =
         history.declarations(now).holding(now).stream()
@@ -130,13 +131,13 @@ final class Journals {
   }
 
   /** Writes the incident report and names its file. A failure to do so is only a warning. */
-  static ReportText writeReport(
+  public static ReportText writeReport(
       IncidentLog log, IncidentReport report, ConnectionOptions connection, Output output) {
     String name = connection.clusterName();
     return writeReport(log, report, name.isEmpty() ? report.clusterId() : name, output);
   }
 
-  static ReportText writeReport(
+  public static ReportText writeReport(
       IncidentLog log, IncidentReport report, String clusterName, Output output) {
     ReportText text = new ReportText(report, clusterName);
     try {
@@ -147,12 +148,12 @@ final class Journals {
     return text;
   }
 
-  static Path stateFolder(Environment environment) {
+  public static Path stateFolder(Environment environment) {
     return Environment.folder(environment.variables(), "XDG_STATE_HOME", ".local/state");
   }
 
   /** Where each run gets a salvage directory, unless one is named. */
-  static Path salvageFolder(Environment environment, String clusterId) {
+  public static Path salvageFolder(Environment environment, String clusterId) {
     return stateFolder(environment).resolve("salvage").resolve(clusterId);
   }
 }

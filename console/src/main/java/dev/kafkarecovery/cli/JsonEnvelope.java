@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  * The document that every verb prints with {@code --output json} (docs/output.schema.json). It is
  * filled while the verb runs, and printed when that ends. What is unknown is left out.
  */
-final class JsonEnvelope {
+public final class JsonEnvelope {
   record Document(
       int version,
       String verb,
@@ -102,13 +102,13 @@ final class JsonEnvelope {
   /**
    * @param bare an environment without this envelope
    */
-  JsonEnvelope(Verb verb, Environment bare) {
+  public JsonEnvelope(Verb verb, Environment bare) {
     this.verb = verb;
     output = Output.forPossibleJson(bare);
   }
 
   /** The options ask for JSON. */
-  synchronized void request() {
+  public synchronized void request() {
     output.environment().progress().outputIsData();
     due = true;
   }
@@ -116,17 +116,17 @@ final class JsonEnvelope {
   /**
    * @param options that the steps' commands need
    */
-  synchronized void advised(Advice latest, Supplier<String> options) {
+  public synchronized void advised(Advice latest, Supplier<String> options) {
     advice = Optional.of(latest);
     connection = options;
   }
 
   /** A change begins, after which the earlier steps and verdicts may be wrong. */
-  synchronized void forgetAdvice() {
+  public synchronized void forgetAdvice() {
     advice = Optional.empty();
   }
 
-  synchronized void reported(IncidentReport whole) {
+  public synchronized void reported(IncidentReport whole) {
     report = Optional.of(whole);
   }
 
@@ -135,14 +135,14 @@ final class JsonEnvelope {
   }
 
   /** Prints the document, if it was requested and is not printed yet. */
-  synchronized void print(int status, Optional<String> error) {
+  public synchronized void print(int status, Optional<String> error) {
     if (due) {
       output.document(() -> document(status, error));
     }
   }
 
   /** Prints one of many documents in its place; false once nobody reads them. */
-  synchronized boolean printLine(Object own, int status, Optional<String> error) {
+  public synchronized boolean printLine(Object own, int status, Optional<String> error) {
     due = false;
     result(own);
     if (error.isPresent()) {

@@ -36,7 +36,9 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** The document that the tools print with {@code --output json} (docs/reference/commands.md). */
-final class JsonReport {
+public final class JsonReport {
+  public static final String RECOVERY_TOOL = "kafka-unclean-recovery";
+
   private static final int VERSION = 2;
 
   /** All of it. What is unknown is left out, never 0. */
@@ -162,7 +164,7 @@ final class JsonReport {
   /** Set if version 1 is printed, which needs some facts that version 2 lacks. */
   private final Optional<ReportV1> versionOne;
 
-  JsonReport(String tool, RunOptions options, Environment environment) {
+  public JsonReport(String tool, RunOptions options, Environment environment) {
     this.environment = environment;
     this.tool = tool;
     versionOne =
@@ -171,7 +173,7 @@ final class JsonReport {
             : Optional.empty();
   }
 
-  synchronized void seen(
+  public synchronized void seen(
       ClusterSnapshot seen, List<Decision> made, Map<Integer, BrokerRecovery> known) {
     snapshot = Optional.of(seen);
     recovery = known;
@@ -181,7 +183,7 @@ final class JsonReport {
   }
 
   /** From now on partitions show the leaders of this plan, not the recommended ones. */
-  synchronized void planned(RecoveryPlan plan) {
+  public synchronized void planned(RecoveryPlan plan) {
     declaredLost = plan.declaredLost();
     plan.elections().forEach(election -> designated.put(election.id(), election.leader()));
   }

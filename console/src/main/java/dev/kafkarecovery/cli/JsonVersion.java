@@ -5,13 +5,13 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /** Which release's JSON to print: a picocli mixin. */
-final class JsonVersion {
-  static final String VARIABLE = "KAFKA_RECOVERY_JSON_VERSION";
+public final class JsonVersion {
+  public static final String VARIABLE = "KAFKA_RECOVERY_JSON_VERSION";
 
   @Option(names = "--json-version", paramLabel = "1|2", converter = Converter.class, hidden = true)
   private int version = 2;
 
-  boolean isOne() {
+  public boolean isOne() {
     return version == 1;
   }
 

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
  * Spells the verbs as the commands of the released programs, whose JSON a script may compare as
  * text.
  */
-final class LegacyCommandNames {
+public final class LegacyCommandNames {
   /** An argument as {@code ShellWord} quotes it. */
   private static final String WORD = "(?:'[^']*'|\"[^\"]*\"|\\\\.|[^\\s'\"\\\\])++";
 
@@ -52,7 +52,7 @@ final class LegacyCommandNames {
   private LegacyCommandNames() {}
 
   /** Leaves the arguments as they are, whatever names they hold. */
-  static String ofCommand(String command) {
+  public static String ofCommand(String command) {
     String start = Verb.prefix() + PROGRAM;
     return command.startsWith(start)
         ? Verb.prefix() + released(command.substring(start.length()))

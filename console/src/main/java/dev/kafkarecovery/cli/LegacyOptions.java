@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Hidden options of the first release, as picocli mixins (docs/upgrading.md). */
-final class LegacyOptions {
+public final class LegacyOptions {
   private LegacyOptions() {}
 
   private static Duration atLeast(long milliseconds, String option, Duration value) {
@@ -90,31 +90,31 @@ final class LegacyOptions {
   }
 
   /** Of every command that elects. */
-  static final class Election {
+  public static final class Election {
     @Option(names = "--elect-without-salvage", hidden = true)
-    boolean withoutSalvage;
+    public boolean withoutSalvage;
   }
 
   /** Of kafka-unclean-recovery.sh. */
-  static final class Recovery {
+  public static final class Recovery {
     @Option(names = "--show-log-recovery", hidden = true)
-    boolean showLogRecovery;
+    public boolean showLogRecovery;
 
     @Option(names = "--watch", hidden = true)
-    boolean watch;
+    public boolean watch;
 
     @Option(names = "--wait-for-clean", converter = WaitLimit.Converter.class, hidden = true)
     private @Nullable WaitLimit waitForClean;
 
     /** The value of {@code --wait} under either name. */
-    @Nullable WaitLimit waitLimit(@Nullable WaitLimit wait) {
+    public @Nullable WaitLimit waitLimit(@Nullable WaitLimit wait) {
       if (wait != null && waitForClean != null) {
         throw new UsageException("--wait-for-clean is the old name of --wait: specify only one");
       }
       return wait == null ? waitForClean : wait;
     }
 
-    void check(boolean otherTask, boolean savedSnapshot) {
+    public void check(boolean otherTask, boolean savedSnapshot) {
       if (watch && (!showLogRecovery || otherTask)) {
         throw new UsageException("--watch requires --show-log-recovery and no other action");
       }
@@ -125,7 +125,7 @@ final class LegacyOptions {
   }
 
   /** Of the console. */
-  static final class Console {
+  public static final class Console {
     @Option(names = "--refresh-interval-ms", hidden = true)
     private long refreshMs = ConsoleSettings.DEFAULT.refresh().toMillis();
 
@@ -133,19 +133,19 @@ final class LegacyOptions {
     private int logTimeLimitMs = (int) ConsoleSettings.DEFAULT.logTimeLimit().toMillis();
 
     @Option(names = "--dump-folder", hidden = true)
-    Path dumpFolder = ConsoleSettings.DEFAULT.snapshotFolder();
+    public Path dumpFolder = ConsoleSettings.DEFAULT.snapshotFolder();
 
-    Duration refresh() {
+    public Duration refresh() {
       return atLeast(100, "--refresh-interval-ms", Duration.ofMillis(refreshMs));
     }
 
-    Duration logTimeLimit() {
+    public Duration logTimeLimit() {
       return atLeast(1, "--recovery-duration-ms", Duration.ofMillis(logTimeLimitMs));
     }
   }
 
   /** Of kafka-recovery saved list and print. */
-  static final class Verbose {
+  public static final class Verbose {
     @Mixin
     @SuppressWarnings("unused") // See DebugLogOption.open.
     private final DebugLogOption debugLog = new DebugLogOption();
@@ -156,15 +156,15 @@ final class LegacyOptions {
   }
 
   /** Of kafka-recovery restore. */
-  static final class Produce {
+  public static final class Produce {
     @Option(names = "--plain", hidden = true)
-    boolean plain;
+    public boolean plain;
 
     @Option(names = "--resume-after", hidden = true)
     private @Nullable String resumeAfter;
 
     /** The position to resume after. A mistyped one would skip records, so it must be saved. */
-    Optional<Position> resumeAfter(SalvageContents salvage) {
+    public Optional<Position> resumeAfter(SalvageContents salvage) {
       if (resumeAfter == null) {
         return Optional.empty();
       }

@@ -97,7 +97,7 @@ record LogRecoveryRun(
     if (options.jsonVersion().isOne()) {
       return BrokersV1.document(snapshot, offline, brokers, problems);
     }
-    JsonReport report = new JsonReport(OfflineCommand.TOOL, options, environment);
+    JsonReport report = new JsonReport(JsonReport.RECOVERY_TOOL, options, environment);
     report.seen(snapshot, decisions, recovery);
     failure.ifPresent(report::warn);
     return report.document(status(snapshot));

@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
 /** Which brokers are declared lost: a picocli mixin. */
-final class LostBrokers {
+public final class LostBrokers {
   @Option(
       names = "--lost-brokers",
       paramLabel = "<id,...>",
@@ -17,7 +17,7 @@ final class LostBrokers {
           "Brokers that will not come back. Records on disks that can be read are still saved.")
   private Set<Integer> ids = Set.of();
 
-  Set<Integer> ids() {
+  public Set<Integer> ids() {
     return ids;
   }
 

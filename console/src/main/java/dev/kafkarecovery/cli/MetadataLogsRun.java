@@ -11,9 +11,10 @@ import java.time.Duration;
 import java.util.List;
 
 /** Prints the ranking of KRaft metadata logs, which needs no broker. */
-record MetadataLogsRun(BrokerDisks disks, Duration timeLimit, Output output, JsonReport report) {
+public record MetadataLogsRun(
+    BrokerDisks disks, Duration timeLimit, Output output, JsonReport report) {
   /** For {@code --show-metadata-logs}; false if a log could not be read. */
-  boolean show() throws InterruptedException {
+  public boolean show() throws InterruptedException {
     List<MetadataLog> logs = disks.metadataLogs(timeLimit);
     if (logs.isEmpty()) {
       throw new UsageException(

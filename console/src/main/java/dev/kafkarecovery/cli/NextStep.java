@@ -9,7 +9,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Ends a save or a restore with the next step where no broker may answer. Only verbs do so. */
-record NextStep(
+public record NextStep(
     Environment environment,
     ConnectionOptions connection,
     ConfigFile config,
@@ -22,14 +22,14 @@ record NextStep(
    * @param byDisks whether the disks alone may give the step. They do not show which whole logs are
    *     unsaved, and could advise the start that deletes those
    */
-  void print(Contexts contexts, boolean byDisks) throws InterruptedException {
+  public void print(Contexts contexts, boolean byDisks) throws InterruptedException {
     if (wanted() && !(connection.namesCluster() && printedByCluster(contexts))) {
       printWithoutCluster(byDisks);
     }
   }
 
   /** For a command that ends because its cluster could not be read. */
-  void printAfter(ClusterException failure) throws InterruptedException {
+  public void printAfter(ClusterException failure) throws InterruptedException {
     if (wanted() && failure.kind() == ClusterException.Kind.CONNECTION) {
       printWithoutCluster(/* byDisks= */ true);
     }

@@ -19,7 +19,6 @@ import picocli.CommandLine.Option;
 /** The options and checks of the verbs that were modes of kafka-unclean-recovery.sh. */
 abstract class OfflineCommand extends VerbCommand {
   /** The field {@code tool} of their JSON. */
-  static final String TOOL = "kafka-unclean-recovery";
 
   /** Those that only some of these verbs take. */
   private static final List<String> OPTIONAL =
@@ -128,7 +127,7 @@ abstract class OfflineCommand extends VerbCommand {
             ? Output.withoutResults(environment)
             : new Output(environment, options.format());
     request.waitLimit().flatMap(WaitLimit::notice).ifPresent(output::error);
-    JsonReport report = new JsonReport(TOOL, options, environment);
+    JsonReport report = new JsonReport(JsonReport.RECOVERY_TOOL, options, environment);
     // In every mode, it prints the JSON document of a run that fails or is stopped.
     ElectionOutput elections = new ElectionOutput(environment, connection, options, output, report);
     return switch (request.mode()) {

@@ -4,7 +4,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import picocli.CommandLine.Option;
 
 /** One partition, named as in Kafka's own election tool: a group of options. */
-class OnePartition {
+public class OnePartition {
   @Option(
       names = "--topic",
       required = true,
@@ -19,7 +19,7 @@ class OnePartition {
       description = "The number of that partition.")
   private int partition;
 
-  TopicPartition id() {
+  public TopicPartition id() {
     try {
       return new TopicPartition(topic, partition);
     } catch (IllegalArgumentException e) {

@@ -13,10 +13,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /** Takes every operation of a tool through its dry run, consent and signals, to the exit status. */
-final class OperationRunner {
+public final class OperationRunner {
 
   /** Prints one operation, whose review has been printed already. */
-  interface Presenter<P, R> {
+  public interface Presenter<P, R> {
     /** Such as {@code Elect 3 leaders}. */
     String action();
 
@@ -54,7 +54,11 @@ final class OperationRunner {
   private final boolean dryRun;
   private boolean success = true;
 
-  OperationRunner(Environment environment, Output output, boolean yes, boolean dryRun) {
+  public OperationRunner(Environment environment, Output output, ChangeOptions options) {
+    this(environment, output, options.yes(), options.dryRun());
+  }
+
+  public OperationRunner(Environment environment, Output output, boolean yes, boolean dryRun) {
     this.environment = environment;
     this.output = output;
     this.yes = yes;
@@ -67,7 +71,7 @@ final class OperationRunner {
    *
    * @throws UsageException with the reason
    */
-  RecoveryContext admit(RecoveryContext context, ConnectionOptions connection) {
+  public RecoveryContext admit(RecoveryContext context, ConnectionOptions connection) {
     if (!dryRun && context.readOnly().isPresent()) {
       throw new UsageException(context.readOnly().get() + " --dry-run shows what would be done.");
     }
@@ -78,7 +82,7 @@ final class OperationRunner {
   }
 
   /** Prints the review of an operation. */
-  void show(Review review) {
+  public void show(Review review) {
     output.title(review.title());
     output.lines(review.remarks());
     if (review.layout() == Review.Layout.SENTENCES) {
@@ -96,7 +100,7 @@ final class OperationRunner {
    *
    * @return its outcome, which a dry run predicts; empty if it was declined
    */
-  <P, R extends Outcome> Optional<R> run(
+  public <P, R extends Outcome> Optional<R> run(
       Operation<P, R> operation, String action, Function<P, Optional<String>> gauge)
       throws InterruptedException {
     return outcome(
@@ -115,7 +119,7 @@ final class OperationRunner {
   }
 
   /** Returns whether it was applied, completely or not. */
-  <P, R extends Outcome> boolean run(Operation<P, R> operation, Presenter<P, R> presenter)
+  public <P, R extends Outcome> boolean run(Operation<P, R> operation, Presenter<P, R> presenter)
       throws InterruptedException {
     return outcome(operation, presenter).isPresent() && !dryRun;
   }
@@ -192,7 +196,7 @@ final class OperationRunner {
   }
 
   /** The exit status so far. */
-  int status() {
+  public int status() {
     return environment.stop().status().orElse(success ? ExitStatus.FINE : ExitStatus.FAILED);
   }
 }

@@ -15,9 +15,9 @@ import java.util.stream.Stream;
  * Where a command's words go: results to standard output, questions and failures to standard error.
  * In JSON mode standard output has one document and nothing else.
  */
-final class Output {
+public final class Output {
   /** The formats of standard output. */
-  enum Format {
+  public enum Format {
     table,
     markdown,
     json
@@ -30,7 +30,7 @@ final class Output {
   private final Format format;
   private boolean printed;
 
-  Output(Environment environment, Format format) {
+  public Output(Environment environment, Format format) {
     this(environment, format, /* data= */ format == Format.json);
   }
 
@@ -43,23 +43,23 @@ final class Output {
   }
 
   /** For a document that the options may yet ask for. */
-  static Output forPossibleJson(Environment environment) {
+  public static Output forPossibleJson(Environment environment) {
     return new Output(environment, Format.json, /* data= */ false);
   }
 
-  Environment environment() {
+  public Environment environment() {
     return environment;
   }
 
   /** Says nothing on standard output, which has something else. */
-  static Output withoutResults(Environment environment) {
+  public static Output withoutResults(Environment environment) {
     Output output = new Output(environment, Format.json);
     output.printed = true;
     return output;
   }
 
   /** Lines of the result, for people only. */
-  void lines(List<String> lines) {
+  public void lines(List<String> lines) {
     print(format == Format.markdown ? ComputedList.of(lines, Markdown::escape) : lines);
   }
 
@@ -77,12 +77,12 @@ final class Output {
     }
   }
 
-  void title(String title) {
+  public void title(String title) {
     print(format == Format.markdown ? List.of("# " + Markdown.escape(title), "") : List.of(title));
   }
 
   /** A table, in Markdown with the empty lines that it needs. */
-  void table(TextTable table) {
+  public void table(TextTable table) {
     if (format == Format.markdown) {
       line("");
       print(table.markdown());
@@ -92,18 +92,18 @@ final class Output {
     }
   }
 
-  void line(String line) {
+  public void line(String line) {
     lines(List.of(line));
   }
 
   /** A failure, a warning or a hint. */
-  void error(String line) {
+  public void error(String line) {
     environment.out().flush();
     environment.err().println(printable(line));
   }
 
   /** The one document of JSON mode: the first counts, if a signal comes while it is printed. */
-  synchronized void document(Supplier<Object> document) {
+  public synchronized void document(Supplier<Object> document) {
     if (format == Format.json && !printed) {
       printed = true;
       environment
@@ -115,7 +115,7 @@ final class Output {
   }
 
   /** The one document, if it is JSON text already. */
-  void rawDocument(String json) {
+  public void rawDocument(String json) {
     if (environment.envelope().isPresent()) {
       environment.envelope().get().result(Json.parse(json).orElseThrow());
       return;
@@ -130,7 +130,7 @@ final class Output {
   }
 
   /** One of many documents, on a line of its own; false once nobody reads them any longer. */
-  boolean jsonLine(Object document) {
+  public boolean jsonLine(Object document) {
     json(document, /* indented= */ false);
     return !environment.out().checkError();
   }
@@ -144,7 +144,7 @@ final class Output {
   }
 
   /** Asks for a line; the answer is empty at the end of the input. */
-  String ask(String question) {
+  public String ask(String question) {
     environment.progress().asking(true);
     environment.out().flush();
     environment.err().print(printable(question) + " ");
@@ -160,11 +160,11 @@ final class Output {
   }
 
   /** Asks a question whose answer is yes or no. */
-  boolean agreed(String question) {
+  public boolean agreed(String question) {
     return isYes(ask(question + " [y/N]"));
   }
 
-  static boolean isYes(String answer) {
+  public static boolean isYes(String answer) {
     return answer.equalsIgnoreCase("y") || answer.equalsIgnoreCase("yes");
   }
 
@@ -173,7 +173,7 @@ final class Output {
   }
 
   /** Lines with commands, which Markdown must leave as they are. */
-  void verbatim(List<String> lines) {
+  public void verbatim(List<String> lines) {
     print(
         format == Format.markdown && !lines.isEmpty()
             ? Stream.of(Stream.of(""), lines.stream().map(line -> "    " + line), Stream.of(""))

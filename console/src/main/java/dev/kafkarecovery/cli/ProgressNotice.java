@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** Prints on standard error what takes long: activities, an operation's gauge, silent brokers. */
-final class ProgressNotice {
+public final class ProgressNotice {
   private static final Duration LOOK = Duration.ofMillis(250);
   private static final Duration LONG = Duration.ofSeconds(2);
   private static final Duration REPEAT = Duration.ofSeconds(5);
@@ -36,7 +36,7 @@ final class ProgressNotice {
   /**
    * @param streamsMerged both streams lead to one file or pipe, as after {@code 2>&1}
    */
-  ProgressNotice(Ticker ticker, boolean streamsMerged) {
+  public ProgressNotice(Ticker ticker, boolean streamsMerged) {
     this.ticker = ticker;
     this.streamsMerged = streamsMerged;
     next = ticker.after(Duration.ZERO);
@@ -60,25 +60,25 @@ final class ProgressNotice {
   }
 
   /** Work in the background must not print over an open question. */
-  void asking(boolean open) {
+  public void asking(boolean open) {
     asking = open;
   }
 
-  void showGauge(Supplier<Optional<String>> line) {
+  public void showGauge(Supplier<Optional<String>> line) {
     gauge = Optional.of(new Gauge(line, ticker.after(LONG)));
   }
 
-  void hideGauge() {
+  public void hideGauge() {
     gauge = Optional.empty();
   }
 
   /** Tells a person at the terminal, once for each, which of its brokers are waited for. */
-  void watch(Cluster opened) {
+  public void watch(Cluster opened) {
     cluster = Optional.of(opened);
   }
 
   /** Prints until the process ends. */
-  void start(Environment environment) {
+  public void start(Environment environment) {
     Thread thread = new Thread(() -> keepPrinting(environment), "progress-notice");
     thread.setDaemon(true);
     thread.start();
@@ -96,7 +96,7 @@ final class ProgressNotice {
   }
 
   /** For one thread only. */
-  void printDue(Environment environment) {
+  public void printDue(Environment environment) {
     if (asking || (outputIsData && streamsMerged)) {
       return;
     }

@@ -22,9 +22,9 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 
 /** The JMX and exporter options: a picocli mixin. Every command accepts them. */
-final class ProgressOptions {
+public final class ProgressOptions {
   /** The password of {@code --progress-user}, where no file has it. */
-  static final String PASSWORD_VARIABLE = "KAFKA_RECOVERY_PROGRESS_PASSWORD";
+  public static final String PASSWORD_VARIABLE = "KAFKA_RECOVERY_PROGRESS_PASSWORD";
 
   @Option(
       names = "--jmx",
@@ -75,7 +75,7 @@ final class ProgressOptions {
   private final Map<Path, String> passwords = new ConcurrentHashMap<>();
 
   /** Lists the options in the help of a command that shows log recovery. */
-  static final class Listed implements IModelTransformer {
+  public static final class Listed implements IModelTransformer {
     @Override
     public CommandSpec transform(CommandSpec command) {
       for (String name :
@@ -96,7 +96,7 @@ final class ProgressOptions {
   }
 
   /** Takes the settings of this cluster ID; true if the configuration has any. */
-  boolean select(ConfigFile config, String clusterId) {
+  public boolean select(ConfigFile config, String clusterId) {
     Map<String, Consumer<String>> setters =
         Map.of(
             "jmx",

@@ -69,7 +69,7 @@ final class ReadersCommand extends VerbCommand {
     output.line(
         "Cluster: %s, context %s"
             .formatted(cluster.place(), cluster.context().isEmpty() ? "none" : cluster.context()));
-    OperationRunner runner = change.runner(environment, output);
+    OperationRunner runner = new OperationRunner(environment, output, change);
     Review review =
         ReaderText.review(operation, /* withCommands= */ readOnly.isPresent() || change.dryRun());
     runner.show(review);

@@ -17,18 +17,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param plan {@code -} for standard output
  */
-record RecoveryFiles(
+public record RecoveryFiles(
     @Nullable Path plan, @Nullable Path snapshot, boolean overwrite, boolean dryRun) {
   boolean writesPlan() {
     return plan != null;
   }
 
-  boolean planToStandardOutput() {
+  public boolean planToStandardOutput() {
     return plan != null && plan.toString().equals("-");
   }
 
   /** Refuses files that cannot be written, before anything is connected to. */
-  void check(String planOption) {
+  public void check(String planOption) {
     checkWritable(planToStandardOutput() ? null : plan, planOption);
     checkWritable(snapshot, "--save-snapshot");
   }

@@ -12,7 +12,7 @@ import java.util.Set;
  * @param timeLimit for reading the replicas' logs
  * @param logRecoveryTable also print each broker's log recovery
  */
-record RecoveryRequest(
+public record RecoveryRequest(
     Mode mode,
     Optional<TargetOptions> target,
     Optional<Path> snapshotFile,
@@ -23,7 +23,7 @@ record RecoveryRequest(
     Optional<WaitLimit> waitLimit,
     RecoveryFiles files) {
   /** The action. */
-  enum Mode {
+  public enum Mode {
     RANK_METADATA_LOGS,
     RESTORE_ORDER,
     SHOW_LOG_RECOVERY,
@@ -36,26 +36,26 @@ record RecoveryRequest(
     RECREATE,
     ELECT_AND_RECREATE;
 
-    boolean elects() {
+    public boolean elects() {
       return this == ELECT || this == ELECT_AND_RECREATE;
     }
 
-    boolean recreates() {
+    public boolean recreates() {
       return this == RECREATE || this == ELECT_AND_RECREATE;
     }
 
-    boolean changesLeaders() {
+    public boolean changesLeaders() {
       return elects() || recreates();
     }
 
     /** Whether leaders are chosen for a plan or a change, and not only shown. */
-    boolean choosesLeaders() {
+    public boolean choosesLeaders() {
       return this == PLAN || changesLeaders();
     }
   }
 
   /** Which tables are printed; each includes those before it. */
-  enum Detail {
+  public enum Detail {
     SUMMARY,
     REPLICAS,
     REASONS

@@ -50,7 +50,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** One run over partitions: it shows them, writes a plan, or elects. */
-final class RecoveryRun {
+public final class RecoveryRun {
   private final RecoveryRequest request;
   private final Mode mode;
   private final Targets targets;
@@ -70,7 +70,7 @@ final class RecoveryRun {
   /** Whether the operator has typed a time limit for the reading. */
   private boolean limited;
 
-  RecoveryRun(
+  public RecoveryRun(
       RecoveryRequest request,
       Environment environment,
       ConnectionOptions connection,
@@ -91,7 +91,7 @@ final class RecoveryRun {
   }
 
   /** Returns the exit status. */
-  int run(ConfigFile config) throws InterruptedException {
+  public int run(ConfigFile config) throws InterruptedException {
     if (targets.listed().filter(Set::isEmpty).isPresent()) {
       output.line(StatusText.EMPTY_LIST);
       return elections.finish();

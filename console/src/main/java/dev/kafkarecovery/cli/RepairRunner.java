@@ -38,12 +38,12 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** What the check, the report and the repairs share: a picocli mixin with their options. */
-final class RepairRunner {
+public final class RepairRunner {
 
   private static final int GAUGE = 20;
 
   /** What a command does with its proposal before that is shown. */
-  interface Inspection {
+  public interface Inspection {
     void of(Repair repair, Findings findings, Output output);
   }
 
@@ -63,28 +63,28 @@ final class RepairRunner {
   @Spec(Spec.Target.MIXEE)
   private @Nullable CommandSpec command;
 
-  @Mixin final ConnectionOptions connection = new ConnectionOptions();
-  @Mixin final ChangeOptions change = new ChangeOptions();
+  @Mixin public final ConnectionOptions connection = new ConnectionOptions();
+  @Mixin public final ChangeOptions change = new ChangeOptions();
 
   @Option(
       names = "--journal",
       paramLabel = "<file>",
       description = "Append to this journal, and read earlier steps from it.")
-  @Nullable Path journal;
+  public @Nullable Path journal;
 
   @Option(
       names = "--output",
       paramLabel = "table|markdown|json",
       description = "Format of standard output.")
-  Output.Format format = Output.Format.table;
+  public Output.Format format = Output.Format.table;
 
-  final List<String> warnings = new CopyOnWriteArrayList<>();
-  volatile String clusterId = "";
+  public final List<String> warnings = new CopyOnWriteArrayList<>();
+  public volatile String clusterId = "";
 
   private volatile Optional<Advice> checked = Optional.empty();
   private volatile List<RepairResult> changes = List.of();
 
-  boolean dryRun() {
+  public boolean dryRun() {
     return change.dryRun();
   }
 
@@ -92,7 +92,8 @@ final class RepairRunner {
    * Journals which brokers are down, and tells of the journals and of declarations that this run
    * lacks.
    */
-  void journalBrokers(RecoveryContext context, Findings found, Set<Integer> lost, Output output) {
+  public void journalBrokers(
+      RecoveryContext context, Findings found, Set<Integer> lost, Output output) {
     ClusterSnapshot cluster = context.log().lastSeen().brokers(found.health().cluster());
     List<String> notices =
         new ArrayList<>(
@@ -116,7 +117,7 @@ final class RepairRunner {
    * @param what the change, for messages; empty to stop after the review
    * @param salvage where the supplied disks are saved before a move; empty to leave them alone
    */
-  int repair(
+  public int repair(
       Environment environment,
       Optional<String> what,
       Optional<Path> salvage,
@@ -242,7 +243,7 @@ final class RepairRunner {
     }
   }
 
-  RecoveryContext context(
+  public RecoveryContext context(
       Environment environment,
       Cluster cluster,
       CommandAdvice sources,
@@ -277,12 +278,12 @@ final class RepairRunner {
     return context;
   }
 
-  String name() {
+  public String name() {
     return connection.clusterName().isEmpty() ? clusterId : connection.clusterName();
   }
 
   /** The status for the exit code and the JSON. The older programs go by the findings alone. */
-  static Advice.Status status(Advice advice, Environment environment) {
+  public static Advice.Status status(Advice advice, Environment environment) {
     if (!environment.released()) {
       return advice.status();
     }
@@ -293,7 +294,7 @@ final class RepairRunner {
     return found.finished() ? Advice.Status.DONE : Advice.Status.STEPS_REMAIN;
   }
 
-  void show(Advice advice, Output output, boolean details) {
+  public void show(Advice advice, Output output, boolean details) {
     checked = Optional.of(advice);
     advice.findings().flatMap(FindingText::limit).ifPresent(warnings::add);
     AdviceStepText.unread(advice).ifPresent(warnings::add);
@@ -302,7 +303,7 @@ final class RepairRunner {
         .print(output, details);
   }
 
-  Output output(Environment environment) {
+  public Output output(Environment environment) {
     Output output = new Output(environment, format);
     environment
         .stop()
@@ -314,7 +315,7 @@ final class RepairRunner {
     return output;
   }
 
-  int finish(Output output, int status) {
+  public int finish(Output output, int status) {
     output.document(() -> document(status, output.environment()));
     return status;
   }
@@ -338,19 +339,19 @@ final class RepairRunner {
         environment.withNames(warnings));
   }
 
-  static void alone(String option, boolean combined) {
+  public static void alone(String option, boolean combined) {
     if (combined) {
       throw new UsageException(
           option + " is a repair of its own: run it without the options of other repairs");
     }
   }
 
-  static Set<String> given(@Nullable Set<String> names) {
+  public static Set<String> given(@Nullable Set<String> names) {
     return names == null ? Set.of() : names;
   }
 
   /** Not an error, so that a command can be repeated after it has succeeded. */
-  static void warnUnmatched(
+  public static void warnUnmatched(
       @Nullable Set<String> names, Predicate<String> matched, String message, Output output) {
     given(names).stream()
         .filter(matched.negate())

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Puts back orders of replicas that a killed run left changed, by its journal. */
-final class ReplicaOrderRun {
+public final class ReplicaOrderRun {
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
   private final Environment environment;
@@ -32,16 +32,17 @@ final class ReplicaOrderRun {
   private final JsonReport report;
   private final OperationRunner runner;
 
-  ReplicaOrderRun(Environment environment, RunOptions options, Output output, JsonReport report) {
+  public ReplicaOrderRun(
+      Environment environment, RunOptions options, Output output, JsonReport report) {
     this.environment = environment;
     this.options = options;
     this.output = output;
     this.report = report;
-    runner = options.runner(environment, output);
+    runner = new OperationRunner(environment, output, options);
   }
 
   /** Does it; gives the exit status. */
-  int run(
+  public int run(
       Cluster cluster,
       BrokerDisks disks,
       Path journalFile,

@@ -172,7 +172,7 @@ final class RestoreCommand extends VerbCommand {
         options(choice.broker(), legacy.resumeAfter(salvage), choices(salvage, choice.topics()));
     try (Cluster cluster = connection.open(environment, BrokerDisks.none());
         TargetScans scans = new TargetScans()) {
-      OperationRunner runner = change.runner(environment, output);
+      OperationRunner runner = new OperationRunner(environment, output, change);
       Contexts contexts = change.contexts(environment, journal);
       RecoveryContext context = runner.admit(contexts.connect(cluster), connection);
       Journals.notices(context.log()).forEach(output::error);

@@ -17,7 +17,7 @@ import java.util.TreeMap;
  * @param restored the records of this run that all in-sync replicas have acknowledged
  * @param leftOut how many records the review left out, by the reason
  */
-record RestoreResult(
+public record RestoreResult(
     boolean dryRun,
     boolean complete,
     long planned,
@@ -29,7 +29,7 @@ record RestoreResult(
   /**
    * @param ended false before the restore has begun, and if it was interrupted
    */
-  static RestoreResult of(
+  public static RestoreResult of(
       RestoreProposal proposal, RestoreProgress progress, boolean dryRun, boolean ended) {
     Map<String, Long> leftOut = new TreeMap<>();
     proposal.skipped().forEach((status, records) -> leftOut.put(status.name(), records));

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What the tools that elect have in common: a picocli mixin. */
-final class RunOptions extends ChangeOptions {
+public final class RunOptions extends ChangeOptions {
   @Option(
       names = "--max-loss",
       paramLabel = "<records>",
@@ -48,25 +48,25 @@ final class RunOptions extends ChangeOptions {
   @Mixin private final JsonVersion jsonVersion = new JsonVersion();
   @Mixin private final LegacyOptions.Election legacy = new LegacyOptions.Election();
 
-  JsonVersion jsonVersion() {
+  public JsonVersion jsonVersion() {
     return jsonVersion;
   }
 
-  Output.Format format() {
+  public Output.Format format() {
     return output;
   }
 
-  @Nullable Path journal() {
+  public @Nullable Path journal() {
     return journal;
   }
 
   /** Empty for any loss. */
-  OptionalLong maxLoss() {
+  public OptionalLong maxLoss() {
     return maxLoss == null ? OptionalLong.empty() : OptionalLong.of(maxLoss);
   }
 
   /** What the elections of this command work with. */
-  RecoveryContext context(Environment environment, Cluster cluster, ClusterSnapshot seen) {
+  public RecoveryContext context(Environment environment, Cluster cluster, ClusterSnapshot seen) {
     RecoveryContext context =
         contexts(environment, journal)
             .savingTo(log -> salvage(environment, log))
@@ -99,7 +99,7 @@ final class RunOptions extends ChangeOptions {
   }
 
   @Override
-  void checkMayChange(Environment environment, String what) {
+  public void checkMayChange(Environment environment, String what) {
     if (attempts < 0) {
       throw new UsageException("--recovery-election-attempts must not be negative: " + attempts);
     }

@@ -4,14 +4,14 @@ import java.util.List;
 import picocli.CommandLine.Option;
 
 /** The options that {@code save} and {@code save segments} have only as verbs: a picocli mixin. */
-final class SaveOptions {
-  static final List<String> NAMES = List.of("--output", "--read-only");
+public final class SaveOptions {
+  public static final List<String> NAMES = List.of("--output", "--read-only");
 
   @Option(
       names = "--output",
       paramLabel = "table|json",
       description = "Format of standard output; json is one document and nothing else.")
-  Output.Format format = Output.Format.table;
+  public Output.Format format = Output.Format.table;
 
   @Option(
       names = "--read-only",

@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Gathers the {@code result} of a save's JSON document while the save runs. */
-final class SaveResult {
+public final class SaveResult {
   /**
    * @param contents of the whole directory; empty after a dry run, and if it has no manifest
    * @param volumes empty unless the disks were saved after a comparison with the leaders
@@ -38,33 +38,33 @@ final class SaveResult {
   private final List<Volume> volumes = new ArrayList<>();
   private final Set<String> problems = new LinkedHashSet<>();
 
-  SaveResult(Output output, Path directory, boolean dryRun) {
+  public SaveResult(Output output, Path directory, boolean dryRun) {
     this.output = output;
     this.directory = directory;
     this.dryRun = dryRun;
   }
 
   /** Prints a problem once, and keeps it for the document. */
-  void problem(String sentence) {
+  public void problem(String sentence) {
     if (problems.add(sentence)) {
       output.error(sentence);
     }
   }
 
   /** Keeps the problems that a review or a listing has printed. */
-  void shown(List<String> sentences) {
+  public void shown(List<String> sentences) {
     problems.addAll(sentences);
   }
 
   /** Prints whether a broker's volume is still needed, and keeps that for the document. */
-  void volume(SaveProposal after, int broker, DiskContents disk) {
+  public void volume(SaveProposal after, int broker, DiskContents disk) {
     String text = SaveText.verdict(after, broker, disk);
     output.line(text);
     volumes.add(new Volume(broker, after.volume(broker, disk), text));
   }
 
   /** Hands the result of a save that ends with this status to the JSON document. */
-  void finish(int status) {
+  public void finish(int status) {
     output.document(
         () ->
             new Document(

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Which records of which salvage directory: a picocli mixin. */
-final class SavedRecordsOptions {
+public final class SavedRecordsOptions {
   @Parameters(paramLabel = "<dir>", description = "A salvage directory.")
   private Path directory = Path.of("");
 
@@ -43,7 +43,7 @@ final class SavedRecordsOptions {
   @Option(names = "--broker", paramLabel = "<id>", description = "Only records from this broker.")
   private @Nullable Integer broker;
 
-  SalvageContents read(Environment environment) {
+  public SalvageContents read(Environment environment) {
     SalvageContents all = SalvageContents.readAll(directory);
     all.unexpectedFolders().stream()
         .map(SalvageText::notIncluded)
@@ -76,7 +76,7 @@ final class SavedRecordsOptions {
   }
 
   /** Other replicas of the chosen partitions tell how transactions ended, and what is abandoned. */
-  SalvageContents withAllBrokers(Environment environment) {
+  public SalvageContents withAllBrokers(Environment environment) {
     Set<TopicPartition> chosen =
         read(environment).ranges().stream()
             .map(saved -> saved.range().partition())
@@ -96,11 +96,11 @@ final class SavedRecordsOptions {
         && (broker == null || broker == range.broker());
   }
 
-  OptionalInt broker() {
+  public OptionalInt broker() {
     return broker == null ? OptionalInt.empty() : OptionalInt.of(broker);
   }
 
-  Set<String> topics() {
+  public Set<String> topics() {
     return topics;
   }
 }

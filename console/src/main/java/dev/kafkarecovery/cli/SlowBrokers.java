@@ -9,13 +9,13 @@ import java.time.Duration;
 import java.util.Set;
 
 /** Gives brokers that are slow to connect the whole time limit, after naming them. */
-final class SlowBrokers {
+public final class SlowBrokers {
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   private SlowBrokers() {}
 
   /** Returns the first snapshot, or a later one if no advertised address had answered in it. */
-  static ClusterSnapshot await(
+  public static ClusterSnapshot await(
       Cluster cluster, ClusterSnapshot first, Targets targets, Duration timeLimit, Output output)
       throws InterruptedException {
     if (!first.bootstrapOnly()) {

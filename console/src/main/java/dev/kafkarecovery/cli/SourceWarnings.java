@@ -9,18 +9,18 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** Prints the errors of progress sources: after the report, and when one appears during a wait. */
-final class SourceWarnings implements Consumer<Map<Integer, BrokerRecovery>> {
+public final class SourceWarnings implements Consumer<Map<Integer, BrokerRecovery>> {
   private record Problem(int broker, Reason reason) {}
 
   private final Output output;
   private final Set<Problem> printed = new HashSet<>();
   private boolean started;
 
-  SourceWarnings(Output output) {
+  public SourceWarnings(Output output) {
     this.output = output;
   }
 
-  synchronized void start(Map<Integer, BrokerRecovery> known) {
+  public synchronized void start(Map<Integer, BrokerRecovery> known) {
     started = true;
     accept(known);
   }

@@ -52,7 +52,7 @@ public final class StopSignal {
   }
 
   /** Prints that, for whoever ends the command. */
-  void printFinalOutput(String reason, int exitStatus) {
+  public void printFinalOutput(String reason, int exitStatus) {
     ObjIntConsumer<String> words;
     synchronized (this) {
       words = finalOutput;
@@ -62,7 +62,7 @@ public final class StopSignal {
   }
 
   /** What is printed then, whichever command runs. */
-  void afterFinalOutput(ObjIntConsumer<String> words) {
+  public void afterFinalOutput(ObjIntConsumer<String> words) {
     afterFinalOutput = words;
   }
 
@@ -73,16 +73,16 @@ public final class StopSignal {
   }
 
   /** Requests may have been sent. */
-  synchronized void changed() {
+  public synchronized void changed() {
     changed = true;
   }
 
-  synchronized boolean anyChange() {
+  public synchronized boolean anyChange() {
     return changed;
   }
 
   /** What was sent is over: until the next {@link #sending} a signal ends the process at once. */
-  synchronized void idle() {
+  public synchronized void idle() {
     sending = false;
   }
 

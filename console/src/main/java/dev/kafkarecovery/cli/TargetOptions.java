@@ -9,7 +9,7 @@ import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Option;
 
 /** Which partitions: one of three. */
-final class TargetOptions {
+public final class TargetOptions {
   // Without a file it is all of them; the option makes that a choice.
   @SuppressWarnings("unused")
   @Option(names = "--all-offline-partitions", description = "All partitions without a leader.")
@@ -27,7 +27,7 @@ final class TargetOptions {
   private @Nullable OnePartition one;
 
   /** To be called once: the file may be a pipe. */
-  Targets targets() {
+  public Targets targets() {
     if (one != null) {
       return Targets.of(Set.of(one.id()));
     }

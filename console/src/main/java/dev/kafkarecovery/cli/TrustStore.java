@@ -11,7 +11,7 @@ import java.util.Properties;
  * Hands the trust and key store of Kafka's client properties to the JVM: what speaks TLS without
  * Kafka's client (JMX, metrics pages) knows no others. What is set for the JVM already stays.
  */
-final class TrustStore {
+public final class TrustStore {
   private record Pair(String kafka, String jvm) {}
 
   private static final List<Pair> TRUST =
@@ -32,7 +32,7 @@ final class TrustStore {
    *
    * @throws UsageException for a store that the JVM cannot read, such as one of the type PEM
    */
-  static void hand(Properties given) {
+  public static void hand(Properties given) {
     Properties resolved = ConfigProviders.resolve(given);
     hand(TRUST, resolved);
     hand(KEYS, resolved);

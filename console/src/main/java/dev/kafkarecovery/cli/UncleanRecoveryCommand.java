@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
  * bin/kafka-unclean-recovery.sh (KIP-1275): shows, plans or elects leaders of offline partitions.
  */
 @Command(
-    name = OfflineCommand.TOOL,
+    name = JsonReport.RECOVERY_TOOL,
     description =
         "Finds the newest log of each offline partition. Shows it, writes a plan, or elects it.",
     mixinStandardHelpOptions = true,

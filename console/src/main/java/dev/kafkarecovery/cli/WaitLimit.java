@@ -11,9 +11,9 @@ import picocli.CommandLine.TypeConversionException;
  *
  * @param notice says how a number without a unit was read
  */
-record WaitLimit(Duration duration, Optional<String> notice) {
+public record WaitLimit(Duration duration, Optional<String> notice) {
   /** Refuses a bare number that could mean seconds or minutes. */
-  static final class Converter implements ITypeConverter<WaitLimit> {
+  public static final class Converter implements ITypeConverter<WaitLimit> {
     private static final long UNAMBIGUOUS_MS = 5_000;
 
     @Override

@@ -6,10 +6,10 @@ import java.io.OutputStream;
 import java.util.Optional;
 
 /** Remembers the first failure of a stream, which a {@link java.io.PrintStream} swallows. */
-final class WatchedStream extends FilterOutputStream {
+public final class WatchedStream extends FilterOutputStream {
   private volatile Optional<IOException> failure = Optional.empty();
 
-  WatchedStream(OutputStream out) {
+  public WatchedStream(OutputStream out) {
     super(out);
   }
 
@@ -35,7 +35,7 @@ final class WatchedStream extends FilterOutputStream {
   }
 
   /** The first failure that lost output somebody waits for; a reader that went away is none. */
-  Optional<String> failure() {
+  public Optional<String> failure() {
     return failure
         .map(failed -> String.valueOf(failed.getMessage()))
         .filter(message -> !message.contains("Broken pipe"));

@@ -26,7 +26,7 @@ import java.util.TreeSet;
 /**
  * Saves from disks without a cluster, for {@code collect --whole-logs} and {@code --differences}.
  */
-record WholeLogsRun(
+public record WholeLogsRun(
     Environment environment,
     ConnectionOptions connection,
     JournalStore journals,
@@ -37,7 +37,7 @@ record WholeLogsRun(
    *
    * @param named the topics; none for all
    */
-  int save(Set<String> named, Path directory, boolean dryRun) throws InterruptedException {
+  public int save(Set<String> named, Path directory, boolean dryRun) throws InterruptedException {
     Set<String> topics = new TreeSet<>(named);
     topics.remove("");
     BrokerDisks disks = connection.disksOfAnyNode(environment);
@@ -87,7 +87,7 @@ record WholeLogsRun(
   }
 
   /** Gives the exit status. */
-  int saveDifferences(Path directory, boolean dryRun) throws InterruptedException {
+  public int saveDifferences(Path directory, boolean dryRun) throws InterruptedException {
     BrokerDisks disks = connection.disksOfAnyNode(environment);
     DifferencesOperation operation =
         new DifferencesOperation(journals, disks, connection.stopped(disks), directory);

@@ -4,6 +4,9 @@ import java.util.List;
 
 /** A line of advice. Its kind decides how it is indented, coloured and broken. */
 public record AdviceLine(Kind kind, String text) {
+  /** The indentation of a line that the operator runs. */
+  public static final String COMMAND = "    ";
+
   /** What a line is. */
   public enum Kind {
     TEXT(""),
@@ -13,9 +16,9 @@ public record AdviceLine(Kind kind, String text) {
     /** A step with a command of these tools. */
     NEXT("  "),
     /** For a shell. It is broken only with backslashes. */
-    COMMAND(StartText.COMMAND),
+    COMMAND(AdviceLine.COMMAND),
     /** The same behind a #, since it is not to be run now. */
-    COMMENTED(StartText.COMMAND);
+    COMMENTED(AdviceLine.COMMAND);
 
     private final String indent;
 
@@ -32,28 +35,28 @@ public record AdviceLine(Kind kind, String text) {
     return new AdviceLine(Kind.TEXT, text);
   }
 
-  static AdviceLine warning(String text) {
+  public static AdviceLine warning(String text) {
     return new AdviceLine(Kind.WARNING, text);
   }
 
-  static AdviceLine next(String text) {
+  public static AdviceLine next(String text) {
     return new AdviceLine(Kind.NEXT, text);
   }
 
-  static AdviceLine detail(String text) {
+  public static AdviceLine detail(String text) {
     return new AdviceLine(Kind.DETAIL, text);
   }
 
-  static AdviceLine command(String text) {
+  public static AdviceLine command(String text) {
     return new AdviceLine(Kind.COMMAND, text);
   }
 
-  static AdviceLine commented(String command) {
+  public static AdviceLine commented(String command) {
     return new AdviceLine(Kind.COMMENTED, "# " + command);
   }
 
   /** Whether it is a command that is not commented out. */
-  boolean toRun() {
+  public boolean toRun() {
     return kind == Kind.COMMAND;
   }
 
@@ -65,5 +68,9 @@ public record AdviceLine(Kind kind, String text) {
   /** As the tools print them. */
   public static List<String> plain(List<AdviceLine> lines) {
     return lines.stream().map(line -> line.kind.indent + line.text).toList();
+  }
+
+  public static List<AdviceLine> withDetail(String step, String detail) {
+    return List.of(of(step), detail(detail));
   }
 }

@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** The words for the steps that applications need. */
-final class ApplicationFindingText {
+public final class ApplicationFindingText {
   private static final int NAMES = 50;
   private static final String EXPORT_CONNECTORS =
       "export the connectors from each running worker, whose memory may hold the only copy (GET /connectors?expand=info, and /connectors/NAME/offsets if it answers)";
@@ -70,12 +70,12 @@ final class ApplicationFindingText {
   }
 
   /** For the review of a move past restored records. */
-  static String skip(String group, List<Rewind> own) {
+  public static String skip(String group, List<Rewind> own) {
     return "%s moves past %s of restored records that it had read before the election, and skips no other record. What it wrote from them is not written again."
         .formatted(group, Words.count(-own.stream().mapToLong(Rewind::distance).sum(), "offset"));
   }
 
-  static String restorePositions(Findings all) {
+  public static String restorePositions(Findings all) {
     ApplicationCheck.TruncatedTopic first =
         all.evidence(ApplicationCheck.TRUNCATED).stream()
             .filter(topic -> topic.restoreFrom().isPresent())
@@ -84,7 +84,7 @@ final class ApplicationFindingText {
     return produce(first.restoreFrom().orElseThrow(), List.of(first.subject()));
   }
 
-  static String restoreState(Findings all) {
+  public static String restoreState(Findings all) {
     StreamsState first =
         all.evidence(ApplicationCheck.STREAMS).stream()
             .filter(state -> state.directory().isPresent())
@@ -99,7 +99,7 @@ final class ApplicationFindingText {
     return command.toString();
   }
 
-  static String stops(List<Recognition> topics) {
+  public static String stops(List<Recognition> topics) {
     Set<String> stops = new LinkedHashSet<>();
     topics.forEach(topic -> stops.add(stop(topic)));
     return String.join("; ", stops.stream().limit(6).toList())

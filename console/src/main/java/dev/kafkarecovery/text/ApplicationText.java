@@ -57,7 +57,7 @@ public final class ApplicationText {
    * @param naming how to restore a withheld topic
    * @param correcting how to correct a guess
    */
-  static List<String> review(RestoreProposal proposal, String naming, String correcting) {
+  public static List<String> review(RestoreProposal proposal, String naming, String correcting) {
     List<String> lines = new ArrayList<>();
     for (Recognition guess : proposal.recognized()) {
       boolean named = proposal.options().choices().named().contains(guess.topic());
@@ -90,7 +90,7 @@ public final class ApplicationText {
   }
 
   /** The harm of restoring each named topic that holds an application's positions or state. */
-  static List<String> harms(RestoreProposal proposal) {
+  public static List<String> harms(RestoreProposal proposal) {
     Set<String> written = proposal.topics();
     return proposal.recognized().stream()
         .filter(guess -> guess.kind().policy() == TopicKind.Policy.WITHHOLD)

@@ -36,7 +36,7 @@ public final class BalanceText {
   }
 
   /** What a release that did not journal restores had begun to save. */
-  static List<String> untracked(List<SalvageBalance> balances) {
+  public static List<String> untracked(List<SalvageBalance> balances) {
     Map<String, Long> begun = new TreeMap<>();
     balances.stream()
         .flatMap(balance -> balance.untracked().stream())
@@ -60,7 +60,7 @@ public final class BalanceText {
    *
    * @param named how many partitions a sentence names
    */
-  static List<String> open(List<SalvageBalance> balances, int named) {
+  public static List<String> open(List<SalvageBalance> balances, int named) {
     List<String> facts = new ArrayList<>();
     WarningText.copy(
             balances.stream().flatMap(balance -> balance.remote().stream()).toList(),
@@ -83,7 +83,7 @@ public final class BalanceText {
   }
 
   /** A row for each range of original offsets. */
-  static TextTable ranges(List<SalvageBalance> balances) {
+  public static TextTable ranges(List<SalvageBalance> balances) {
     TextTable table =
         new TextTable()
             .column("partition", Align.RIGHT)
@@ -121,11 +121,11 @@ public final class BalanceText {
     return table;
   }
 
-  static String offsets(StatusRange range) {
+  public static String offsets(StatusRange range) {
     return (range.mixed() ? "within " : "") + range.fromOffset() + "-" + (range.toOffset() - 1);
   }
 
-  static String offsets(SalvageBalance.Gone gone) {
+  public static String offsets(SalvageBalance.Gone gone) {
     if (gone.fromOffset().isEmpty()) {
       return "unknown";
     }

@@ -178,7 +178,7 @@ public final class DecisionText {
     }
   }
 
-  static String removedNext(int leader) {
+  public static String removedNext(int leader) {
     return ("a reassignment in progress removes broker %d and its log on any election:"
             + " first reassign the partition to its original replicas that are live")
         .formatted(leader);

@@ -18,7 +18,7 @@ public final class DifferencesText {
    * @param disks the options that lead to all the disks
    * @param start the step that would follow, as a clause
    */
-  static List<AdviceLine> saveFirst(DiskDifferences unsaved, String disks, String start) {
+  public static List<AdviceLine> saveFirst(DiskDifferences unsaved, String disks, String start) {
     return List.of(
         AdviceLine.warning("Save first: " + risk(unsaved.tails())),
         AdviceLine.command(
@@ -69,7 +69,7 @@ public final class DifferencesText {
     return sentences;
   }
 
-  static String uncompared(Collection<Integer> brokers) {
+  public static String uncompared(Collection<Integer> brokers) {
     return "Not compared with the other disks: logs of %s. If Kafka elects one of those, the others truncate to it. Keep such a broker down, if you can, until its own verdict allows the start."
         .formatted(Words.brokers(List.copyOf(brokers)));
   }

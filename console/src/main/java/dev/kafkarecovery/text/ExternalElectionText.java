@@ -15,13 +15,13 @@ import java.util.Optional;
 /** Elections that others made, and where they were looked for. */
 public final class ExternalElectionText {
 
-  static final String COMMITS_DESTROYED =
+  public static final String COMMITS_DESTROYED =
       "Any group that was stored there has lost all its commits, and kafka-consumer-groups.sh --describe shows none for it. Its consumers start where auto.offset.reset says: by default at the end, which skips every record that they have not read. Set such a group's offsets with --reset-offsets before they start.";
 
   private ExternalElectionText() {}
 
   /** Who was elected and when, what that dropped, and what shows it. */
-  static String election(ExternalElection election, Instant day) {
+  public static String election(ExternalElection election, Instant day) {
     if (election.elected().isEmpty()) {
       return loss(election);
     }
@@ -91,7 +91,7 @@ public final class ExternalElectionText {
   }
 
   /** Records that a leader lacks, without a sign that they were committed. */
-  static Optional<String> unproven(List<ExternalElection> changes, List<Searched> sources) {
+  public static Optional<String> unproven(List<ExternalElection> changes, List<Searched> sources) {
     List<String> tails = new ArrayList<>();
     for (ExternalElection election : changes) {
       election
@@ -115,7 +115,7 @@ public final class ExternalElectionText {
   }
 
   /** Which sources were read and how far they reach; empty if none was given. */
-  static Optional<String> searched(List<Searched> sources, Instant day) {
+  public static Optional<String> searched(List<Searched> sources, Instant day) {
     List<String> read = new ArrayList<>();
     List<String> failed = new ArrayList<>();
     for (Searched source : sources) {

@@ -16,14 +16,14 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** The evidence for a live broker's fault in words. */
-final class FaultText {
+public final class FaultText {
   /** Many partitions fail for one reason. */
   private static final int QUOTES_PER_BROKER = 2;
 
   private final Map<Integer, Set<String>> lines = new TreeMap<>();
 
   /** Notes what was, or was not, found in a broker's log. */
-  void logged(int broker, Observed<Optional<ErrorLog.Entry>> error) {
+  public void logged(int broker, Observed<Optional<ErrorLog.Entry>> error) {
     Set<String> own = lines.computeIfAbsent(broker, any -> new LinkedHashSet<>());
     if (own.size() >= QUOTES_PER_BROKER) {
       return;
@@ -41,12 +41,13 @@ final class FaultText {
     }
   }
 
-  List<String> lines() {
+  public List<String> lines() {
     return lines.values().stream().flatMap(Set::stream).toList();
   }
 
   /** Where a batch is corrupt, and how to let another replica lead. */
-  static String corrupt(CorruptBatch batch, PartitionHealth partition, ClusterHealth health) {
+  public static String corrupt(
+      CorruptBatch batch, PartitionHealth partition, ClusterHealth health) {
     String fault =
         "the batch at offset %d is corrupt on its leader, broker %d"
             .formatted(batch.offset(), partition.leader());

@@ -39,12 +39,12 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
     return problem(finding);
   }
 
-  static String problem(Finding<?> finding) {
+  public static String problem(Finding<?> finding) {
     return problem(new FindingSummary(finding.kind().code(), finding.count(), List.of()));
   }
 
   /** {@code 53 partitions below min ISR}. */
-  static String problem(FindingSummary finding) {
+  public static String problem(FindingSummary finding) {
     Optional<FindingTexts.KindText<?>> entry = FindingTexts.entry(finding.kind());
     if (entry.isEmpty()) {
       return "%s (%s)".formatted(finding.kind(), Words.number(finding.count()));

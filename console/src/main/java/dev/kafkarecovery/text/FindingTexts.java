@@ -12,8 +12,8 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /**
- * The words for every kind of finding. Its step is in {@link FindingStepText}, and its repair in
- * {@link RepairReviews}.
+ * The words for every kind of finding. Its step is in {@code FindingStepText}, and its repair in
+ * {@code RepairReviewText}.
  */
 public final class FindingTexts {
   /**
@@ -23,7 +23,7 @@ public final class FindingTexts {
    * @param state what follows it
    * @param meaning its entry in the manual, in Markdown
    */
-  record KindText<E>(
+  public record KindText<E>(
       FindingKind<E> kind,
       String noun,
       String state,
@@ -80,7 +80,7 @@ public final class FindingTexts {
   }
 
   /** Empty for a code that a later release has journalled. */
-  static Optional<KindText<?>> entry(String code) {
+  public static Optional<KindText<?>> entry(String code) {
     return ALL.stream().filter(text -> text.kind().code().equals(code)).findFirst();
   }
 }

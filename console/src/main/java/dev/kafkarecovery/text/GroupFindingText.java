@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** The words for findings about consumer groups. */
-final class GroupFindingText {
+public final class GroupFindingText {
   private GroupFindingText() {}
 
   static List<KindText<?>> findings() {
@@ -96,7 +96,7 @@ final class GroupFindingText {
     return rewinds.stream().mapToLong(Rewind::distance).sum();
   }
 
-  static List<String> active(List<Rewind> rewinds) {
+  public static List<String> active(List<Rewind> rewinds) {
     return rewinds.stream().filter(Rewind::active).map(Rewind::group).distinct().toList();
   }
 
@@ -115,7 +115,7 @@ final class GroupFindingText {
   }
 
   /** For the review of a rewind, or of a repair that lets producers write. */
-  static Optional<String> unreadGroups(Findings all) {
+  public static Optional<String> unreadGroups(Findings all) {
     List<String> unread =
         GroupCheck.unreadCommits(all).stream().map(TopicPartition::toString).toList();
     boolean truncated = all.history().anyElection() || !GroupCheck.rewinds(all).isEmpty();

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What a new leader costs, with bounds where it cannot be counted. */
-final class ImpactText {
+public final class ImpactText {
   private ImpactText() {}
 
   /** The count, or the lower bound that a committed offset proves. */
@@ -22,7 +22,7 @@ final class ImpactText {
   }
 
   /** The same with the records of older histories, and without a certainty that nobody has. */
-  static String truncated(Impact impact) {
+  public static String truncated(Impact impact) {
     DataLoss loss = impact.loss();
     if (loss.abandoned() == 0) {
       return impact.unreadLeader().isPresent() ? "none seen" : amount(impact);
@@ -32,7 +32,7 @@ final class ImpactText {
   }
 
   /** {@code 665 records}, {@code unknown: writes after 03:19:49}. */
-  static String bounded(Impact impact, Instant now) {
+  public static String bounded(Impact impact, Instant now) {
     DataLoss loss = impact.loss();
     if (loss.unreadBrokers().isEmpty()
         || impact.writesAfter().isEmpty()
@@ -46,7 +46,7 @@ final class ImpactText {
   }
 
   /** {@code 100-129}, or {@code from 100} where the end is unknown. */
-  static String offsets(Impact impact) {
+  public static String offsets(Impact impact) {
     long older = impact.loss().older();
     if (older == 0) {
       return tail(impact);
@@ -57,7 +57,7 @@ final class ImpactText {
   }
 
   /** The records of an abandoned history that become current again; empty if there are none. */
-  static Optional<String> revived(DataLoss loss) {
+  public static Optional<String> revived(DataLoss loss) {
     return loss.revived() == 0
         ? Optional.empty()
         : Optional.of(
@@ -76,7 +76,7 @@ final class ImpactText {
   }
 
   /** When the lost records were written. */
-  static String written(Impact impact, Instant day) {
+  public static String written(Impact impact, Instant day) {
     String span =
         Stream.concat(
                 impact.writesAfter().map(time -> "after " + Words.time(time, day)).stream(),
@@ -85,7 +85,7 @@ final class ImpactText {
     return !span.isEmpty() ? span : impact.loss().none() ? "-" : "unknown";
   }
 
-  static List<String> groups(Map<String, Long> offsetsAhead) {
+  public static List<String> groups(Map<String, Long> offsetsAhead) {
     return offsetsAhead.entrySet().stream()
         .map(
             group ->
@@ -94,7 +94,7 @@ final class ImpactText {
   }
 
   /** Who chose which leader, and why. */
-  static String choice(Outage.Choice choice) {
+  public static String choice(Outage.Choice choice) {
     return "%s broker %d%s.%s"
         .formatted(
             choice.by().isEmpty() ? "the choice is" : choice.by() + " chose",

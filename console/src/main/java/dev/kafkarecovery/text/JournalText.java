@@ -53,7 +53,7 @@ public final class JournalText {
         + " That holds until a broker serves again, or b in the console takes it back.";
   }
 
-  static String lostOption(Collection<Integer> brokers) {
+  public static String lostOption(Collection<Integer> brokers) {
     return brokers.stream()
         .sorted()
         .map(String::valueOf)
@@ -116,7 +116,7 @@ public final class JournalText {
   }
 
   /** {@code the plan}. */
-  static String source(LeaderChoice.Source source) {
+  public static String source(LeaderChoice.Source source) {
     return switch (source) {
       case OVERRIDE -> "your override";
       case PLAN -> "the plan";
@@ -159,7 +159,7 @@ public final class JournalText {
   }
 
   /** The same as one notice; empty if no leader differs. */
-  static Optional<Notice> replacedNotice(ElectionProposal proposal) {
+  public static Optional<Notice> replacedNotice(ElectionProposal proposal) {
     int count = proposal.replaced().size();
     if (count == 0) {
       return Optional.empty();

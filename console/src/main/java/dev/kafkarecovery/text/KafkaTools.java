@@ -13,7 +13,7 @@ import java.util.function.Supplier;
  * @param servers empty if no cluster was named
  */
 public record KafkaTools(Supplier<String> servers, Optional<Path> clientProperties) {
-  static final String CONNECTION = "--bootstrap-server HOST:PORT";
+  public static final String CONNECTION = "--bootstrap-server HOST:PORT";
 
   /** Each tool's option for client properties, in the spelling that Kafka 2.8 to 4.4 take. */
   private static final Map<String, String> PROPERTIES_OPTIONS =

@@ -13,7 +13,7 @@ public final class LogRecoveryText {
   private LogRecoveryText() {}
 
   /** {@code recovering 90 %}. */
-  static String state(BrokerRecovery recovery) {
+  public static String state(BrokerRecovery recovery) {
     String percent =
         recovery.loaded() < 0 ? "" : " %d %%".formatted((int) (recovery.loaded() * 100));
     return switch (recovery.state()) {

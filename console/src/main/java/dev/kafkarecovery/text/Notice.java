@@ -12,11 +12,11 @@ import java.util.stream.Collectors;
  * @param partitions all that it concerns, unless the sentences name them
  */
 public record Notice(String headline, List<String> sentences, List<TopicPartition> partitions) {
-  Notice(String headline, String sentence, List<TopicPartition> partitions) {
+  public Notice(String headline, String sentence, List<TopicPartition> partitions) {
     this(headline, List.of(sentence), partitions);
   }
 
-  static List<String> sentences(List<Notice> notices) {
+  public static List<String> sentences(List<Notice> notices) {
     return notices.stream().flatMap(notice -> notice.sentences.stream()).toList();
   }
 
@@ -31,7 +31,7 @@ public record Notice(String headline, List<String> sentences, List<TopicPartitio
   }
 
   /** An item of a list in Markdown. */
-  String markdown() {
+  public String markdown() {
     String text =
         sentences.stream()
             .map(sentence -> sentence.endsWith(".") ? sentence : sentence + ".")

@@ -91,7 +91,7 @@ public final class OfflineCaseText {
   }
 
   /** {@code wait ~4 min}, or {@code wait} without an estimate. */
-  static String waitFor(List<Integer> brokers, Map<Integer, BrokerRecovery> recovery) {
+  public static String waitFor(List<Integer> brokers, Map<Integer, BrokerRecovery> recovery) {
     return BrokerRecovery.timeLeft(brokers, recovery)
         .map(left -> "wait " + Words.about(left))
         .orElse("wait");

@@ -37,11 +37,11 @@ public final class PlanSummary {
     total = DataLoss.sum(losses);
   }
 
-  int lossy() {
+  public int lossy() {
     return lossy;
   }
 
-  DataLoss total() {
+  public DataLoss total() {
     return total;
   }
 
@@ -65,7 +65,7 @@ public final class PlanSummary {
   }
 
   /** Whether a salvage directory would save any record. */
-  boolean salvageable() {
+  public boolean salvageable() {
     return removed > 0 || unknown > 0;
   }
 
@@ -119,7 +119,7 @@ public final class PlanSummary {
   }
 
   /** The same where a salvage comes first. */
-  String truncation() {
+  public String truncation() {
     return "Truncated in " + amounts();
   }
 
@@ -163,7 +163,7 @@ public final class PlanSummary {
   }
 
   /** {@code 30 abandoned records}. */
-  String abandonedRecords() {
+  public String abandonedRecords() {
     return LossText.records(total, abandoned, "abandoned record");
   }
 }

@@ -8,11 +8,11 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The kubectl commands for one pod, for any POSIX shell. */
-record PodCommands(NodePod pod) {
+public record PodCommands(NodePod pod) {
   private static final int START_SECONDS = 60;
 
   /** A whole command line. */
-  String kubectl(List<String> arguments) {
+  public String kubectl(List<String> arguments) {
     return line(Stream.concat(pod.kubectl().stream(), arguments.stream()).toList());
   }
 
@@ -33,19 +33,19 @@ record PodCommands(NodePod pod) {
   }
 
   /** Pauses its owners, stops Kafka and keeps it down. The pod is held even if the first fails. */
-  List<String> hold() {
+  public List<String> hold() {
     List<String> lines = new ArrayList<>();
     pausing().forEach(pause -> lines.add(kubectl(pause)));
     lines.add(kubectl(setting(pod.image() + NodePod.HELD)));
     return lines;
   }
 
-  String release() {
+  public String release() {
     return kubectl(setting(pod.image()));
   }
 
   /** Empty if no owner is seen to be paused. */
-  List<String> resume() {
+  public List<String> resume() {
     return pod.owners().stream()
         .map(PodOwner::resume)
         .filter(resume -> !resume.isEmpty())
@@ -103,7 +103,7 @@ record PodCommands(NodePod pod) {
    * which run a command beside the volumes, the second with standard input. The guards run before
    * the pod is held, so that a second paste stops no broker, and again afterwards.
    */
-  List<String> opening(boolean asRoot, List<String> definitions, List<String> guards) {
+  public List<String> opening(boolean asRoot, List<String> definitions, List<String> guards) {
     String exec = "k exec %s --container=$c".formatted(Words.shell(pod.name()));
     // A pod that was held for long mostly reports its back-off in place of the invalid name.
     String stopped =

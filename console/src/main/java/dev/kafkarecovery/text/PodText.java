@@ -24,12 +24,12 @@ public final class PodText {
   private static final String WHAT_A_HOLD_IS =
       "A hold makes its image name invalid, so Kafka stays down and the volume stays attached. This tool then shows the commands that undo it.";
 
-  static final String HOLD_AND_READ =
+  public static final String HOLD_AND_READ =
       "hold their pods as their start verdicts say, and add readers (f and R in the console)";
-  static final String IF_REFUSED =
+  public static final String IF_REFUSED =
       "If Kubernetes refuses the image name, nothing is held: save the records at once.";
 
-  static final String WHAT_ENDS_A_HOLD =
+  public static final String WHAT_ENDS_A_HOLD =
       "Release a pod once its verdict is safe, or take its node out of the cluster's resource or chart. Do not just delete it: its replacement starts Kafka.";
 
   private PodText() {}
@@ -39,7 +39,7 @@ public final class PodText {
   }
 
   /** A pod's number is often not its node's ID. */
-  static String named(List<NodePod> pods) {
+  public static String named(List<NodePod> pods) {
     String brokers = Words.brokers(pods.stream().map(NodePod::node).toList());
     return pods.size() == 1 ? "%s (pod %s)".formatted(brokers, pods.get(0).name()) : brokers;
   }
@@ -83,7 +83,7 @@ public final class PodText {
   }
 
   /** What may end the holds of these pods, as clauses. */
-  static String whyNotInForce(List<NodePod> pods) {
+  public static String whyNotInForce(List<NodePod> pods) {
     Set<String> reasons = new LinkedHashSet<>();
     for (NodePod pod : pods) {
       if (pod.hold() == NodePod.Hold.ENDING) {
@@ -107,7 +107,7 @@ public final class PodText {
   }
 
   /** Empty if no command helps. */
-  static List<AdviceLine> restoreHolds(List<NodePod> pods) {
+  public static List<AdviceLine> restoreHolds(List<NodePod> pods) {
     List<AdviceLine> lines = new ArrayList<>();
     for (NodePod pod : pods) {
       for (PodOwner owner : pod.owners()) {
@@ -120,7 +120,7 @@ public final class PodText {
   }
 
   /** What follows a verdict. */
-  static List<AdviceLine> afterVerdict(Advice all, StartAdvice advice, NodePod pod) {
+  public static List<AdviceLine> afterVerdict(Advice all, StartAdvice advice, NodePod pod) {
     BrokerStart start = all.start(advice.node());
     List<AdviceLine> lines = new ArrayList<>(List.of(AdviceLine.detail(summary(pod))));
     if (advice.remedy().isPresent()) {
@@ -188,7 +188,7 @@ public final class PodText {
   }
 
   /** For a pod whose Kafka is starting, and of which no warning is known. */
-  static List<AdviceLine> whileStarting(Advice all, NodePod pod) {
+  public static List<AdviceLine> whileStarting(Advice all, NodePod pod) {
     List<AdviceLine> lines =
         new ArrayList<>(
             List.of(AdviceLine.of("Broker %d: %s".formatted(pod.node(), summary(pod)))));
@@ -222,19 +222,19 @@ public final class PodText {
         .orElse(List.of());
   }
 
-  static List<AdviceLine> hold(NodePod pod) {
+  public static List<AdviceLine> hold(NodePod pod) {
     return new PodCommands(pod).hold().stream().map(AdviceLine::command).toList();
   }
 
   /** Empty unless it is held. */
-  static List<AdviceLine> release(NodePod pod) {
+  public static List<AdviceLine> release(NodePod pod) {
     return pod.state() == NodePod.State.HELD
         ? List.of(command(new PodCommands(pod).release()))
         : List.of();
   }
 
   /** Releases a held pod, and resumes its owners after the last one. */
-  static List<AdviceLine> start(NodePod pod) {
+  public static List<AdviceLine> start(NodePod pod) {
     List<AdviceLine> lines = new ArrayList<>(release(pod));
     List<String> resume = new PodCommands(pod).resume();
     String owners = pausedOwners(List.of(pod));
@@ -253,7 +253,7 @@ public final class PodText {
   }
 
   /** Such as {@code the operator}. */
-  static String pausedOwners(List<NodePod> pods) {
+  public static String pausedOwners(List<NodePod> pods) {
     Set<String> names = new TreeSet<>();
     for (NodePod pod : pods) {
       for (PodOwner owner : pod.owners()) {
@@ -273,7 +273,7 @@ public final class PodText {
   }
 
   /** Reminds of the held pods, also of a lost broker's, unless a next step is about that hold. */
-  static Optional<String> stillHeld(Advice advice) {
+  public static Optional<String> stillHeld(Advice advice) {
     Set<Integer> others = new TreeSet<>(advice.nodes().keySet());
     for (Step step : advice.upcoming()) {
       if (step.action().starts()

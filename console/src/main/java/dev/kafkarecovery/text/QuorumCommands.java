@@ -1,7 +1,7 @@
 package dev.kafkarecovery.text;
 
 import static dev.kafkarecovery.text.AdviceLine.command;
-import static dev.kafkarecovery.text.QuorumStepText.withDetail;
+import static dev.kafkarecovery.text.AdviceLine.withDetail;
 
 import dev.kafkarecovery.check.quorum.MetadataCopy;
 import dev.kafkarecovery.check.quorum.QuorumAdvice;
@@ -27,10 +27,10 @@ import java.util.stream.Collectors;
  *
  * @param connection the options that reach this cluster
  */
-record QuorumCommands(QuorumAdvice advice, String connection) {
+public record QuorumCommands(QuorumAdvice advice, String connection) {
   private static final String LOG = MetadataFolder.NAME;
 
-  List<AdviceLine> copy(int node) {
+  public List<AdviceLine> copy(int node) {
     MetadataCopy source = state().source().orElseThrow();
     Path from = advice.place(source.node()).metadata().orElseThrow();
     Path to = advice.place(node).metadata().orElseThrow();
@@ -119,7 +119,7 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
     return shell.get().words().stream().map(Words::shell).collect(Collectors.joining(" ", "", " "));
   }
 
-  List<AdviceLine> addVoter(QuorumStep step) {
+  public List<AdviceLine> addVoter(QuorumStep step) {
     int node = step.node();
     String server =
         advice.evidence().cluster().orElseThrow().brokers().stream()
@@ -154,7 +154,7 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
     return lines;
   }
 
-  List<AdviceLine> elect(QuorumStep step) {
+  public List<AdviceLine> elect(QuorumStep step) {
     List<Integer> gone = state().brokersWithoutRecords();
     return List.of(
         AdviceLine.of(
@@ -177,7 +177,7 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
   /**
    * The options that lead to the disks which a node's verdict has compared, unless they are locked.
    */
-  String withComparedDisks(int node) {
+  public String withComparedDisks(int node) {
     Set<Integer> nodes = new TreeSet<>(advice.evidence().brokersRead());
     nodes.removeIf(
         other ->
@@ -190,7 +190,7 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
   }
 
   /** The options for a command that asks no cluster, and takes locked directories too. */
-  String withAllDirectories(Collection<Integer> nodes) {
+  public String withAllDirectories(Collection<Integer> nodes) {
     return withLogDirs(nodes, node -> advice.place(node).directories());
   }
 
@@ -211,7 +211,7 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
     return "%s --log-dirs %s".formatted(connection, Words.shell(String.join(",", named)));
   }
 
-  String again(QuorumChoices choices) {
+  public String again(QuorumChoices choices) {
     StringBuilder options = new StringBuilder(connection);
     choices
         .configs()

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.text;
 
 import static dev.kafkarecovery.text.AdviceLine.command;
+import static dev.kafkarecovery.text.AdviceLine.withDetail;
 
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
@@ -522,10 +523,6 @@ public final class QuorumStepText {
     return verdict.kind() == StartVerdict.Kind.SAFE
         ? "Its broker was compared with the cluster: no replica would truncate a record that is not saved."
         : VerdictText.sentence(node, verdict);
-  }
-
-  static List<AdviceLine> withDetail(String step, String detail) {
-    return List.of(AdviceLine.of(step), AdviceLine.detail(detail));
   }
 
   private AdviceLine verify(String key) {

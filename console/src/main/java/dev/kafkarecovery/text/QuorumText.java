@@ -16,7 +16,7 @@ import java.util.TreeSet;
 
 /** The diagnosis of controllers that are in trouble. */
 public final class QuorumText {
-  static final String NEW_QUORUM =
+  public static final String NEW_QUORUM =
       "If the controllers were formatted again, or controller.quorum.voters was changed, they have formed a new, empty quorum, and this disk may have the only copy of the metadata.";
 
   private QuorumText() {}
@@ -126,7 +126,7 @@ public final class QuorumText {
             .formatted(quorum.leader(), Words.ids(voting), Words.ids(missing), spare(quorum)));
   }
 
-  static String spare(Controllers controllers) {
+  public static String spare(Controllers controllers) {
     return controllers.spare() == 0 ? "no more may fail" : controllers.spare() + " more may fail";
   }
 
@@ -144,7 +144,7 @@ public final class QuorumText {
   }
 
   /** The suspicion, then the way to check ZooKeeper and the controller. */
-  static List<String> zooKeeper(List<Broker> silent) {
+  public static List<String> zooKeeper(List<Broker> silent) {
     String cause =
         silent.isEmpty()
             ? "ZooKeeper may be down, or the controller stuck."
@@ -169,7 +169,7 @@ public final class QuorumText {
   }
 
   /** The outages of the quorum, and what its rebuild lost. */
-  static List<String> report(QuorumLedger.Summary quorum, Instant day) {
+  public static List<String> report(QuorumLedger.Summary quorum, Instant day) {
     List<String> lines = new ArrayList<>();
     for (QuorumLedger.Outage outage : quorum.outages()) {
       lines.add(
@@ -202,7 +202,7 @@ public final class QuorumText {
     return lines;
   }
 
-  static String nodes(Collection<Integer> ids) {
+  public static String nodes(Collection<Integer> ids) {
     return (ids.size() == 1 ? "node " : "nodes ") + Words.ids(ids);
   }
 }

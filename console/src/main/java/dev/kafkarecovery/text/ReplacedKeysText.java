@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The words for keys whose newer value a restore may have replaced. */
-final class ReplacedKeysText {
+public final class ReplacedKeysText {
   private ReplacedKeysText() {}
 
   static KindText<?> finding() {
@@ -28,7 +28,7 @@ final class ReplacedKeysText {
   }
 
   /** The restore that settles the first of the unverified writes. */
-  static String command(Findings all) {
+  public static String command(Findings all) {
     return command(
         all.evidence(ReplacedKeysCheck.KEYS_REPLACED).stream()
             .flatMap(keys -> keys.resumable().stream())

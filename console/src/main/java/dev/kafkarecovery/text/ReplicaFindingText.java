@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 
 /** The words for findings about leaders and replicas. */
-final class ReplicaFindingText {
+public final class ReplicaFindingText {
   private static final String MOVE_BEGUN =
       "A move has begun. If no console or command is running it any more, continue it: Kafka does not send its remaining steps or remove its throttle.";
 
@@ -293,7 +293,7 @@ final class ReplicaFindingText {
   }
 
   /** The places that the move of this step gives up. */
-  static String givenUp(FindingStep step, Findings all) {
+  public static String givenUp(FindingStep step, Findings all) {
     return step.repair().orElse(null) instanceof MoveRequest move
         ? down(move.lost(), all)
         : down(all);

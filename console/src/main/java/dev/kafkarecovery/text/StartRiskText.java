@@ -8,7 +8,7 @@ import java.time.Duration;
 public final class StartRiskText {
   private static final String COST =
       "A start truncates records that an unclean election left only there, and with an empty disk it can make other replicas truncate.";
-  static final String WITHOUT_DISKS =
+  public static final String WITHOUT_DISKS =
       "If no disk can be read, start only the last leader of offline partitions, on its own volumes, and keep the others down until their own verdict.";
 
   static final String SUPPLY_DISK =
@@ -31,7 +31,7 @@ public final class StartRiskText {
   /**
    * @param noBlindStart whether a start without reading the disk must not be offered
    */
-  static String reason(StartRisk risk, boolean noBlindStart) {
+  public static String reason(StartRisk risk, boolean noBlindStart) {
     String partitions = Words.few(ComputedList.of(risk.partitions(), TopicPartition::toString));
     String brokers = Words.brokers(risk.brokers());
     return switch (risk.kind()) {

@@ -25,7 +25,7 @@ import java.util.Set;
 public record StartText(Advice advice, String connection) {
   public static final String NO_CLUSTER =
       "No cluster was asked, so no partition is shown: add --bootstrap-server.";
-  public static final String COMMAND = "    ";
+
   private static final int FAULTS_NAMED = 10;
 
   /** One broker's state. */

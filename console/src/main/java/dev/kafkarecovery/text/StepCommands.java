@@ -55,13 +55,13 @@ public record StepCommands(Advice advice, Step step, String connection) {
         return "  " + text;
       }
       return text.isEmpty()
-          ? StartText.COMMAND + command.get()
+          ? AdviceLine.COMMAND + command.get()
           : "  " + text + ": " + command.get();
     }
   }
 
   /** As they are printed below the step. */
-  List<String> lines() {
+  public List<String> lines() {
     return instructions().stream().map(Instruction::line).toList();
   }
 

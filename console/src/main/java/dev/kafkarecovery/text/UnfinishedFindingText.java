@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The words for what a recovery has left undone or unread. */
-final class UnfinishedFindingText {
+public final class UnfinishedFindingText {
   private UnfinishedFindingText() {}
 
   static List<KindText<?>> findings() {
@@ -58,7 +58,7 @@ final class UnfinishedFindingText {
             UnfinishedFindingText::unread));
   }
 
-  static String produce(Path directory) {
+  public static String produce(Path directory) {
     return Verb.RESTORE.command("%s --into-source-topic".formatted(Words.path(directory)));
   }
 

@@ -68,7 +68,7 @@ public enum Verb {
   }
 
   /** For arguments that begin with the name of a repair. */
-  static String repair(String arguments) {
+  public static String repair(String arguments) {
     return prefix() + PROGRAM + " repair " + arguments;
   }
 

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 public final class VerdictText {
   private static final int ELECTIONS_NAMED = 5;
 
-  static final String START_UNSAVED =
+  public static final String START_UNSAVED =
       "If you cannot save them, or cannot wait, you can start without: those records may then be lost for good.";
 
   private static final long ASSUMED_BYTES_PER_SECOND = 50L << 20;
@@ -56,7 +56,7 @@ public final class VerdictText {
   }
 
   /** The verdict in a few words, for a broker's row while no broker answers. */
-  static String withoutCluster(StartAdvice advice) {
+  public static String withoutCluster(StartAdvice advice) {
     StartVerdict verdict = advice.outcome();
     return switch (verdict.kind()) {
       case SAFE -> "safe to start";
@@ -96,7 +96,7 @@ public final class VerdictText {
   }
 
   /** One line for all brokers of which nothing is known. */
-  static String notCompared(List<Integer> brokers) {
+  public static String notCompared(List<Integer> brokers) {
     boolean single = brokers.size() == 1;
     return "It is unknown whether %s %s safe to start: %s not compared with the cluster. %s"
         .formatted(
@@ -107,7 +107,7 @@ public final class VerdictText {
   }
 
   /** The verdict and its reasons. The advisor's steps have the commands. */
-  static List<AdviceLine> lines(StartAdvice advice, UnsavedRecords unsaved) {
+  public static List<AdviceLine> lines(StartAdvice advice, UnsavedRecords unsaved) {
     return lines(new Subject(advice), unsaved);
   }
 
@@ -129,7 +129,7 @@ public final class VerdictText {
   }
 
   /** The same with the commands, for a node that a step of the quorum holds back. */
-  static List<AdviceLine> lines(
+  public static List<AdviceLine> lines(
       int node, StartVerdict verdict, UnsavedRecords unsaved, String connection) {
     List<AdviceLine> lines = lines(new Subject(node, verdict), unsaved);
     if (!verdict.unsaved().isEmpty() && unsaved.directory().isPresent()) {
@@ -181,7 +181,7 @@ public final class VerdictText {
   }
 
   /** What precedes the faults and the script of a node that has a remedy. */
-  static String beforeRemedy(int node) {
+  public static String beforeRemedy(int node) {
     return "Repair broker %d before it starts: there is a script for all its faults."
         .formatted(node);
   }
@@ -191,7 +191,7 @@ public final class VerdictText {
     return sentence(new Subject(advice));
   }
 
-  static String sentence(int node, StartVerdict verdict) {
+  public static String sentence(int node, StartVerdict verdict) {
     return sentence(new Subject(node, verdict));
   }
 
@@ -207,7 +207,7 @@ public final class VerdictText {
             .collect(Collectors.joining());
   }
 
-  static String collect(Path directory) {
+  public static String collect(Path directory) {
     return Verb.SAVE.command(Words.path(directory));
   }
 
@@ -321,7 +321,7 @@ public final class VerdictText {
   }
 
   /** What to do about the broker of a row that is not declared lost. */
-  static String clause(StartAdvice.Need step) {
+  public static String clause(StartAdvice.Need step) {
     return switch (step) {
       case START -> "start it, or declare it lost";
       case START_AT_RISK -> "start it; f shows the risk";

@@ -9,11 +9,11 @@ import java.util.List;
 import java.util.Optional;
 
 /** What a stop or a hold does to the controller quorum. It is said before the command. */
-final class VoterText {
+public final class VoterText {
   private VoterText() {}
 
   /** Sentences; empty if the quorum is known to survive it. */
-  static String beforeStop(Advice advice, Collection<Integer> nodes) {
+  public static String beforeStop(Advice advice, Collection<Integer> nodes) {
     Optional<Voters> known = advice.votersAfterStops();
     if (known.isEmpty()) {
       return "If it is a voter, this may end the quorum: then run %s."
@@ -36,7 +36,7 @@ final class VoterText {
    * Sentences to append to the advice to restart serving brokers, with a leading space; empty if
    * the quorum is known to survive that.
    */
-  static String beforeRestart(Findings all, Collection<Integer> brokers) {
+  public static String beforeRestart(Findings all, Collection<Integer> brokers) {
     Controllers quorum = all.health().cluster().controllers().orElse(null);
     if (quorum == null) {
       return brokers.isEmpty()

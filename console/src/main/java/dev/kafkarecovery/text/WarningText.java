@@ -34,7 +34,7 @@ public final class WarningText {
    * The most serious first. All that is about remote storage is one notice, with the ranges to
    * copy.
    */
-  static List<Notice> notices(
+  public static List<Notice> notices(
       List<PlannedElection> elections, ClusterSnapshot snapshot, Set<TopicPartition> copied) {
     List<Notice> notices = new ArrayList<>();
     List<String> remote = new ArrayList<>();
@@ -185,7 +185,7 @@ public final class WarningText {
   }
 
   /** How to make the controller accept assignments that name a cordoned broker. */
-  static String uncordon(int broker, boolean live) {
+  public static String uncordon(int broker, boolean live) {
     return (live
             ? "uncordon it: kafka-configs.sh %s --alter --broker %d --delete-config cordoned.log.dirs"
             : "unregister it, or clear its cordoned.log.dirs once it runs: kafka-cluster.sh unregister %s --id %d")

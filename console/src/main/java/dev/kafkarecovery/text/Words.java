@@ -132,7 +132,7 @@ public final class Words {
   }
 
   /** The same for a word of another program, in which leading dashes make an option. */
-  static String option(String word) {
+  public static String option(String word) {
     String rest = word.replaceFirst("^-+", "");
     return word.substring(0, word.length() - rest.length()) + (rest.isEmpty() ? "" : shell(rest));
   }
@@ -175,7 +175,7 @@ public final class Words {
     return String.join("; ", byTopic(ids));
   }
 
-  static List<String> byTopic(Collection<TopicPartition> ids) {
+  public static List<String> byTopic(Collection<TopicPartition> ids) {
     Map<String, List<String>> topics = new LinkedHashMap<>();
     ids.stream()
         .sorted()

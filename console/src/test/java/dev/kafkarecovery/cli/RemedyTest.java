@@ -9,9 +9,9 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.DiskFolder;
+import dev.kafkarecovery.text.AdviceLine;
 import dev.kafkarecovery.text.RemedyScript;
 import dev.kafkarecovery.text.ShellWord;
-import dev.kafkarecovery.text.StartText;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -74,7 +74,7 @@ final class RemedyTest {
             .repair("check", "--log-dirs=3=" + broker.disk.directory)
             .out()
             .lines()
-            .filter(line -> line.startsWith(StartText.COMMAND + "# "))
+            .filter(line -> line.startsWith(AdviceLine.COMMAND + "# "))
             .map(line -> line.strip().substring(2).replaceAll("set-aside-\\w+", "set-aside-*"))
             .collect(Collectors.joining("\n"));
 

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.lab.KubernetesLab;
-import dev.kafkarecovery.text.StartText;
+import dev.kafkarecovery.text.AdviceLine;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -46,7 +46,7 @@ record PodOperator(KubernetesLab pods, Path folder) {
   static String commands(String printed) {
     return printed
         .lines()
-        .filter(line -> line.matches(StartText.COMMAND + "[^# ].*"))
+        .filter(line -> line.matches(AdviceLine.COMMAND + "[^# ].*"))
         .map(String::strip)
         .collect(Collectors.joining("\n"));
   }

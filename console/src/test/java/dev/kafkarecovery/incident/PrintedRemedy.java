@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.node.causes.Cause;
 import dev.kafkarecovery.node.causes.Causes;
-import dev.kafkarecovery.text.StartText;
+import dev.kafkarecovery.text.AdviceLine;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +63,7 @@ record PrintedRemedy(Path folder, List<String> host, String text) {
 
   List<String> commands() {
     return text.lines()
-        .filter(line -> line.matches(StartText.COMMAND + "[^# ].*"))
+        .filter(line -> line.matches(AdviceLine.COMMAND + "[^# ].*"))
         .map(String::strip)
         .toList();
   }

@@ -3,7 +3,7 @@ package dev.kafkarecovery.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.lab.Lab;
-import dev.kafkarecovery.text.StartText;
+import dev.kafkarecovery.text.AdviceLine;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -119,7 +119,7 @@ final class QuorumOperator {
     String script =
         printed
             .lines()
-            .filter(line -> line.matches(StartText.COMMAND + "[^# ].*"))
+            .filter(line -> line.matches(AdviceLine.COMMAND + "[^# ].*"))
             .map(String::strip)
             .collect(Collectors.joining("\n"));
     if (script.contains("kafka-recovery elect ")) {
