@@ -1,5 +1,18 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cli.options.ConnectionOptions;
+import dev.kafkarecovery.cli.options.Journals;
+import dev.kafkarecovery.cli.options.OnePartition;
+import dev.kafkarecovery.cli.options.RunOptions;
+import dev.kafkarecovery.cli.options.StandardInput;
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.output.Output;
+import dev.kafkarecovery.cli.output.UsageException;
+import dev.kafkarecovery.cli.run.CommandAdvice;
+import dev.kafkarecovery.cli.run.ElectionBasis;
+import dev.kafkarecovery.cli.run.ElectionOutput;
+import dev.kafkarecovery.cli.run.JsonReport;
+import dev.kafkarecovery.cli.run.SlowBrokers;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;

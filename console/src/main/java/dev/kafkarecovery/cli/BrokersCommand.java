@@ -1,6 +1,7 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.cli.RecoveryRequest.Mode;
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.run.RecoveryRequest.Mode;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

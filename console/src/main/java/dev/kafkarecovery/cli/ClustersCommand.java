@@ -1,5 +1,10 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cli.options.ConfigFile;
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.output.ExitStatus;
+import dev.kafkarecovery.cli.output.Output;
+import dev.kafkarecovery.cli.output.UsageException;
 import dev.kafkarecovery.store.SettingsWriter;
 import dev.kafkarecovery.text.Sanitizer;
 import java.util.List;

@@ -1,5 +1,8 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cli.options.ProgressOptions;
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.output.Version;
 import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.tui.screen.ConsoleProgram;
 import java.util.List;

@@ -1,5 +1,15 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cli.options.ConfigFile;
+import dev.kafkarecovery.cli.options.DebugLogOption;
+import dev.kafkarecovery.cli.options.StandardInput;
+import dev.kafkarecovery.cli.output.DebugLogFile;
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.output.ExitStatus;
+import dev.kafkarecovery.cli.output.JsonEnvelope;
+import dev.kafkarecovery.cli.output.Output;
+import dev.kafkarecovery.cli.output.UsageException;
+import dev.kafkarecovery.cli.output.WatchedStream;
 import dev.kafkarecovery.cluster.LastSeen;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.journal.IncidentEvent;

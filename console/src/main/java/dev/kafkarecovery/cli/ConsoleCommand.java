@@ -1,5 +1,17 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cli.options.ConfigFile;
+import dev.kafkarecovery.cli.options.ConfiguredSources;
+import dev.kafkarecovery.cli.options.ConnectionOptions;
+import dev.kafkarecovery.cli.options.Contexts;
+import dev.kafkarecovery.cli.options.Journals;
+import dev.kafkarecovery.cli.options.LegacyOptions;
+import dev.kafkarecovery.cli.options.LostBrokers;
+import dev.kafkarecovery.cli.options.ProgressOptions;
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.output.Output;
+import dev.kafkarecovery.cli.output.SignalJob;
+import dev.kafkarecovery.cli.output.UsageException;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.DebugContainerOperation;

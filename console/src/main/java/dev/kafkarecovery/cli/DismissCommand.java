@@ -1,6 +1,8 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.check.unfinished.DismissRepair;
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.run.RepairRunner;
 import dev.kafkarecovery.journal.repairs.Unfinished;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,5 +1,8 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cli.options.StandardInput;
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.output.Version;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;

@@ -1,5 +1,10 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cli.options.ConfigFile;
+import dev.kafkarecovery.cli.options.HostOptions;
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.output.ExitStatus;
+import dev.kafkarecovery.cli.output.UsageException;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.HostException;

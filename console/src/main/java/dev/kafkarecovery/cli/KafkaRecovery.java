@@ -1,5 +1,11 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.output.ExitStatus;
+import dev.kafkarecovery.cli.output.JsonEnvelope;
+import dev.kafkarecovery.cli.output.Output;
+import dev.kafkarecovery.cli.output.UsageException;
+import dev.kafkarecovery.cli.output.Version;
 import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.tui.terminal.Tty;
 import java.util.Optional;

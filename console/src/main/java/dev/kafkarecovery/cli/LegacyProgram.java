@@ -1,5 +1,7 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.output.UsageException;
 import dev.kafkarecovery.text.Verb;
 import java.util.Map;
 import java.util.TreeSet;

@@ -2,6 +2,9 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.check.replicas.MinIsrRepair;
 import dev.kafkarecovery.check.replicas.SettingsRepair;
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.output.UsageException;
+import dev.kafkarecovery.cli.run.RepairRunner;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,23 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.cli.RecoveryRequest.Detail;
-import dev.kafkarecovery.cli.RecoveryRequest.Mode;
+import dev.kafkarecovery.cli.options.ConfigFile;
+import dev.kafkarecovery.cli.options.ConnectionOptions;
+import dev.kafkarecovery.cli.options.LostBrokers;
+import dev.kafkarecovery.cli.options.RunOptions;
+import dev.kafkarecovery.cli.options.TargetOptions;
+import dev.kafkarecovery.cli.options.WaitLimit;
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.output.Output;
+import dev.kafkarecovery.cli.output.UsageException;
+import dev.kafkarecovery.cli.run.ElectionOutput;
+import dev.kafkarecovery.cli.run.JsonReport;
+import dev.kafkarecovery.cli.run.MetadataLogsRun;
+import dev.kafkarecovery.cli.run.RecoveryFiles;
+import dev.kafkarecovery.cli.run.RecoveryRequest;
+import dev.kafkarecovery.cli.run.RecoveryRequest.Detail;
+import dev.kafkarecovery.cli.run.RecoveryRequest.Mode;
+import dev.kafkarecovery.cli.run.RecoveryRun;
+import dev.kafkarecovery.cli.run.ReplicaOrderRun;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.progress.SourceAddresses;

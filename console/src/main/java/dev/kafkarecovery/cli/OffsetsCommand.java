@@ -4,6 +4,8 @@ import dev.kafkarecovery.check.brokers.CoordinatorRepair;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.OffsetsRepair;
 import dev.kafkarecovery.check.groups.UncertainCommitPolicy;
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.run.RepairRunner;
 import dev.kafkarecovery.journal.repairs.Rewind;
 import java.util.LinkedHashMap;
 import java.util.Map;

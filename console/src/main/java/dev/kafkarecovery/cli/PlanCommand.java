@@ -1,6 +1,8 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.cli.RecoveryRequest.Mode;
+import dev.kafkarecovery.cli.options.TargetOptions;
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.run.RecoveryRequest.Mode;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cli.output.Environment;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;

@@ -1,6 +1,16 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.cli.options.ChangeOptions;
+import dev.kafkarecovery.cli.options.ConfigFile;
+import dev.kafkarecovery.cli.options.ConnectionOptions;
+import dev.kafkarecovery.cli.options.Contexts;
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.output.ExitStatus;
+import dev.kafkarecovery.cli.output.Output;
+import dev.kafkarecovery.cli.output.UsageException;
+import dev.kafkarecovery.cli.run.CommandAdvice;
+import dev.kafkarecovery.cli.run.OperationRunner;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;

@@ -1,5 +1,11 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cli.options.JsonVersion;
+import dev.kafkarecovery.cli.options.LegacyOptions;
+import dev.kafkarecovery.cli.options.SavedRecordsOptions;
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.output.ExitStatus;
+import dev.kafkarecovery.cli.output.Output;
 import dev.kafkarecovery.cli.v1.SalvageJsonV1;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvageException;

@@ -1,5 +1,14 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cli.options.ConnectionOptions;
+import dev.kafkarecovery.cli.options.Contexts;
+import dev.kafkarecovery.cli.options.Journals;
+import dev.kafkarecovery.cli.options.SaveOptions;
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.output.ExitStatus;
+import dev.kafkarecovery.cli.output.Output;
+import dev.kafkarecovery.cli.run.CommandAdvice;
+import dev.kafkarecovery.cli.run.NextStep;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.Targets;

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cli.options.HostOptions;
 import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.Words;
 import java.util.ArrayList;

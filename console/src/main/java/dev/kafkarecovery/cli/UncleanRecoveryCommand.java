@@ -1,6 +1,13 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.cli.RecoveryRequest.Mode;
+import dev.kafkarecovery.cli.options.LegacyOptions;
+import dev.kafkarecovery.cli.options.ProgressOptions;
+import dev.kafkarecovery.cli.options.TargetOptions;
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.output.UsageException;
+import dev.kafkarecovery.cli.output.Version;
+import dev.kafkarecovery.cli.run.JsonReport;
+import dev.kafkarecovery.cli.run.RecoveryRequest.Mode;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;

@@ -1,5 +1,8 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cli.options.ConfigFile;
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.output.UsageException;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cli.options.ConnectionOptions;
 import dev.kafkarecovery.text.ShellWord;
 import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.tui.terminal.Text;

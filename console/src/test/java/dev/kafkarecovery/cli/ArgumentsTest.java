@@ -3,6 +3,8 @@ package dev.kafkarecovery.cli;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cli.options.ConnectionOptions;
+import dev.kafkarecovery.cli.options.ProgressOptions;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;

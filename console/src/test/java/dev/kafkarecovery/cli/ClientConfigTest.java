@@ -3,6 +3,8 @@ package dev.kafkarecovery.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kafkarecovery.cli.options.ClientProperties;
+import dev.kafkarecovery.cli.options.TrustStore;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package dev.kafkarecovery.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cli.options.ConfigFile;
 import dev.kafkarecovery.tui.terminal.Role;
 import dev.kafkarecovery.tui.terminal.ThemeFile;
 import java.nio.file.Path;

@@ -2,6 +2,8 @@ package dev.kafkarecovery.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cli.options.ConfigFile;
+import dev.kafkarecovery.cli.output.ExitStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package dev.kafkarecovery.cli;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cli.output.DebugLogFile;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.kafka.KafkaCluster;

@@ -4,6 +4,7 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.cli.output.ExitStatus;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.fake.Partitions;
 import java.io.IOException;

@@ -2,6 +2,9 @@ package dev.kafkarecovery.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cli.options.ConnectionOptions;
+import dev.kafkarecovery.cli.output.ExitStatus;
+import dev.kafkarecovery.cli.output.UsageException;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;

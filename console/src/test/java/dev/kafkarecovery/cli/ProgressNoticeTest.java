@@ -2,6 +2,7 @@ package dev.kafkarecovery.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cli.output.ProgressNotice;
 import dev.kafkarecovery.fake.FakeTicker;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -2,6 +2,10 @@ package dev.kafkarecovery.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kafkarecovery.cli.output.ClusterFactory;
+import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.output.ProgressNotice;
+import dev.kafkarecovery.cli.output.StopSignal;
 import dev.kafkarecovery.common.Ticker;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cli.Rig.Run;
+import dev.kafkarecovery.cli.output.Environment;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.lab.Expected.ExpectedPartition;
 import dev.kafkarecovery.lab.Lab;

@@ -3,6 +3,7 @@ package dev.kafkarecovery.cli;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cli.options.Journals;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cli.options.Journals;
 import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.BootstrapClusters;

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.classic.util.ContextInitializer;
 import ch.qos.logback.core.joran.spi.JoranException;
+import dev.kafkarecovery.cli.options.TrustStore;
 import dev.kafkarecovery.fake.DamagedLines;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import java.io.ByteArrayOutputStream;

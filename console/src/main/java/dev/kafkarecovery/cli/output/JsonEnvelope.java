@@ -1,0 +1,277 @@
+package dev.kafkarecovery.cli.output;
+
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.RecordsAtRisk;
+import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.elections.ElectionCheck;
+import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.journal.IncidentReport;
+import dev.kafkarecovery.journal.RecordTotals;
+import dev.kafkarecovery.node.log.ServerLogSources;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.text.AdviceStepText;
+import dev.kafkarecovery.text.RecordTotalsText;
+import dev.kafkarecovery.text.StepCommands;
+import dev.kafkarecovery.text.Verb;
+import dev.kafkarecovery.text.VerdictText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * The document that every verb prints with {@code --output json} (docs/output.schema.json). It is
+ * filled while the verb runs, and printed when that ends. What is unknown is left out.
+ */
+public final class JsonEnvelope {
+  record Document(
+      int version,
+      String verb,
+      int exitStatus,
+      Optional<String> error,
+      Optional<String> clusterId,
+      Optional<Advice.Status> status,
+      Optional<List<StepRow>> steps,
+      Optional<List<StoppedNode>> stoppedNodes,
+      Optional<Net> netResult,
+      Optional<Object> result) {}
+
+  /**
+   * @param before the action, if it is one of {@link #BEFORE_CHECK}
+   */
+  record StepRow(
+      Action action,
+      Optional<Action> before,
+      Optional<String> finding,
+      List<Integer> nodes,
+      String text,
+      List<StepCommands.Instruction> instructions) {}
+
+  /**
+   * @param causes empty if nothing that was read could show one
+   */
+  record StoppedNode(
+      int node,
+      boolean declaredLost,
+      Optional<List<Cause>> causes,
+      StartVerdict.Kind verdict,
+      String explanation,
+      Optional<FindingsOutput.Script> remedy) {}
+
+  record Cause(String code, String text, List<String> advice) {}
+
+  /**
+   * @param complete whether nothing can be missing from the counts
+   */
+  record Net(String text, boolean complete, boolean upperBound, Counted counted) {}
+
+  /** A term is empty if nothing was counted and there may be something. */
+  record Counted(
+      OptionalLong atRisk,
+      long saved,
+      long putBack,
+      long leftOut,
+      OptionalLong lost,
+      OptionalLong lostInInternalTopics,
+      long notJournalled) {}
+
+  /**
+   * The released schema has a closed list of actions, so these are published as the check that
+   * follows them.
+   */
+  private static final Set<Action> BEFORE_CHECK =
+      Set.of(Action.END_HOLD, Action.READ_SOURCES, Action.SEARCH_ELECTIONS);
+
+  private final Verb verb;
+  private final Output output;
+  private boolean due;
+
+  private Optional<Advice> advice = Optional.empty();
+  private Supplier<String> connection = () -> "";
+  private Optional<IncidentReport> report = Optional.empty();
+  private Optional<Object> result = Optional.empty();
+
+  /**
+   * @param bare an environment without this envelope
+   */
+  public JsonEnvelope(Verb verb, Environment bare) {
+    this.verb = verb;
+    output = Output.forPossibleJson(bare);
+  }
+
+  /** The options ask for JSON. */
+  public synchronized void request() {
+    output.environment().progress().outputIsData();
+    due = true;
+  }
+
+  /**
+   * @param options that the steps' commands need
+   */
+  public synchronized void advised(Advice latest, Supplier<String> options) {
+    advice = Optional.of(latest);
+    connection = options;
+  }
+
+  /** A change begins, after which the earlier steps and verdicts may be wrong. */
+  public synchronized void forgetAdvice() {
+    advice = Optional.empty();
+  }
+
+  public synchronized void reported(IncidentReport whole) {
+    report = Optional.of(whole);
+  }
+
+  synchronized void result(Object own) {
+    result = Optional.of(own);
+  }
+
+  /** Prints the document, if it was requested and is not printed yet. */
+  public synchronized void print(int status, Optional<String> error) {
+    if (due) {
+      output.document(() -> document(status, error));
+    }
+  }
+
+  /** Prints one of many documents in its place; false once nobody reads them. */
+  public synchronized boolean printLine(Object own, int status, Optional<String> error) {
+    due = false;
+    result(own);
+    if (error.isPresent()) {
+      forgetAdvice();
+    }
+    return output.jsonLine(document(error.isPresent() ? ExitStatus.FAILED : status, error));
+  }
+
+  private Document document(int status, Optional<String> error) {
+    Optional<IncidentReport> incident =
+        report.or(() -> advice.flatMap(Advice::findings).flatMap(Findings::report));
+    Optional<String> clusterId =
+        advice
+            .flatMap(Advice::cluster)
+            .map(ClusterSnapshot::clusterId)
+            .or(() -> incident.map(IncidentReport::clusterId));
+    return new Document(
+        1,
+        verb.words(),
+        status,
+        error,
+        clusterId,
+        advice.map(Advice::status),
+        advice.map(this::steps),
+        advice.map(JsonEnvelope::stoppedNodes),
+        incident.map(this::net),
+        result);
+  }
+
+  /** Only the steps that the text prints have instructions: the later ones depend on them. */
+  private List<StepRow> steps(Advice known) {
+    boolean hasPlan = verb == Verb.PLAN || verb == Verb.APPLY;
+    List<Step> upcoming = known.upcoming();
+    List<StepRow> rows = new ArrayList<>();
+    for (Step step : known.outline()) {
+      Optional<Action> before = Optional.of(step.action()).filter(BEFORE_CHECK::contains);
+      boolean instructed = upcoming.contains(step) && !(hasPlan && step.action() == Action.ELECT);
+      rows.add(
+          new StepRow(
+              before.isPresent() ? Action.CHECK : step.action(),
+              before,
+              step.finding().map(finding -> finding.kind().code()),
+              step.nodes(),
+              new AdviceStepText(known, step).sentence(),
+              instructed
+                  ? new StepCommands(known, step, connection.get()).instructions()
+                  : List.of()));
+    }
+    return rows;
+  }
+
+  private static List<StoppedNode> stoppedNodes(Advice known) {
+    List<StoppedNode> rows = new ArrayList<>();
+    for (StartAdvice node : known.nodes().values()) {
+      rows.add(
+          new StoppedNode(
+              node.node(),
+              known.lost().contains(node.node()),
+              causes(known.start(node.node())),
+              node.verdict().kind(),
+              VerdictText.sentence(node),
+              node.remedy().map(FindingsOutput.Script::of)));
+    }
+    if (known.recovery().containsKey(ServerLogSources.UNNAMED)
+        && !known.nodes().containsKey(ServerLogSources.UNNAMED)) {
+      rows.add(
+          new StoppedNode(
+              ServerLogSources.UNNAMED,
+              /* declaredLost= */ false,
+              causes(known.start(ServerLogSources.UNNAMED)),
+              StartVerdict.Kind.UNKNOWN,
+              "The log does not name its node.",
+              Optional.empty()));
+    }
+    return rows;
+  }
+
+  private static Optional<List<Cause>> causes(BrokerStart start) {
+    List<Cause> causes = new ArrayList<>();
+    for (StartFault fault : start.faults()) {
+      List<String> sentences = new ArrayList<>(fault.advice());
+      if (!fault.warning().isEmpty()) {
+        sentences.add(fault.warning());
+      }
+      causes.add(new Cause(fault.cause(), fault.clause(), sentences));
+    }
+    return causes.isEmpty() && !start.diskChecked() ? Optional.empty() : Optional.of(causes);
+  }
+
+  private Net net(IncidentReport incident) {
+    RecordTotals net = incident.net();
+    RecordTotals internal = RecordTotals.of(incident.topics(/* internal= */ true));
+    boolean anyOffline = net.open() || internal.open();
+    RecordsAtRisk offline =
+        advice
+            .map(Advice::atRisk)
+            .orElse(new RecordsAtRisk(0, 0, 0, /* upperBound= */ false, /* unknown= */ anyOffline));
+    boolean complete =
+        allCounted(net)
+            && allCounted(internal)
+            && !offline.unknown()
+            && incident.unread().isEmpty()
+            && advice.filter(Advice::allRead).isPresent()
+            && advice.filter(JsonEnvelope::allSearched).isPresent();
+    return new Net(
+        new RecordTotalsText(net).brief(internal, offline),
+        complete,
+        net.upperBound() || internal.upperBound() || offline.upperBound(),
+        new Counted(
+            term(net.atRisk() + offline.unsaved(), complete),
+            net.restorable() + offline.saved(),
+            net.restored(),
+            net.leftOut() + offline.leftOut(),
+            term(net.lost(), complete),
+            term(internal.truncated(), complete),
+            net.untracked()));
+  }
+
+  private static boolean allCounted(RecordTotals net) {
+    return !net.unknown() && net.allSeen() && !net.interrupted();
+  }
+
+  /** Whether no election by others and no remote segment can add to the counts. */
+  private static boolean allSearched(Advice known) {
+    return known.findings().filter(found -> !ElectionCheck.unsearched(found)).isPresent()
+        && known.partitions().decisions().values().stream().noneMatch(Decision::risksRemote);
+  }
+
+  private static OptionalLong term(long count, boolean complete) {
+    return count > 0 || complete ? OptionalLong.of(count) : OptionalLong.empty();
+  }
+}
