@@ -9,7 +9,7 @@ import dev.kafkarecovery.cli.output.Output;
 import dev.kafkarecovery.cli.v1.SalvageJsonV1;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SavedRange;
-import dev.kafkarecovery.text.SalvageText;
+import dev.kafkarecovery.text.records.SalvageText;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;

@@ -12,7 +12,7 @@ import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecords;
 import dev.kafkarecovery.salvage.SavedRange;
-import dev.kafkarecovery.text.SalvageText;
+import dev.kafkarecovery.text.records.SalvageText;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

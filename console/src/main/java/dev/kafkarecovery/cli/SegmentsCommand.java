@@ -20,7 +20,7 @@ import dev.kafkarecovery.operation.salvage.RemoteComparison;
 import dev.kafkarecovery.operation.salvage.RemoteSurvey;
 import dev.kafkarecovery.salvage.CopiedSegments;
 import dev.kafkarecovery.salvage.RemoteSegment;
-import dev.kafkarecovery.text.SegmentText;
+import dev.kafkarecovery.text.records.SegmentText;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -13,7 +13,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.store.FileException;
-import dev.kafkarecovery.text.SaveText;
+import dev.kafkarecovery.text.records.SaveText;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Path;

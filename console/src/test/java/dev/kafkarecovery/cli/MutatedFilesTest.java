@@ -13,7 +13,7 @@ import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.store.InputFile;
 import dev.kafkarecovery.store.PlanFile;
 import dev.kafkarecovery.store.SnapshotFile;
-import dev.kafkarecovery.text.PartitionReport;
+import dev.kafkarecovery.text.partitions.PartitionReport;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.results.RunText;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -15,7 +15,7 @@ import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.operation.salvage.SaveProposal;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SavedRange;
-import dev.kafkarecovery.text.SaveText;
+import dev.kafkarecovery.text.records.SaveText;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package dev.kafkarecovery.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.lab.Lab;
-import dev.kafkarecovery.text.RepairText;
+import dev.kafkarecovery.text.results.RepairText;
 import dev.kafkarecovery.tui.screen.ScreenWords;
 import java.util.ArrayList;
 import java.util.List;

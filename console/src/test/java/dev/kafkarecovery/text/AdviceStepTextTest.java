@@ -14,6 +14,7 @@ import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.plan.UnsavedRecords;
+import dev.kafkarecovery.text.steps.AdviceStepText;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;

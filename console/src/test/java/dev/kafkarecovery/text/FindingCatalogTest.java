@@ -8,6 +8,8 @@ import dev.kafkarecovery.advice.ClusterCheck;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.incident.FindingCase;
 import dev.kafkarecovery.journal.repairs.FindingSummary;
+import dev.kafkarecovery.text.findings.FindingText;
+import dev.kafkarecovery.text.findings.FindingTexts;
 import dev.kafkarecovery.tui.screen.Golden;
 import java.io.IOException;
 import java.lang.reflect.Field;

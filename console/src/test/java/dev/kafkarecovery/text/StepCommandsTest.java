@@ -17,6 +17,7 @@ import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.plan.UnsavedRecords;
+import dev.kafkarecovery.text.steps.StepCommands;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.kafkarecovery.operation.salvage.SaveProposal;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
-import dev.kafkarecovery.text.SaveText;
+import dev.kafkarecovery.text.records.SaveText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

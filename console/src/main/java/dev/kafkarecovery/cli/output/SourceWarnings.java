@@ -2,7 +2,7 @@ package dev.kafkarecovery.cli.output;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Observed.Reason;
-import dev.kafkarecovery.text.LogRecoveryText;
+import dev.kafkarecovery.text.nodes.LogRecoveryText;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

@@ -17,7 +17,7 @@ import dev.kafkarecovery.plan.LeaderChoices;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.store.FileException;
-import dev.kafkarecovery.text.JournalText;
+import dev.kafkarecovery.text.partitions.JournalText;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -8,7 +8,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.MetadataLog;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.node.disk.BrokerDisks;
-import dev.kafkarecovery.text.MetadataLogText;
+import dev.kafkarecovery.text.nodes.MetadataLogText;
 import java.time.Duration;
 import java.util.List;
 

@@ -14,7 +14,7 @@ import dev.kafkarecovery.operation.Operation;
 import dev.kafkarecovery.operation.Outcome;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.text.Review;
-import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.results.RunText;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;

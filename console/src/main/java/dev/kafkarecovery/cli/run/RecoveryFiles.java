@@ -9,7 +9,7 @@ import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.store.PlanFile;
 import dev.kafkarecovery.store.SnapshotFile;
 import dev.kafkarecovery.store.TextFile;
-import dev.kafkarecovery.text.PlanFileText;
+import dev.kafkarecovery.text.partitions.PlanFileText;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

@@ -5,7 +5,7 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
-import dev.kafkarecovery.text.LogRecoveryTable;
+import dev.kafkarecovery.text.nodes.LogRecoveryTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

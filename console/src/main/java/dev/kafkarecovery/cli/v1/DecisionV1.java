@@ -12,7 +12,7 @@ import dev.kafkarecovery.cluster.SnapshotExtras.Log;
 import dev.kafkarecovery.cluster.SnapshotExtras.Topic;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ReplicaRanking;
-import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.partitions.DecisionText;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Map;

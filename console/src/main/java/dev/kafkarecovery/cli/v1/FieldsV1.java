@@ -4,7 +4,7 @@ import com.fasterxml.jackson.annotation.JsonValue;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.partitions.DecisionText;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

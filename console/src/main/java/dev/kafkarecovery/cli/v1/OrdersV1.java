@@ -4,7 +4,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.OrderChange;
 import dev.kafkarecovery.plan.OrderResult;
-import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.results.ResultText;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

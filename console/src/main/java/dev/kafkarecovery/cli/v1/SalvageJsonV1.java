@@ -5,7 +5,7 @@ import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.TruncatedRange;
 import dev.kafkarecovery.text.ComputedList;
-import dev.kafkarecovery.text.SalvageText;
+import dev.kafkarecovery.text.records.SalvageText;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package dev.kafkarecovery.tui.presenter;
 
 import dev.kafkarecovery.operation.RecoveryContext;
-import dev.kafkarecovery.text.KafkaTools;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.shell.KafkaTools;
 import dev.kafkarecovery.tui.widget.App;
 import dev.kafkarecovery.tui.widget.Jobs;
 

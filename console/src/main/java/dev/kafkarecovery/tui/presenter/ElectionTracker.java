@@ -6,7 +6,7 @@ import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionResult;
-import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.results.ResultText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.operation.Operation;
 import dev.kafkarecovery.operation.Outcome;
 import dev.kafkarecovery.text.Review;
-import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.results.RunText;
 import dev.kafkarecovery.tui.presenter.Run.Ending;
 import dev.kafkarecovery.tui.review.ConsentScreen;
 import dev.kafkarecovery.tui.review.Page;

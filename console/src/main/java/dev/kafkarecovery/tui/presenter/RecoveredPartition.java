@@ -5,8 +5,8 @@ import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.RecoveryPlanner;
-import dev.kafkarecovery.text.ResultText;
-import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.results.ResultText;
+import dev.kafkarecovery.text.results.RunText;
 
 /**
  * A partition that got a leader while the console was open.

@@ -9,7 +9,7 @@ import dev.kafkarecovery.journal.IncidentReport;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.store.FileException;
-import dev.kafkarecovery.text.ReportText;
+import dev.kafkarecovery.text.results.ReportText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

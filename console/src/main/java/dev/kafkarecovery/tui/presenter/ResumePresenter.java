@@ -12,7 +12,7 @@ import dev.kafkarecovery.operation.RememberedDisks;
 import dev.kafkarecovery.operation.ResumedIncident;
 import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.store.FileException;
-import dev.kafkarecovery.text.JournalText;
+import dev.kafkarecovery.text.partitions.JournalText;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

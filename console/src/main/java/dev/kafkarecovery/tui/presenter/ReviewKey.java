@@ -1,7 +1,7 @@
 package dev.kafkarecovery.tui.presenter;
 
 import dev.kafkarecovery.salvage.RecordStatus;
-import dev.kafkarecovery.text.RestoreReview;
+import dev.kafkarecovery.text.records.RestoreReview;
 import dev.kafkarecovery.tui.terminal.Key;
 import dev.kafkarecovery.tui.widget.Binding;
 import java.util.ArrayList;

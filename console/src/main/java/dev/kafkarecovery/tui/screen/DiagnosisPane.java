@@ -2,12 +2,12 @@ package dev.kafkarecovery.tui.screen;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.text.ConnectionText;
-import dev.kafkarecovery.text.LogRecoveryText;
-import dev.kafkarecovery.text.MissingEvidenceText;
-import dev.kafkarecovery.text.QuorumText;
-import dev.kafkarecovery.text.StartText;
-import dev.kafkarecovery.text.StatusText;
+import dev.kafkarecovery.text.nodes.ConnectionText;
+import dev.kafkarecovery.text.nodes.LogRecoveryText;
+import dev.kafkarecovery.text.nodes.MissingEvidenceText;
+import dev.kafkarecovery.text.nodes.QuorumText;
+import dev.kafkarecovery.text.partitions.StatusText;
+import dev.kafkarecovery.text.steps.StartText;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Role;

@@ -2,7 +2,7 @@ package dev.kafkarecovery.tui.screen;
 
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.text.OfflineCaseText;
+import dev.kafkarecovery.text.partitions.OfflineCaseText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

@@ -6,7 +6,7 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.OfflineCase;
-import dev.kafkarecovery.text.OfflineCaseText;
+import dev.kafkarecovery.text.partitions.OfflineCaseText;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.presenter.RecoveredPartition;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package dev.kafkarecovery.tui.screen;
 
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.operation.DebugContainerOperation;
-import dev.kafkarecovery.text.ReaderText;
-import dev.kafkarecovery.text.RemedyScript;
 import dev.kafkarecovery.text.Review;
+import dev.kafkarecovery.text.nodes.ReaderText;
+import dev.kafkarecovery.text.shell.RemedyScript;
 import dev.kafkarecovery.tui.presenter.ConsoleContext;
 import dev.kafkarecovery.tui.presenter.Operations;
 import dev.kafkarecovery.tui.review.ReviewPage;

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.tui.screen;
 
-import dev.kafkarecovery.text.RecordTotalsText;
+import dev.kafkarecovery.text.results.RecordTotalsText;
 import dev.kafkarecovery.tui.presenter.CheckPresenter;
 import dev.kafkarecovery.tui.terminal.Role;
 import dev.kafkarecovery.tui.terminal.Text;

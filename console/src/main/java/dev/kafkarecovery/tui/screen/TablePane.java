@@ -2,8 +2,8 @@ package dev.kafkarecovery.tui.screen;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.MissingEvidence;
-import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.partitions.StatusText;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Role;

@@ -27,7 +27,7 @@ import dev.kafkarecovery.node.progress.RecoveryWatch;
 import dev.kafkarecovery.operation.ExecutionSettings;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.SalvageTarget;
-import dev.kafkarecovery.text.KafkaTools;
+import dev.kafkarecovery.text.shell.KafkaTools;
 import dev.kafkarecovery.tui.review.ConsentScreen;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Depth;

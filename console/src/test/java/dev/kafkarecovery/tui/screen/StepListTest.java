@@ -11,7 +11,7 @@ import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.Advised;
-import dev.kafkarecovery.text.RepairText;
+import dev.kafkarecovery.text.results.RepairText;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

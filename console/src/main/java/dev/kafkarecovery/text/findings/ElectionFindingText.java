@@ -1,0 +1,174 @@
+package dev.kafkarecovery.text.findings;
+
+import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.elections.ElectionCheck;
+import dev.kafkarecovery.check.elections.ElectionCheck.OldLeader;
+import dev.kafkarecovery.check.elections.UnservedRecordsCheck;
+import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.StorageTraces.NewDisk;
+import dev.kafkarecovery.cluster.StorageTraces.Stray;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.ExternalElection;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.findings.FindingTexts.Description;
+import dev.kafkarecovery.text.findings.FindingTexts.KindText;
+import dev.kafkarecovery.text.nodes.PodText;
+import dev.kafkarecovery.text.partitions.ExternalElectionText;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The words for findings about elections that others made, and about losses without one. */
+final class ElectionFindingText {
+
+  private static final String TIMES = " Times are by the nodes' clocks.";
+
+  private ElectionFindingText() {}
+
+  static List<KindText<?>> findings() {
+    return List.of(
+        new KindText<>(
+            ElectionCheck.OLD_LEADERS_UNREAD,
+            "stopped broker",
+            "may hold lost records",
+            "A broker was in sync before [somebody else's election](elections.md#elections-by-others), and its disk was not read. Its start would truncate what only it has.",
+            ElectionFindingText::oldLeaders),
+        new KindText<>(
+            ElectionCheck.UNCLEAN_ELECTIONS,
+            "partition",
+            "elected uncleanly by others",
+            "A controller recorded an [unclean election](elections.md#elections-by-others) that is not in this user's journals.",
+            ElectionFindingText::unclean),
+        new KindText<>(
+            ElectionCheck.COMMITTED_RECORDS_DROPPED,
+            "partition",
+            "lost committed records",
+            "A disk or a broker's log shows [committed records that the leader lacks](elections.md#elections-by-others), and no election is known.",
+            ElectionFindingText::dropped),
+        new KindText<>(
+            ElectionCheck.COMMITS_DESTROYED,
+            "offsets partition",
+            "led from an empty log",
+            "A partition of `__consumer_offsets` got a leader without any record, so any group that was stored there has lost all its commits.",
+            ElectionFindingText::destroyed),
+        new KindText<>(
+            UnservedRecordsCheck.STRAY_LOGS,
+            "partition",
+            "in stray folders",
+            "A live broker has [set aside a log](elections.md#losses-without-an-election) whose partition is offline, or whose topic the cluster has forgotten.",
+            ElectionFindingText::strays),
+        new KindText<>(
+            UnservedRecordsCheck.LED_FROM_NEW_DISK,
+            "partition",
+            "led from a new disk",
+            "The only in-sync replica returned with [another log directory](elections.md#losses-without-an-election), and the partition began again at offset 0.",
+            ElectionFindingText::newDisks));
+  }
+
+  private static Description oldLeaders(Finding<OldLeader> finding, Findings all) {
+    List<String> lines = new ArrayList<>();
+    for (OldLeader leader : finding.evidence()) {
+      lines.add(
+          "broker %d: %s"
+              .formatted(leader.broker(), Words.few(Words.byTopic(leader.partitions()))));
+    }
+    List<Integer> brokers = finding.evidence().stream().map(OldLeader::broker).toList();
+    return new Description(
+        "truncated at startup",
+        "Another replica was elected while these were down, so their disks may have the only copy of acknowledged records. Keep them down until their disks are read and collected: %s. If a disk is gone, declare its broker lost."
+            .formatted(
+                all.offline().anyInPod(brokers)
+                    ? PodText.HOLD_AND_READ
+                    : "with --log-dirs or --broker-shell, or after r in the console"),
+        lines);
+  }
+
+  private static Description unclean(Finding<ExternalElection> finding, Findings all) {
+    return describe(
+        finding,
+        all,
+        "Kafka's tool, unclean.leader.election.enable or another user elected a replica that was not in sync."
+            + TIMES);
+  }
+
+  private static Description dropped(Finding<ExternalElection> finding, Findings all) {
+    return describe(
+        finding,
+        all,
+        "Somebody made an unclean election, or a broker came back to lead without its last records."
+            + (ElectionTraces.anyCurrentMetadataLog(all.searched())
+                ? ""
+                : " A running node's --metadata-log tells which, and when."));
+  }
+
+  private static Description describe(
+      Finding<ExternalElection> finding, Findings all, String explanation) {
+    List<ExternalElection> elections = new ArrayList<>(finding.evidence());
+    elections.sort(Comparator.comparingLong(ExternalElection::lostAtLeast).reversed());
+    List<String> lines = new ArrayList<>();
+    long lost = 0;
+    boolean exact = true;
+    for (ExternalElection election : elections) {
+      lines.add(
+          election.id()
+              + ": "
+              + ExternalElectionText.election(election, all.health().cluster().takenAt()));
+      lost += election.lostAtLeast();
+      exact &= election.exact();
+    }
+    String effect = (exact ? "" : "at least ") + Words.count(lost, "offset") + " dropped";
+    if (lost == 0) {
+      effect = exact ? "no loss" : "loss unknown";
+    }
+    Set<Integer> returned = new TreeSet<>();
+    for (ExternalElection election : elections) {
+      if (election.tails().isEmpty()) {
+        returned.addAll(election.unread());
+      }
+    }
+    returned.retainAll(all.health().liveBrokers());
+    String hint =
+        returned.isEmpty()
+            ? ""
+            : " For %s, --broker-log ID=server.log may tell how much was truncated."
+                .formatted(Words.brokers(returned));
+    return new Description(effect, explanation + hint, lines);
+  }
+
+  private static Description destroyed(Finding<TopicPartition> finding, Findings all) {
+    return new Description(
+        "their commits are lost",
+        ExternalElectionText.COMMITS_DESTROYED,
+        Words.byTopic(finding.evidence()));
+  }
+
+  private static Description strays(Finding<Stray> finding, Findings all) {
+    List<String> lines = new ArrayList<>();
+    for (Stray stray : finding.evidence()) {
+      lines.add("broker %d: %s".formatted(stray.broker(), stray.folder()));
+    }
+    return new Description(
+        "records not served",
+        "These folders may have the only copy of their records. A broker sets its logs aside when it starts under another ID, or when the controllers have lost their metadata. Save them with kafka-recovery save --whole-logs. Once they are saved or not needed, move them out of the log directory.",
+        lines);
+  }
+
+  private static Description newDisks(Finding<NewDisk> finding, Findings all) {
+    List<String> lines = new ArrayList<>();
+    for (NewDisk disk : finding.evidence()) {
+      lines.add(
+          "%s: broker %d, at %sZ"
+              .formatted(
+                  disk.id(),
+                  disk.broker(),
+                  Words.time(disk.at(), all.health().cluster().takenAt())));
+    }
+    return new Description(
+        "loss unknown",
+        "The only in-sync replica returned with another log directory, and these began again at offset 0. Any earlier records are missing. If the old disk exists, save them with kafka-recovery save --whole-logs.",
+        lines);
+  }
+}

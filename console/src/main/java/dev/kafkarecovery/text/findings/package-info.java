@@ -1,0 +1,2 @@
+/** The words for each kind of finding. */
+package dev.kafkarecovery.text.findings;

@@ -1,0 +1,165 @@
+package dev.kafkarecovery.text.nodes;
+
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.text.ComputedList;
+import dev.kafkarecovery.text.Verb;
+import dev.kafkarecovery.text.Words;
+import java.time.Duration;
+
+/** A sentence for each risk of starting a broker. {@link VerdictText} puts them together. */
+public final class StartRiskText {
+  private static final String COST =
+      "A start truncates records that an unclean election left only there, and with an empty disk it can make other replicas truncate.";
+  public static final String WITHOUT_DISKS =
+      "If no disk can be read, start only the last leader of offline partitions, on its own volumes, and keep the others down until their own verdict.";
+
+  static final String SUPPLY_DISK =
+      "--broker-shell or --log-dirs does that. " + COST + " " + WITHOUT_DISKS;
+
+  private StartRiskText() {}
+
+  /**
+   * The speed of the line is not known beforehand, so the time is given for a slow one and for a
+   * disk.
+   */
+  public static String costOfVerifying(long bytes) {
+    return "%s of reading: %s at 10 MB/s, %s at 200 MB/s"
+        .formatted(
+            Words.size(bytes),
+            Words.duration(Duration.ofSeconds(bytes / 10_000_000)),
+            Words.duration(Duration.ofSeconds(bytes / 200_000_000)));
+  }
+
+  /**
+   * @param noBlindStart whether a start without reading the disk must not be offered
+   */
+  public static String reason(StartRisk risk, boolean noBlindStart) {
+    String partitions = Words.few(ComputedList.of(risk.partitions(), TopicPartition::toString));
+    String brokers = Words.brokers(risk.brokers());
+    return switch (risk.kind()) {
+      case TRUNCATES_OTHERS ->
+          "Kafka could elect it for %s without all the records, and the other replicas would truncate to its log. Elect another replica of these partitions first."
+              .formatted(partitions);
+      case TRUNCATES_STOPPED ->
+          "Kafka could elect it for %s without all the records, and the other replicas would truncate to its log. Bring %s back first, and let it lead. If that is impossible, elect another replica, or create empty ones."
+              .formatted(partitions, risk.brokers().isEmpty() ? "another replica" : brokers);
+      case INCOMPLETE_FOLLOWER ->
+          "its logs of %s lack records that their leaders have (%s), and it could lead with them later. Move those folders out of the log directory, so that they are copied again."
+              .formatted(partitions, risk.detail());
+      case TIERED_EPOCHS_MISSING ->
+          "its logs of %s have no leader-epoch-checkpoint. If they begin in tiered storage, Kafka deletes the remote segments once it leads. Restore the file, or let another replica lead and move these folders out of the log directory."
+              .formatted(partitions);
+      case TRUNCATES_UNLISTED ->
+          "it lost records of offline partitions that are not listed here, %s. Bring those online first."
+              .formatted(risk.detail());
+      case LEADS_EMPTY ->
+          "it would lead %s without its log, which no other replica has. Check that all its volumes are mounted. If that data is gone for good, a start loses nothing more, and the partitions begin empty; elect --create-empty-replicas does the same on a live broker."
+              .formatted(partitions);
+      case STALE_LEADER ->
+          "it is not in sync, and Kafka would elect it by itself, since unclean.leader.election.enable is true (%s). Bring the last in-sync broker back first, or set that to false."
+              .formatted(risk.detail());
+      case ELECTS_EMPTY_BROKER ->
+          "%s restarted without its records of %s, and Kafka may elect it when another replica returns. Stop %s first."
+              .formatted(brokers, partitions, brokers);
+      case REMOVES_FORMER_REPLICA ->
+          "it would remove its logs of %s, which were moved away from it and have no leader now. Bring those online first."
+              .formatted(partitions);
+      case TOPICS_UNKNOWN ->
+          "this cluster has none of the topics in %s, so Kafka would remove or misuse those logs. Check that the right volume is mounted. %s %s compares the nodes, and %s saves these logs."
+              .formatted(
+                  risk.detail(),
+                  QuorumText.NEW_QUORUM,
+                  Verb.QUORUM.command(),
+                  Verb.SAVE.command("--whole-logs"));
+      case DATA_MISSING ->
+          "%s, so it could lead with empty logs. Check that the right volumes are mounted, and name all its directories. If a volume is lost for good, format its replacement, and run this again."
+              .formatted(
+                  risk.partitions().isEmpty()
+                      ? risk.detail()
+                      : "its logs of %s are missing".formatted(partitions));
+      case CLAIMS_EMPTY ->
+          "its volume seems empty. Its pod would format it, and the other replicas could then truncate to it. Check that the right volumes are bound; --log-dirs names an unusual path. If its data is lost for good, declare it lost, and bring its partitions online first.";
+      case HARMS_QUORUM ->
+          "%s. Name its metadata.log.dir in --log-dirs, and check that the right volume is mounted. If the log is lost, %s gives the steps."
+              .formatted(risk.detail(), Verb.QUORUM.command());
+      case METADATA_OLDER ->
+          "%s. The metadata may be from a backup: Kafka would then set logs aside, and drop acknowledged writes as duplicates. Bring back the newest metadata; with KRaft, %s compares the nodes. If it is lost, %s saves the records."
+              .formatted(
+                  risk.partitions().isEmpty()
+                      ? risk.detail()
+                      : "its logs of %s are of partitions or leader epochs that %s does not have"
+                          .formatted(partitions, risk.detail()),
+                  Verb.QUORUM.command(),
+                  Verb.SAVE.command("--whole-logs"));
+      case SETS_RECORDS_ASIDE ->
+          "%s holds records that no other log is known to have. Compare them with kafka-dump-log.sh, and keep a copy before you move it."
+              .formatted(risk.detail());
+      case NOT_REPAIRED -> "its disk is not repaired. Repair it, then run this again.";
+      case ELECTED_UNREAD ->
+          !risk.brokers().isEmpty()
+              ? "%s may have records from before an unclean election, and would truncate them when this one leads again."
+                  .formatted(brokers)
+              : "another replica was elected without its log. Unless it has served or was compared since, its disk may have the only copy of acknowledged records.";
+      case SAVED_EARLIER ->
+          "records were saved from its disk earlier in this incident, and none that were seen there are left unsaved. The disk or the leaders may have changed since: give the disk again to confirm that.";
+      case JOURNAL_UNREAD ->
+          "a journal could not be read, and may tell of records that this disk no longer shows.";
+      case BEING_READ -> "its disk is still being compared with the cluster.";
+      case DISK_NOT_READ ->
+          risk.detail().isEmpty()
+              ? "its disk was not compared with the cluster. " + (noBlindStart ? COST : SUPPLY_DISK)
+              : "its disk was not read in full (%s). %s".formatted(risk.detail(), COST);
+      case DISK_ERROR_UNKNOWN ->
+          "this assumes that no disk error stopped it, which no log confirms. Give its current --broker-log, or verify its logs of %s with --verify-disks (%s): Kafka deletes all records after a damaged batch."
+              .formatted(partitions, costOfVerifying(risk.bytes().orElse(0)));
+      case STUCK -> "it cannot serve before its disk is repaired.";
+      case RUNNING -> "a process already runs on its disk.";
+      case DIRECTORIES_UNCONFIRMED ->
+          "the directories that were read may not be those that it uses: %s. Name exactly its log.dirs and metadata.log.dir, as in --log-dirs ID=DIR,ID=DIR."
+              .formatted(risk.detail());
+      case LOGS_NOT_FOUND ->
+          "its logs of %s are in none of the directories that were read. Name its other directories. If it has none, those logs are gone: add a --broker-log with a start in it, which shows that. Where those partitions have leaders, a start copies them again."
+              .formatted(partitions);
+      case NOT_COMPARED ->
+          risk.partitions().isEmpty()
+              ? risk.detail() + ", so a start could truncate records unseen."
+              : "its logs of %s could not be read or compared%s, so a start could truncate records. Run this again. If it stays so, copy those folders on each of the brokers, and then start it."
+                  .formatted(
+                      partitions, risk.brokers().isEmpty() ? "" : " with those on " + brokers);
+      case REPAIR_NOT_VISIBLE ->
+          "its last start failed because %s, and the directories that were read do not show whether that is repaired. Once it is, run this again without its log, or name that directory too."
+              .formatted(risk.detail());
+      case NO_CLUSTER ->
+          "%s, so its logs were not compared with the leaders'. A start truncates records that an unclean election left only on its disk. If the cluster needs this broker to come back, copy its disk first if there may have been one."
+              .formatted(risk.detail());
+      case REPLICAS_UNREAD ->
+          "the logs of %s on %s were not read, and may have records that the next leader lacks. Keep %s down until its own verdict. To rule this out, add its disk, or declare it lost (b in the console)."
+              .formatted(partitions, brokers, brokers);
+      case HOLE_BESIDE_UNREAD ->
+          "records are missing within its logs of %s, and %s, which was not read, may have them. Add that disk, or declare it lost (b in the console). If you start this broker without, consumers skip those records, and no later check can tell."
+              .formatted(partitions, brokers);
+      case UNUSUAL_LOG ->
+          "its logs of %s are unusual (%s), so records may be missing from them."
+              .formatted(partitions, risk.detail());
+      case OTHERS_ARE_NEWER ->
+          "%s was the last leader of %s, and has all their records. Start it before this one if its own verdict allows that: nothing has to be saved or restored for them then."
+              .formatted(brokers, partitions);
+      case NOT_IN_SYNC -> "it is not in sync for %s, which may stay offline.".formatted(partitions);
+      case TRUNCATES_IN_FLIGHT ->
+          "as after any controlled shutdown, it truncates only the writes to %s that were under way and never committed. Producers with acks=1 may have taken them for written."
+              .formatted(partitions);
+      case TRUNCATES_DISMISSED ->
+          "it truncates records of %s that were dismissed and never saved. Until it starts, kafka-recovery save can still save them."
+              .formatted(partitions);
+      case SEGMENTS_NOT_VERIFIED ->
+          "a power cut or a disk error cannot be ruled out, and its logs of %s were not verified. Kafka deletes all records after a damaged batch. A process that was only killed leaves no such damage.%s"
+              .formatted(
+                  risk.partitions().isEmpty() ? "some partitions" : partitions,
+                  risk.bytes().isPresent()
+                      ? " To verify them takes %s."
+                          .formatted(costOfVerifying(risk.bytes().getAsLong()))
+                      : "");
+    };
+  }
+}

@@ -1,0 +1,47 @@
+package dev.kafkarecovery.text.partitions;
+
+import dev.kafkarecovery.plan.ElectionCost;
+import dev.kafkarecovery.text.Words;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The cost of elections, in the same words for their step and for their review. */
+public record CostText(ElectionCost cost) {
+  /** {@code up to 27 records of internal topics}. */
+  public String lost() {
+    List<String> parts = new ArrayList<>();
+    if (cost.lost() > 0) {
+      parts.add(
+          records(cost.lost()) + (cost.internal() == cost.lost() ? " of internal topics" : ""));
+    }
+    if (cost.unknown()) {
+      parts.add(
+          (parts.isEmpty() ? "unknown" : "an unknown number")
+              + (cost.uncounted()
+                  ? ""
+                  : " (%s may have more)".formatted(Words.brokers(cost.unread()))));
+    }
+    if (cost.remote()) {
+      parts.add(
+          parts.isEmpty() ? "perhaps records in tiered storage" : "perhaps more in tiered storage");
+    }
+    return parts.isEmpty() ? "none" : String.join(", plus ", parts);
+  }
+
+  public String saved() {
+    return records(cost.saved());
+  }
+
+  /** Both as a clause. */
+  public String brief() {
+    return "lost: "
+        + lost()
+        + (cost.saved() == 0
+            ? ""
+            : cost.lost() == 0 ? "; readable records are saved first" : "; others are saved first");
+  }
+
+  private String records(long count) {
+    return (cost.upperBound() ? "up to " : "") + Words.count(count, "record");
+  }
+}

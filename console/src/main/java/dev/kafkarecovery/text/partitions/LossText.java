@@ -1,0 +1,50 @@
+package dev.kafkarecovery.text.partitions;
+
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.text.Words;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A data loss in a few words, for table cells and within sentences. */
+public final class LossText {
+  private LossText() {}
+
+  /**
+   * {@code none}, {@code 50 abandoned}, {@code 1,377 records}, {@code 665 records + unknown (broker
+   * 4)}.
+   */
+  public static String loss(DataLoss loss) {
+    if (loss.none()) {
+      return loss.abandoned() == 0 ? "none" : Words.number(loss.abandoned()) + " abandoned";
+    }
+    List<String> parts = new ArrayList<>();
+    if (loss.lost().orElse(0) > 0) {
+      parts.add(records(loss, loss.lost().getAsLong(), "record"));
+    }
+    if (!loss.unreadBrokers().isEmpty()) {
+      parts.add("unknown (" + Words.brokers(loss.unreadBrokers()) + ")");
+    }
+    return loss.lost().isEmpty() ? "unknown" : String.join(" + ", parts);
+  }
+
+  /** The loss without the brokers that could not be read: {@code 20 records + unknown}. */
+  public static String briefLoss(DataLoss loss) {
+    if (loss.unreadBrokers().isEmpty()) {
+      return loss(loss);
+    }
+    long counted = loss.lost().orElse(0);
+    return counted == 0 ? "unknown" : records(loss, counted, "record") + " + unknown";
+  }
+
+  /** One of a loss's counts; with {@code up to} where offsets may outnumber records. */
+  public static String records(DataLoss loss, long count, String noun) {
+    return (loss.upperBound().isPresent() ? "up to " : "") + Words.count(count, noun);
+  }
+
+  /** {@link #briefLoss} of a counted loss, for a column whose total has the unit. */
+  public static String withoutUnit(DataLoss loss) {
+    return (loss.upperBound().isPresent() ? "up to " : "")
+        + Words.number(loss.lost().orElseThrow())
+        + (loss.unreadBrokers().isEmpty() ? "" : " + unknown");
+  }
+}

@@ -1,0 +1,2 @@
+/** The words for saving and restoring records. */
+package dev.kafkarecovery.text.records;

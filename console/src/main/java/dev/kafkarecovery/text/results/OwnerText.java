@@ -1,0 +1,174 @@
+package dev.kafkarecovery.text.results;
+
+import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.journal.IncidentReport;
+import dev.kafkarecovery.journal.Outage;
+import dev.kafkarecovery.journal.RecordTotals;
+import dev.kafkarecovery.journal.SalvageBalance;
+import dev.kafkarecovery.journal.WriteAccess;
+import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.salvage.RecordStatus;
+import dev.kafkarecovery.salvage.StatusRange;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.partitions.BalanceText;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * What the owners of a topic need to know and do.
+ *
+ * @param day times on this day are given without their date
+ */
+record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
+  /** When the topic could not be read and written. Nothing if it had no outage. */
+  List<String> outage(WriteAccess.Seen writes, int named) {
+
+    Optional<Instant> since =
+        topic.outages().stream()
+            .filter(OwnerText::timed)
+            .map(Outage::offlineSince)
+            .min(Comparator.naturalOrder());
+    if (since.isEmpty()) {
+      return List.of();
+    }
+    List<String> numbers = topic.latest().stream().map(outage -> "" + outage.partition()).toList();
+    String begin =
+        "%s %s could not be read or written%s from %s or earlier"
+            .formatted(
+                numbers.size() == 1 ? "Partition" : "Partitions",
+                Words.few(numbers, Math.min(named, 20)),
+                topic.outages().size() > numbers.size() ? ", in several outages," : "",
+                time(since.get()));
+    Optional<Instant> led = IncidentReport.ended(topic.latest());
+    if (led.isEmpty()) {
+      long without =
+          topic.latest().stream().filter(outage -> outage.backOnlineAt().isEmpty()).count();
+      return List.of(
+          "%s. Not seen with a leader since: %s."
+              .formatted(begin, Words.count(without, "partition")));
+    }
+    String writing = "whether acks=all writes work again is unknown.";
+    if (writes.writableAt().isPresent()) {
+      writing = "acks=all writes were possible by %s.".formatted(time(writes.writableAt().get()));
+    } else if (writes.refusedAt().isPresent()) {
+      writing =
+          "acks=all writes STILL FAILED at %s, and were not seen to work since."
+              .formatted(time(writes.refusedAt().get()));
+    }
+    return List.of(
+        "%s; leaders were back by %s, and %s".formatted(begin, time(led.get()), writing));
+  }
+
+  /** The original offsets of the missing records. */
+  Optional<String> missingOffsets(int named) {
+    Map<Integer, List<Outage>> outages =
+        topic.outages().stream().collect(Collectors.groupingBy(Outage::partition));
+    List<String> places = new ArrayList<>();
+    for (SalvageBalance balance : topic.balances()) {
+      List<String> ranges = new ArrayList<>();
+      if (balance.untracked().isEmpty()) {
+        for (SalvageBalance.Gone gone : balance.gone()) {
+          boolean openEnded = gone.fromOffset().isPresent() && gone.toOffset().isEmpty();
+          ranges.add((openEnded ? "perhaps any " : "") + BalanceText.offsets(gone));
+        }
+      }
+      for (StatusRange range : balance.statuses()) {
+        if (range.status() == RecordStatus.PENDING && net.restorable() > 0) {
+          ranges.add(BalanceText.offsets(range));
+        }
+      }
+      if (!ranges.isEmpty()) {
+        places.add(
+            "partition %d (%s)%s"
+                .formatted(
+                    balance.partition(),
+                    Words.few(ranges, 4),
+                    written(outages.getOrDefault(balance.partition(), List.of()))));
+      }
+    }
+    if (places.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "%s, by original offset: %s."
+            .formatted(
+                net.unknown() && (net.truncated() == 0 || net.upperBound())
+                    ? "Perhaps not in the topic"
+                    : "Not in the topic",
+                Words.few(places, named)));
+  }
+
+  /** The bounds of all that the partition's last election truncated. */
+  private String written(List<Outage> outages) {
+    List<Impact> lossy = new ArrayList<>();
+    for (Outage outage : outages) {
+      outage.impact().filter(impact -> !impact.loss().none()).ifPresent(lossy::add);
+    }
+    if (lossy.size() != 1
+        || lossy.get(0).writesAfter().isEmpty()
+        || lossy.get(0).loss().older() > 0) {
+      return "";
+    }
+    return " written after " + time(lossy.get(0).writesAfter().get());
+  }
+
+  /** What restored records mean for consumers, and what the owners have to do. */
+  static List<String> advice(RecordTotals net) {
+    List<String> advice = new ArrayList<>();
+    if (net.restored() > 0) {
+      advice.add(
+          "Restored records arrive late, after newer ones, and twice for consumers that had read them before. They may include writes that were never acknowledged. The header salvage.offset has the original offset.");
+      advice.add("To do: check that consumers can handle late and repeated records.");
+    }
+    if (net.restorable() > 0) {
+      advice.add(
+          "To do: ask the Kafka operators whether they will restore the saved records, before you send those again.");
+    }
+    if (net.remote() > 0) {
+      advice.add(
+          "To do: ask the Kafka operators whether they could copy the records from remote storage.");
+    }
+    if (net.lost() + net.atRisk() + net.untracked() > 0) {
+      advice.add(
+          "To do: send what stays missing again from its source, if you can. Producers do not retry writes that were acknowledged.");
+    } else if (net.unknown()) {
+      advice.add(
+          "To do: compare the records from before the outage with their source, and send again only those that are missing. Producers do not retry writes that were acknowledged.");
+    }
+    if (net.reasonsLeftOut().keySet().stream().anyMatch(RecordStatus.OPTIONAL::contains)) {
+      advice.add(
+          "To do: tell the Kafka operators if you want doubtful records that were left out. They are saved.");
+    }
+    if (!net.unreadLeaders().isEmpty()) {
+      advice.add(
+          "To do: if every record matters, compare the last ones before the outage with their source. A broker that crashed can return without them.");
+    }
+    if (net.anyLoss()) {
+      advice.add(
+          "To do: if you store offsets outside Kafka, check them. New records reuse any truncated offsets.");
+    }
+    return advice;
+  }
+
+  private String time(Instant moment) {
+    return Words.time(moment, day);
+  }
+
+  /** An election by others can come without an outage, or with one that nobody has timed. */
+  private static boolean timed(Outage outage) {
+    if (outage.external().isEmpty()) {
+      return true;
+    }
+    return outage
+        .external()
+        .get()
+        .elected()
+        .flatMap(ElectionTraces.Elected::offlineSince)
+        .isPresent();
+  }
+}

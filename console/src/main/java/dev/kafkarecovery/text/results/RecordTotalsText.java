@@ -1,0 +1,230 @@
+package dev.kafkarecovery.text.results;
+
+import dev.kafkarecovery.advice.RecordsAtRisk;
+import dev.kafkarecovery.journal.RecordTotals;
+import dev.kafkarecovery.salvage.RecordStatus;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.partitions.BalanceText;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The net result in words, the same on the last screen, in the report and in the tools. */
+public record RecordTotalsText(RecordTotals net) {
+  /**
+   * One term of the sum.
+   *
+   * @param amount a number, with its bound if it is not exact; or {@code unknown}
+   */
+  public record Part(String amount, String name, String detail, Kind kind) {
+    /** What became of its records. */
+    public enum Kind {
+      SAFE,
+      MISSING
+    }
+
+    /** What follows the amount. */
+    public String words() {
+      return name + detail;
+    }
+  }
+
+  /** {@code 1,945 records were truncated}, without a full stop. */
+  public String headline() {
+    String scope = net.internalLoss() ? " outside Kafka's internal topics" : "";
+    if (net.nothingLost()) {
+      return (net.open() ? "No record is known to be lost so far" : "No record was lost") + scope;
+    }
+    long all = net.truncated();
+    if (!net.anyLoss()) {
+      return "No loss was seen"
+          + (net.open() ? " so far" : "")
+          + scope
+          + (net.unreadLeaders().isEmpty() ? "" : "; " + unreadLeaders());
+    }
+    if (all == 0) {
+      return net.unread().isEmpty()
+          ? "How many records were lost is unknown"
+          : "How many records were lost is unknown: %s may have had more"
+              .formatted(Words.brokers(net.unread()));
+    }
+    return "%s%s %s %s"
+        .formatted(
+            net.upperBound() ? "Up to " : "",
+            Words.count(all, "record"),
+            all == 1 ? "was" : "were",
+            net.unknown() ? "counted as truncated" : "truncated");
+  }
+
+  /** The whole sum, and what is not in it. */
+  public String sentence() {
+    if (net.truncated() == 0) {
+      return headline() + ".";
+    }
+    List<String> terms = new ArrayList<>();
+    for (Part part : counted()) {
+      terms.add(part.amount() + " " + part.name());
+    }
+    boolean allSaved = net.atRisk() + net.lost() + net.untracked() == 0 && !net.unknown();
+    if (allSaved && !net.salvaged().containsKey(RecordStatus.OUT_OF_ORDER)) {
+      terms.add(
+          (net.internalLoss() ? "none of these" : "none")
+              + (net.allSeen() ? " lost" : " known to be lost"));
+    }
+    return "%s: %s.".formatted(headline(), String.join(", ", terms))
+        + (net.unknown() ? " How many more were lost is unknown" + unknownCause() + "." : "")
+        + unchecked().map(limit -> " " + limit).orElse("");
+  }
+
+  /** The sum on one line, with Kafka's own topics and the partitions that are still offline. */
+  public String brief(RecordTotals internal, RecordsAtRisk offline) {
+    List<String> terms = new ArrayList<>();
+    long atRisk = net.atRisk() + offline.unsaved();
+    if (atRisk > 0) {
+      boolean bound = offline.upperBound() || (net.atRisk() > 0 && net.upperBound());
+      terms.add(amount(atRisk, bound) + (offline.unknown() ? " + unknown" : "") + " at risk");
+    } else if (offline.unknown()) {
+      terms.add("an unknown number at risk");
+    }
+    addTerm(terms, net.restorable() + offline.saved(), net.interrupted(), "saved");
+    if (net.restored() > 0) {
+      terms.add(
+          (net.interrupted() ? "at least " : "") + Words.number(net.restored()) + " put back");
+    }
+    addTerm(terms, net.leftOut() + offline.leftOut(), /* bound= */ false, "left out");
+    addTerm(terms, net.lost(), net.upperBound(), "lost");
+    addTerm(terms, internal.truncated(), internal.upperBound(), "lost in internal topics");
+    addTerm(terms, net.untracked(), net.upperBound(), "not journalled");
+    if (net.unknown() || internal.unknown()) {
+      terms.add(net.lost() + internal.truncated() > 0 ? "perhaps more" : "unknown how many lost");
+    }
+    return terms.isEmpty() ? "no loss seen" : String.join(", ", terms);
+  }
+
+  private static void addTerm(List<String> terms, long count, boolean bound, String name) {
+    if (count > 0) {
+      terms.add(amount(count, bound) + " " + name);
+    }
+  }
+
+  private static String amount(long count, boolean bound) {
+    return (bound ? "up to " : "") + Words.number(count);
+  }
+
+  /** What a count does not cover, although nothing points to a loss there. */
+  public Optional<String> unchecked() {
+    if (net.truncated() == 0 || net.unknown() || net.unreadLeaders().isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of("No other loss was seen; %s.".formatted(unreadLeaders()));
+  }
+
+  /** What tiered storage may lose besides the sum. */
+  Optional<String> unverified() {
+    if (net.unverified() == 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "Not verified: %s that the new leaders have only in tiered storage. Kafka may have deleted some of them too."
+            .formatted(Words.count(net.unverified(), "offset")));
+  }
+
+  private String unreadLeaders() {
+    String brokers = Words.brokers(net.unreadLeaders());
+    return net.unreadLeaders().size() == 1
+        ? brokers + "'s log was not read before it returned"
+        : "the logs of %s were not read before they returned".formatted(brokers);
+  }
+
+  /** The terms that are not zero, then what could not be counted. None without a count. */
+  public List<Part> parts() {
+    List<Part> parts = counted();
+    if (!parts.isEmpty() && net.unknown()) {
+      parts.add(new Part("unknown", "how many more were lost", unknownCause(), Part.Kind.MISSING));
+    }
+    return parts;
+  }
+
+  /** A sentence for each term that has more to say than its count. */
+  List<String> details() {
+    return counted().stream()
+        .filter(part -> !part.detail().isEmpty())
+        .map(part -> Words.capital(part.amount() + " " + part.words() + "."))
+        .toList();
+  }
+
+  private List<Part> counted() {
+    List<Part> parts = new ArrayList<>();
+    String upTo = net.upperBound() ? "up to " : "";
+    if (net.atRisk() > 0) {
+      Map<String, Long> places = new LinkedHashMap<>();
+      places.put("only on a stopped broker's disk", net.onDisks());
+      places.put("may still be in remote storage", net.remote());
+      parts.add(
+          new Part(
+              upTo + Words.number(net.atRisk()),
+              "at risk",
+              ": " + shares(places),
+              Part.Kind.MISSING));
+    }
+    if (net.restorable() > 0) {
+      String amount = (net.interrupted() ? "up to " : "") + Words.number(net.restorable());
+      parts.add(new Part(amount, "saved", ", and not put back", Part.Kind.MISSING));
+    }
+    if (net.restored() > 0) {
+      String amount = (net.interrupted() ? "at least " : "") + Words.number(net.restored());
+      parts.add(new Part(amount, "put back", ", at new offsets", Part.Kind.SAFE));
+    }
+    if (net.leftOut() > 0) {
+      Map<String, Long> reasons = new LinkedHashMap<>();
+      net.reasonsLeftOut()
+          .forEach((status, count) -> reasons.put(BalanceText.status(status), count));
+      String detail =
+          ", and still saved: " + (reasons.size() == 1 ? "records " : "") + shares(reasons);
+      parts.add(new Part(Words.number(net.leftOut()), "left out", detail, Part.Kind.SAFE));
+    }
+    if (net.lost() > 0) {
+      String detail =
+          " from "
+              + Words.few(net.lostFrom(), 3)
+              + (net.abandoned() == 0
+                  ? ""
+                  : "; %s were of an older history".formatted(Words.number(net.abandoned())));
+      parts.add(new Part(upTo + Words.number(net.lost()), "lost", detail, Part.Kind.MISSING));
+    }
+    if (net.untracked() > 0) {
+      String detail = ": an earlier release may have saved and restored them";
+      parts.add(
+          new Part(
+              upTo + Words.number(net.untracked()), "not journalled", detail, Part.Kind.MISSING));
+    }
+    return parts;
+  }
+
+  /** The only share needs no count. */
+  private static String shares(Map<String, Long> counts) {
+    counts.values().removeIf(count -> count == 0);
+    List<String> shares = new ArrayList<>();
+    counts.forEach(
+        (what, count) -> shares.add(counts.size() == 1 ? what : Words.number(count) + " " + what));
+    return String.join(", ", shares);
+  }
+
+  private String unknownCause() {
+    return net.unread().isEmpty()
+        ? ": a loss could not be counted"
+        : ": the replicas on %s were not read".formatted(Words.brokers(net.unread()));
+  }
+
+  /** Why fewer records were salvaged than the elections counted; empty if there is no such gap. */
+  Optional<String> gap() {
+    if (net.empty() == 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "That count is of offsets. %s of them held no record, only transaction markers or gaps left by compaction."
+            .formatted(Words.number(net.empty())));
+  }
+}

@@ -1,0 +1,406 @@
+package dev.kafkarecovery.text.results;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.Uptimes;
+import dev.kafkarecovery.journal.IncidentEvent;
+import dev.kafkarecovery.journal.IncidentReport;
+import dev.kafkarecovery.journal.IncidentReport.Topic;
+import dev.kafkarecovery.journal.Outage;
+import dev.kafkarecovery.journal.RecordTotals;
+import dev.kafkarecovery.journal.WriteAccess;
+import dev.kafkarecovery.journal.repairs.RepairHistory;
+import dev.kafkarecovery.journal.repairs.RepairResult;
+import dev.kafkarecovery.journal.repairs.Rewind;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.plan.RecoveryReport;
+import dev.kafkarecovery.salvage.RecordStatus;
+import dev.kafkarecovery.text.Markdown;
+import dev.kafkarecovery.text.Sanitizer;
+import dev.kafkarecovery.text.Verb;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.nodes.QuorumText;
+import dev.kafkarecovery.text.partitions.BalanceText;
+import dev.kafkarecovery.text.partitions.ExternalElectionText;
+import dev.kafkarecovery.text.partitions.JournalText;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The incident report for people: the sum, what is left to do, each topic, and the notes.
+ *
+ * @param cluster its name or ID
+ */
+public record ReportText(IncidentReport report, String cluster) {
+  private static final String TIMES =
+      "Times are UTC, and tell when a change was first seen. Write times are the records' own timestamps.";
+
+  /** Whether the incident is over. */
+  public String status() {
+    List<Outage> latest = report.latest();
+    if (latest.isEmpty()) {
+      return "0 partitions were seen offline.";
+    }
+    long online = latest.stream().filter(outage -> outage.backOnlineAt().isPresent()).count();
+    long offline = latest.stream().filter(outage -> outage.state() == Outage.State.OFFLINE).count();
+    long unverified =
+        latest.stream().filter(outage -> outage.state() == Outage.State.UNVERIFIED).count();
+    return "%s of %s%s %s a leader again%s."
+            .formatted(
+                Words.number(online),
+                Words.count(latest.size(), "partition"),
+                report.silence().isPresent() ? " seen offline" : "",
+                latest.size() == 1 || online == 1 ? "has" : "have",
+                report
+                    .recoveredAt()
+                    .map(at -> " since " + Words.moment(at) + foundLater())
+                    .orElse(""))
+        + (offline == 0
+            ? ""
+            : " %s %s STILL OFFLINE.".formatted(Words.number(offline), Words.are(offline)))
+        + (unverified == 0
+            ? ""
+            : " %s %s unverified."
+                .formatted(Words.count(unverified, "election"), Words.are(unverified)));
+  }
+
+  /** Nobody was watching when others elected. */
+  private String foundLater() {
+    return report.latest().stream().anyMatch(outage -> outage.external().isPresent())
+        ? " or earlier"
+        : "";
+  }
+
+  /** What was changed, a sentence for each kind. */
+  public static List<String> changes(IncidentReport report) {
+    List<String> changes = new ArrayList<>();
+    long elected =
+        report.latest().stream().filter(outage -> outage.state() == Outage.State.ELECTED).count();
+    if (elected > 0) {
+      changes.add("Elections: %s done.".formatted(Words.number(elected)));
+    }
+    changes.addAll(
+        RepairText.totals(
+            report.repairs().stream()
+                .map(RepairHistory.Entry::result)
+                .filter(RepairResult::success)
+                .toList()));
+    return changes;
+  }
+
+  private String title() {
+    return "Recovery of %s, %s".formatted(cluster, Words.moment(report.begunAt()));
+  }
+
+  /** What the sums do not cover. */
+  public List<String> limits(RecordTotals net) {
+    List<String> limits = new ArrayList<>();
+    recreated().ifPresent(limits::add);
+    internalLoss().ifPresent(limits::add);
+    new RecordTotalsText(net).unverified().ifPresent(limits::add);
+    silence().ifPresent(limits::add);
+    if (!report.unread().isEmpty()) {
+      limits.add("The report is incomplete: see its notes.");
+    }
+    return limits;
+  }
+
+  private Optional<String> recreated() {
+    Set<String> names = new LinkedHashSet<>();
+    for (Topic topic : report.topics()) {
+      for (Outage outage : topic.outages()) {
+        if (outage.state() == Outage.State.RECREATED_EMPTY) {
+          names.add(new TopicPartition(topic.topic(), outage.partition()).toString());
+        }
+      }
+    }
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Recreated empty, so ALL their unsaved records are lost: %s."
+                .formatted(Words.few(names, 3)));
+  }
+
+  private Optional<String> silence() {
+    return report
+        .silence()
+        .map(
+            silence ->
+                "No broker answered from %s or earlier until %s. Only the partitions still offline afterwards were checked for a loss."
+                    .formatted(
+                        Words.time(silence.since(), report.begunAt()),
+                        Words.time(silence.until(), report.begunAt())));
+  }
+
+  private Optional<String> internalLoss() {
+    RecordTotals internal = RecordTotals.of(report.topics(/* internal= */ true));
+    if (!internal.anyLoss()) {
+      return Optional.empty();
+    }
+    String amount = "an unknown number of records";
+    if (internal.truncated() > 0) {
+      amount =
+          (internal.upperBound() ? "up to " : "")
+              + Words.count(internal.truncated(), "record")
+              + (internal.unknown() ? " and perhaps more" : "");
+    }
+    return Optional.of(
+        "Besides, Kafka's internal topics lost %s, which cannot be put back.".formatted(amount));
+  }
+
+  /** Empty unless every topic of the incident was seen to accept writes. */
+  private Optional<String> writable() {
+    return new WriteAccess(report)
+        .allWritableAt()
+        .map(
+            at ->
+                "Reads and acks=all writes are possible again since %sZ%s."
+                    .formatted(Words.time(at, report.begunAt()), foundLater()));
+  }
+
+  /** What became of the records, in a few lines. */
+  public List<String> records() {
+    RecordTotalsText sum = new RecordTotalsText(report.net());
+    List<String> lines = new ArrayList<>();
+    if (!report.topics(/* internal= */ false).isEmpty()) {
+      lines.add(sum.sentence());
+    }
+    sum.details().forEach(detail -> lines.add("- " + detail));
+    return lines;
+  }
+
+  /** What became of the records, the state of the partitions, and what no check asks for. */
+  public List<String> result() {
+    List<String> lines = records();
+    lines.addAll(state(report.net()));
+    reminders(report.net()).forEach(reminder -> lines.add("To do: " + reminder));
+    return lines;
+  }
+
+  private List<String> state(RecordTotals net) {
+    List<String> state = new ArrayList<>(limits(net));
+    state.add(status());
+    if (report.recoveredAt().isPresent()) {
+      state.add(writable().orElse("acks=all writes were not yet seen to be possible everywhere."));
+    }
+    List<String> lines = new ArrayList<>(List.of(String.join(" ", state)));
+    lines.addAll(QuorumText.report(report.quorum(), report.begunAt()));
+    return lines;
+  }
+
+  /** What is left to do, and is no finding of a check. */
+  public List<String> reminders(RecordTotals net) {
+    List<String> reminders = new ArrayList<>();
+    if (net.needsRemoteCopy()) {
+      reminders.add(
+          "copy the remote segments that kafka-recovery save segments lists, before Kafka deletes them, and save them.");
+    }
+    RepairText.lowered(report).ifPresent(reminders::add);
+    return reminders;
+  }
+
+  /**
+   * A few lines for each topic, with headings marked as in Markdown.
+   *
+   * @param remarks follow the result
+   */
+  public List<String> summary(List<String> remarks) {
+    return whole(remarks, 5, /* markdown= */ false).stream().map(Sanitizer::clean).toList();
+  }
+
+  /** The whole report, with its tables. */
+  public String markdown() {
+    List<String> lines = whole(List.of(), Integer.MAX_VALUE, /* markdown= */ true);
+    lines.addAll(details());
+    return String.join("\n", lines) + "\n";
+  }
+
+  /** The tables of each partition and each repair, in Markdown. */
+  private List<String> details() {
+    List<String> lines = new ArrayList<>(List.of("", "## Details"));
+    for (boolean internal : new boolean[] {false, true}) {
+      for (Topic topic : topics(internal)) {
+        lines.addAll(List.of("", "### " + Markdown.escape(topic.topic()), ""));
+        lines.addAll(new TopicDetails(report).lines(topic));
+      }
+    }
+    if (!report.repairs().isEmpty()) {
+      lines.addAll(List.of("", "### Repairs", ""));
+      lines.addAll(RepairText.table(report).markdown());
+    }
+    return lines;
+  }
+
+  private List<String> whole(List<String> remarks, int named, boolean markdown) {
+    List<String> lines = new ArrayList<>(List.of("# " + escaped(title(), markdown)));
+    RecordTotals net = report.net();
+    RecordTotalsText sum = new RecordTotalsText(net);
+    if (!report.topics(/* internal= */ false).isEmpty()) {
+      lines.addAll(List.of("", escaped(sum.sentence(), markdown)));
+    }
+    list(lines, sum.details(), markdown);
+    state(net).forEach(paragraph -> lines.addAll(List.of("", escaped(paragraph, markdown))));
+    lines.addAll(remarks);
+    List<String> left = RepairText.facts(report, Math.min(named, 20));
+    reminders(net).forEach(reminder -> left.add(Words.capital(reminder)));
+    report
+        .topics()
+        .forEach(
+            topic ->
+                BalanceText.open(topic.balances(), named)
+                    .forEach(work -> left.add(topic.topic() + ": " + work)));
+    long doubtful =
+        RecordStatus.OPTIONAL.stream()
+            .mapToLong(status -> net.salvaged().getOrDefault(status, 0L))
+            .sum();
+    if (doubtful > 0) {
+      left.add(
+          "Decide with their owners on %s left out."
+              .formatted(Words.count(doubtful, "doubtful record")));
+    }
+    section(lines, "## Left to do", left, markdown);
+    topics(lines, topics(/* internal= */ false), named, markdown);
+    topics(lines, topics(/* internal= */ true), named, markdown);
+    section(lines, "## For all owners", OwnerText.advice(net), markdown);
+    section(
+        lines,
+        "## Repairs",
+        RepairText.totals(report.repairs().stream().map(RepairHistory.Entry::result).toList()),
+        markdown);
+    section(lines, "## Notes", notes(markdown), markdown);
+    return lines;
+  }
+
+  /** For the owners of the report's only topic: its result, and what it rests on. */
+  public List<String> forOwners(boolean markdown) {
+    List<String> lines = new ArrayList<>(List.of("# " + escaped(title(), markdown)));
+    topics(lines, report.topics(), Integer.MAX_VALUE, markdown);
+    List<String> advice = new ArrayList<>(new RecordTotalsText(report.net()).details());
+    advice.addAll(OwnerText.advice(report.net()));
+    section(lines, "## For the owners", advice, markdown);
+    List<String> notes = new ArrayList<>(List.of(TIMES));
+    silence().ifPresent(notes::add);
+    report.lowered().values().forEach(moves -> notes.add(TopicText.lowered(moves)));
+    report.unread().forEach(what -> notes.add(notCovered(what)));
+    section(lines, "## Notes", notes, markdown);
+    return lines.stream().map(Sanitizer::clean).toList();
+  }
+
+  private static String escaped(String text, boolean markdown) {
+    return markdown ? Markdown.escape(text) : text;
+  }
+
+  private static void list(List<String> lines, List<String> facts, boolean markdown) {
+    if (markdown && !facts.isEmpty()) {
+      lines.add("");
+    }
+    facts.forEach(fact -> lines.add("- " + escaped(fact, markdown)));
+  }
+
+  private static void section(
+      List<String> lines, String heading, List<String> facts, boolean markdown) {
+    if (!facts.isEmpty()) {
+      lines.addAll(List.of("", heading));
+      list(lines, facts, markdown);
+    }
+  }
+
+  private void topics(List<String> lines, List<Topic> topics, int named, boolean markdown) {
+    Map<String, Set<String>> rewound = Rewind.groupsByTopic(report.repairs());
+    WriteAccess writes = new WriteAccess(report);
+
+    for (Topic topic : topics) {
+      List<String> facts = new TopicText(report).facts(topic, writes, rewound, named);
+      section(lines, "## " + escaped(topic.topic(), markdown), facts, markdown);
+    }
+  }
+
+  /** Topics with a failed election first, then those with a loss. */
+  private List<Topic> topics(boolean internal) {
+    return report.topics(internal).stream()
+        .sorted(
+            Comparator.comparing(
+                    (Topic topic) -> topic.latest().stream().noneMatch(TopicText::failed))
+                .thenComparing(
+                    topic -> TopicText.impacts(topic).allMatch(impact -> impact.loss().none())))
+        .toList();
+  }
+
+  private List<String> notes(boolean withTables) {
+    List<String> notes = new ArrayList<>(List.of(TIMES));
+    notes.add(
+        "A count with \"up to\" is of offsets, some of which may hold no record."
+            + (withTables
+                ? ""
+                : " kafka-recovery report --output markdown adds tables of each partition and each repair."));
+    // Releases before 0.4.0 journalled a declaration only in the loss that it caused.
+    Set<Integer> lost =
+        new TreeSet<>(
+            DataLoss.sum(
+                    report.topics().stream().flatMap(TopicText::impacts).map(Impact::loss).toList())
+                .gone());
+    report.declaredLost().forEach(declared -> lost.add(declared.broker()));
+    Set<Integer> holding = new TreeSet<>(lost);
+    report.declaredLost().stream()
+        .filter(declared -> !declared.holds())
+        .forEach(declared -> holding.remove(declared.broker()));
+    if (!lost.isEmpty()) {
+      notes.add(
+          "Declared lost: %s.%s"
+              .formatted(
+                  Words.brokers(lost),
+                  holding.isEmpty() ? "" : " For later runs: " + JournalText.lostOption(holding)));
+    }
+    Map<Integer, List<String>> seen = new TreeMap<>();
+    for (Uptimes.Change change : report.brokers()) {
+      String state = change.serving() ? "serving at " : "not serving at ";
+      seen.computeIfAbsent(change.broker(), any -> new ArrayList<>())
+          .add(state + Words.time(change.at(), report.begunAt()));
+    }
+    seen.forEach(
+        (broker, changes) ->
+            notes.add("Broker %d was seen %s.".formatted(broker, Words.few(changes, 10))));
+    for (RecoveryReport.Note note : report.notes()) {
+      boolean dismissed = note.kind() == RecoveryReport.Note.Kind.DISMISSED;
+      notes.add((dismissed ? "" : "During a run: ") + ResultText.note(note));
+    }
+    ExternalElectionText.searched(report.searched(), report.begunAt()).ifPresent(notes::add);
+    report.orders().forEach(order -> notes.add("When a run ended: " + ResultText.order(order)));
+    report.topics().stream()
+        .flatMap(topic -> topic.saved().stream())
+        .map(IncidentEvent.Saved::directory)
+        .distinct()
+        .forEach(
+            directory ->
+                notes.add(
+                    "To see the saved records: "
+                        + Verb.SAVED_LIST.command(Words.path(Path.of(directory)))));
+    report.unread().forEach(what -> notes.add(notCovered(what)));
+    report.journals().forEach(journal -> notes.add("Journal: " + Words.place(Path.of(journal))));
+    return notes;
+  }
+
+  private static String notCovered(String what) {
+    return "Not covered by this report: " + what;
+  }
+
+  public static String notWritten(Exception cause) {
+    return "The incident report was not written: " + cause.getMessage();
+  }
+
+  public static String notRecorded(Exception cause) {
+    return "Missing from the incident report: " + cause.getMessage();
+  }
+
+  public static String location(Path file) {
+    return "Full report: " + Words.place(file);
+  }
+}

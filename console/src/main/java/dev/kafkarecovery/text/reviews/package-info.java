@@ -1,0 +1,2 @@
+/** The reviews of elections and repairs. */
+package dev.kafkarecovery.text.reviews;

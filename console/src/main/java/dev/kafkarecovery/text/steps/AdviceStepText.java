@@ -1,0 +1,511 @@
+package dev.kafkarecovery.text.steps;
+
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.SourceReading;
+import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.FindingAction;
+import dev.kafkarecovery.check.FindingStep;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.Stage;
+import dev.kafkarecovery.check.replicas.MoveRequest;
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.journal.UnsavedFolder;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.OfflineCase;
+import dev.kafkarecovery.text.Notice;
+import dev.kafkarecovery.text.Verb;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.findings.FindingText;
+import dev.kafkarecovery.text.findings.ReplicaFindingText;
+import dev.kafkarecovery.text.nodes.PodText;
+import dev.kafkarecovery.text.nodes.StartRiskText;
+import dev.kafkarecovery.text.nodes.VoterText;
+import dev.kafkarecovery.text.partitions.CostText;
+import dev.kafkarecovery.text.partitions.LossText;
+import dev.kafkarecovery.text.partitions.OfflineCaseText;
+import dev.kafkarecovery.text.records.DifferencesText;
+import dev.kafkarecovery.text.records.SegmentText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** A step of the advisor in words, the same in the console and in every command. */
+public record AdviceStepText(Advice advice, Step step) {
+  static final String CONTROLLERS = "a majority of the controllers, or ZooKeeper";
+
+  /**
+   * The next steps as a command prints them.
+   *
+   * @param connection the options that reach this cluster
+   */
+  public static List<String> lines(Advice advice, String connection) {
+    return lines(advice, connection, /* hasPlan= */ false);
+  }
+
+  /**
+   * The same for a command that may work with a plan.
+   *
+   * @param hasPlan whether the operator has a plan, which no other command may elect in place of
+   */
+  public static List<String> lines(Advice advice, String connection, boolean hasPlan) {
+    List<String> lines = new ArrayList<>();
+    unread(advice).filter(any -> advice.cluster().isPresent()).ifPresent(lines::add);
+    PodText.stillHeld(advice).ifPresent(lines::add);
+    String lead = "Next: ";
+    for (Step step : advice.upcoming()) {
+
+      lines.add(lead + new AdviceStepText(advice, step).sentence());
+      lead = "Then: ";
+      if (hasPlan && step.action() == Action.ELECT) {
+        continue;
+      }
+      for (String command : new StepCommands(advice, step, connection).lines()) {
+        if (!lines.contains(command)) {
+          lines.add(command);
+        }
+      }
+    }
+    boolean afterIncident =
+        advice
+            .findings()
+            .flatMap(found -> found.incident().continuedBy(found.health().cluster()))
+            .isPresent();
+    if (lines.isEmpty() && afterIncident) {
+      lines.addAll(decisions(advice, connection));
+      lines.add("No required step is left. For what was lost: " + Verb.REPORT.command(connection));
+    }
+    return lines;
+  }
+
+  /** Warns if the command of a move would give up stopped brokers that nobody has declared lost. */
+  public static Optional<String> undeclared(Advice advice) {
+    Set<Integer> brokers = new TreeSet<>();
+    for (Step step : advice.steps()) {
+      if (step.finding().flatMap(found -> found.step().repair()).orElse(null)
+          instanceof MoveRequest move) {
+        brokers.addAll(move.lost());
+      }
+    }
+    brokers.retainAll(advice.nodes().keySet());
+    brokers.removeAll(advice.lost());
+    return brokers.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "The command of the move gives up %s, which nobody has declared lost. A broker that returns deletes the moved replicas."
+                .formatted(Words.brokers(brokers)));
+  }
+
+  /** Names the sources that failed, since their step comes last and may not be printed yet. */
+  public static Optional<String> unread(Advice advice) {
+    return advice.failedSources().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "This check is incomplete. Not read, or not in full: %s."
+                .formatted(failedSources(advice)));
+  }
+
+  private static String failedSources(Advice advice) {
+    return Words.few(advice.failedSources().stream().map(AdviceStepText::name).distinct().toList());
+  }
+
+  /** The repairs that are no step, because they are the operator's choice. */
+  private static List<String> decisions(Advice advice, String connection) {
+    Findings found = advice.findings().orElseThrow();
+    List<String> lines = new ArrayList<>();
+    for (Finding<?> finding : found.all()) {
+      if (finding.step().repair().isPresent()) {
+        FindingStepText optional = new FindingStepText(finding.step(), found);
+        lines.add(
+            "Your decision: %s: %s.".formatted(optional.label(), FindingText.problem(finding)));
+        lines.add("  " + optional.line(connection));
+      }
+    }
+    return lines;
+  }
+
+  /** What a review says of the open steps that belong before its change. */
+  public static List<Notice> notices(Advice advice, List<Step> earlier) {
+    List<Notice> notices = new ArrayList<>();
+    for (Step step : earlier) {
+      AdviceStepText text = new AdviceStepText(advice, step);
+      List<String> sentences = new ArrayList<>(List.of("Before this change, " + text.sentence()));
+      if (step.action() == Action.HOLD_POD || step.action() == Action.RESTORE_HOLD) {
+        sentences.addAll(new StepCommands(advice, step, "").lines());
+      }
+      String gain =
+          advice.returnWhole(step) > 0 && step.action() != Action.KEEP_DOWN
+              ? ": it may avoid a loss"
+              : "";
+      notices.add(new Notice("First " + text.what() + gain, sentences, step.partitions()));
+    }
+    return notices;
+  }
+
+  /** The same as sentences. */
+  public static List<String> warnings(Advice advice, List<Step> earlier) {
+    return Notice.sentences(notices(advice, earlier));
+  }
+
+  /** What to do, and why. */
+  public String sentence() {
+    String why = why();
+    return what()
+        + (why.isEmpty() ? "" : ": " + why)
+        + "."
+        + (caveat().isEmpty() ? "" : " " + caveat());
+  }
+
+  /** What to know before taking the step, in sentences; may be empty. */
+  public String caveat() {
+    List<String> sentences = new ArrayList<>();
+    if (step.action().stops() || step.action() == Action.REPAIR_DIRS) {
+      sentences.add(VoterText.beforeStop(advice, step.nodes()));
+    }
+    if (step.action().stops() && advice.onlyElectedUnread(step.nodes())) {
+      sentences.add(
+          "Skip this if, since the election, a verdict let it start or the old leader rejoined all ISRs.");
+    }
+    if (step.action() == Action.HOLD_POD) {
+      sentences.add(PodText.IF_REFUSED);
+    }
+    if (step.action() == Action.END_HOLD) {
+      sentences.add(PodText.WHAT_ENDS_A_HOLD);
+    }
+    if (step.action() == Action.READ_SOURCES) {
+      boolean inPods =
+          advice.failedSources().stream()
+              .allMatch(
+                  source -> advice.pod(source.node()).filter(NodePod::needsReader).isPresent());
+      sentences.add(
+          inPods
+              ? "A pod needs a reader for that: %s.".formatted(Verb.READERS.command())
+              : "Correct its option, or leave that out if the source is gone for good.");
+    }
+    if (step.action() == Action.RESTORE_HOLD) {
+      sentences.add("A new pod starts by itself, so take the next steps at once.");
+    }
+    if (step.action() == Action.WAIT && step.partitionCount() > 0) {
+      sentences.add(
+          "Stop a broker that restarted by itself after a power cut or a disk change: others may truncate to it.");
+      sentences.add(VoterText.beforeStop(advice, step.nodes()));
+    }
+    if (advice.overtakesRewind(step)) {
+      sentences.add(
+          "First stop the groups that need a rewind, or they skip records once producers resume.");
+    }
+    if (advice.overtakesSkip(step)) {
+      sentences.add(
+          "First decide whether groups skip the restored records: a running group cannot be moved.");
+    }
+    List<String> folders = advice.unsavedFolders(step).stream().map(UnsavedFolder::path).toList();
+    if (!folders.isEmpty()) {
+      sentences.add(
+          "First copy what a save has left, since a start may delete it: %s."
+              .formatted(Words.few(folders)));
+    }
+    Set<Integer> unread = advice.unreadPeers(step);
+    if (!unread.isEmpty() && (step.action().starts() || step.action() == Action.FIX)) {
+      sentences.add("If you can, first add the disk of %s.".formatted(Words.brokers(unread)));
+    }
+    for (StartRisk risk : advice.unverified(step).values()) {
+      String when =
+          risk.kind() == StartRisk.Kind.DISK_ERROR_UNKNOWN
+              ? "If a disk error may have stopped it"
+              : "After a power cut or a disk error";
+      risk.bytes()
+          .ifPresent(
+              bytes ->
+                  sentences.add(
+                      "%s, verify first (%s)."
+                          .formatted(when, StartRiskText.costOfVerifying(bytes))));
+      if (!risk.brokers().isEmpty()) {
+        sentences.add(
+            "If you do not, keep %s down until you have checked again."
+                .formatted(Words.brokers(risk.brokers())));
+      }
+    }
+    if (step.action() == Action.SAVE
+        && advice.returnWhole(step) > 0
+        && !advice.onlyJournalled(step)) {
+      sentences.add("Afterwards a start may make elections needless.");
+    }
+    boolean truncates =
+        step.action() == Action.RECREATE || (step.action() == Action.ELECT && !step.loss().none());
+    if (truncates && !advice.couldReturn(step).isEmpty()) {
+      sentences.add(
+          "If %s can run after all, a start is better."
+              .formatted(Words.brokers(advice.couldReturn(step))));
+    }
+    sentences.removeIf(String::isEmpty);
+    return String.join(" ", sentences);
+  }
+
+  public String what() {
+    boolean endsQuorum = step.action().stops() && advice.quorumNeeds(step.nodes());
+    return (endsQuorum ? "at the cost of the quorum, " : "") + action();
+  }
+
+  private String action() {
+    String brokers = Words.brokers(step.nodes());
+    String partitions = Words.count(step.partitionCount(), "partition");
+    return switch (step.action()) {
+      case HOLD_POD -> "hold " + pods() + " now";
+      case RESTORE_HOLD ->
+          (PodText.restoreHolds(podList()).isEmpty()
+                  ? "do not rely on the hold of "
+                  : "restore the hold of ")
+              + pods();
+      case AWAIT_VOTER ->
+          "let %s start, or read %s %s".formatted(pods(), its(), one("disk", "disks"));
+      case STOP_STARTING -> "stop %s now, and %s automatic restarts".formatted(brokers, its());
+      case STOP_EMPTY_LEADER -> "stop " + brokers + " before you start another";
+      case ADD_READER -> "add a reader to " + pods();
+      case KEEP_ALL_DOWN -> "keep all brokers down";
+      case RESTORE_CONTROLLER -> "bring back a controller";
+      case START_CONTROLLERS -> "bring back " + CONTROLLERS;
+      case SAVE_DIFFERENCES -> DifferencesText.STEP;
+      case START -> "start " + brokers;
+      case START_AT_RISK, START_UNCOMPARED ->
+          "start %s, at the risk that %s verdict names".formatted(brokers, its());
+      case SAVE -> "save %s before %s %s".formatted(unsaved(), brokers, one("starts", "start"));
+      case SAVE_LATER -> "keep " + brokers + " down until another broker serves";
+      case FIX -> "fix " + brokers;
+      case FIX_LOG -> "keep %s down and fix %s logs".formatted(brokers, its());
+      case SUPPLY_DIRS -> "add the other log directories of " + brokers;
+      case REPAIR_DIRS -> "make the logs of " + brokers + " readable";
+      case AWAIT_VERDICT -> "wait for the verdict on " + brokers;
+      case READ_DISK -> "check whether %s %s safe to start".formatted(brokers, one("is", "are"));
+      case SETTLE_VERDICT -> "check what the verdict on " + brokers + " leaves unknown";
+      case CHECK_PROCESS ->
+          "find out why %s %s serve".formatted(brokers, one("runs and does not", "run and do not"));
+      case WAIT -> OfflineCaseText.waitFor(step.nodes(), advice.recovery()) + " for " + brokers;
+      case AWAIT_ANSWER -> "wait a minute for " + brokers + " to answer";
+      case INSPECT -> "inspect " + partitions + " before electing";
+      case COPY_SEGMENTS -> SegmentText.STEP;
+      case ELECT -> election(Words.count(step.partitionCount(), "leader"));
+      case KEEP_DOWN -> "keep %s down, and do what %s verdict asks for".formatted(brokers, its());
+      case DECLARE_LOST ->
+          "only if %s will not come back, declare it lost".formatted(one("", "one of ") + brokers);
+      case RECREATE -> "create empty replicas for " + partitions;
+      case AWAIT_LEADER -> "wait for the leaders that you chose, or choose others";
+      case AWAIT_ELECTIONS -> "wait for the elections that are under way";
+      case CHECK ->
+          advice.cluster().isPresent()
+              ? "check whether applications work"
+              : advice.recovery().isEmpty()
+                  ? "check the connection, or add the disks of the stopped brokers"
+                  : "correct any cause that the log shows, and check the node's disk before a start";
+      case FINDING -> repair(step.finding().orElseThrow().step());
+      case RESTORE_ORDER -> "restore the replica order";
+      case END_HOLD -> "remove or release " + pods();
+      case READ_SOURCES -> "make %s readable".formatted(failedSources(advice));
+      case SEARCH_ELECTIONS -> "search for other elections";
+      case RESUME_OPERATOR -> "resume " + PodText.pausedOwners(advice.paused());
+    };
+  }
+
+  /** Its reason or its cost, as a clause; may be empty. */
+  public String why() {
+    return switch (step.action()) {
+      case HOLD_POD -> "Kubernetes starts a pod as soon as it can, and that start may lose records";
+      case RESTORE_HOLD -> PodText.whyNotInForce(podList());
+      case AWAIT_VOTER ->
+          "a hold would end the controller quorum, and a start after this election truncates records that were not saved";
+      case STOP_STARTING -> whyStop();
+      case STOP_EMPTY_LEADER ->
+          "it lost the records of %s, and the other replicas would truncate to its log"
+              .formatted(Words.count(step.partitionCount(), "partition"));
+      case ADD_READER -> "no disk can be read without one";
+      case KEEP_ALL_DOWN -> "one has met a quorum that lost its metadata";
+      case RESTORE_CONTROLLER -> "nothing can be elected without one";
+      case START_CONTROLLERS ->
+          "%s could not reach one. If they run, check the settings and the network"
+              .formatted(Words.brokers(step.nodes()));
+      case SAVE_DIFFERENCES -> "a start may truncate them";
+      case SAVE ->
+          advice.onlyJournalled(step)
+              ? "an earlier run saw some that the disk may no longer have. Dismiss those if no disk has them"
+              : "a start may truncate unsaved records";
+      case SAVE_LATER ->
+          "%s on it are not saved. If it has to start first, copy its disk".formatted(unsaved());
+      case START,
+          START_AT_RISK,
+          START_UNCOMPARED,
+          FIX,
+          AWAIT_VERDICT,
+          READ_DISK,
+          SETTLE_VERDICT,
+          CHECK_PROCESS,
+          WAIT ->
+          gain();
+      case FIX_LOG, SUPPLY_DIRS, REPAIR_DIRS ->
+          "that may reduce the loss in " + Words.count(step.partitionCount(), "partition");
+      case AWAIT_ANSWER ->
+          "if not, check that %s, runs, and that --bootstrap-server reaches a broker that runs, with any login in --command-config"
+              .formatted(CONTROLLERS);
+      case INSPECT -> OfflineCaseText.cause(step.offlineCase().orElseThrow());
+      case COPY_SEGMENTS -> "Kafka may delete them after an election";
+      case ELECT -> cost(step.loss());
+      case KEEP_DOWN -> "a start would lose records, or harm the quorum";
+      case RECREATE -> "their records are lost, unless they are saved from a disk";
+      case AWAIT_LEADER -> "they cannot lead now";
+      case FINDING -> FindingText.problem(step.finding().orElseThrow());
+      case RESTORE_ORDER -> "an earlier run has changed it. Wait if that run is still going on";
+      case RESUME_OPERATOR -> "it is still paused";
+      case END_HOLD -> "Kubernetes does not start a held pod";
+      case READ_SOURCES -> "more steps or losses may show there";
+      case SEARCH_ELECTIONS ->
+          "other partitions may have been elected too, and their groups would skip records";
+      case DECLARE_LOST, AWAIT_ELECTIONS, CHECK -> "";
+    };
+  }
+
+  /** Why each source of {@link Action#READ_SOURCES} failed, where that is known. */
+  public List<String> failures() {
+    List<String> lines = new ArrayList<>();
+    for (SourceReading source : advice.failedSources()) {
+      if (!source.detail().isEmpty() && source.kind() != SourceReading.Kind.JOURNAL) {
+        lines.add("%s: %s.".formatted(Words.capital(name(source)), source.detail()));
+      }
+    }
+    return lines;
+  }
+
+  private static String name(SourceReading source) {
+    String owner = source.node() == SourceReading.NO_NODE ? "" : " of node " + source.node();
+    return switch (source.kind()) {
+      case METADATA -> "the metadata of all topics";
+      case METADATA_LOG -> "the metadata log" + owner;
+      case SERVER_LOG -> "the server log" + owner;
+      case DISK -> "the disk" + owner;
+      case PROGRESS -> "the state" + owner;
+      case JOURNAL -> "the journal " + source.detail();
+    };
+  }
+
+  private String whyStop() {
+    if (advice.onlyElectedUnread(step.nodes())) {
+      return "it may truncate unsaved records";
+    }
+    boolean onlyStuck =
+        step.nodes().stream()
+            .map(id -> Objects.requireNonNull(advice.nodes().get(id)))
+            .allMatch(node -> node.outcome().has(StartRisk.Kind.STUCK) && !node.warns());
+    return onlyStuck
+        ? "its start is stuck on a fault that needs a repair"
+        : "this start would lose records";
+  }
+
+  private String repair(FindingStep next) {
+    String label = new FindingStepText(next, advice.findings().orElseThrow()).label();
+    boolean mayReturn =
+        next.repair().orElse(null) instanceof MoveRequest move
+            && !advice.lost().containsAll(move.lost());
+    return mayReturn
+        ? "only if %s will not come back, %s"
+            .formatted(ReplicaFindingText.givenUp(next, advice.findings().orElseThrow()), label)
+        : label
+            + (next.action() == FindingAction.MOVE
+                ? " off " + ReplicaFindingText.givenUp(next, advice.findings().orElseThrow())
+                : "");
+  }
+
+  /** What the return of its nodes brings. */
+  private String gain() {
+    if (step.stage() == Stage.CONTROLLER) {
+      return "it is a controller, and no broker serves without a majority of them";
+    }
+    if (step.action() == Action.START_UNCOMPARED) {
+      String first = advice.controllersRan() ? "" : "the controllers have to run too; ";
+      return first + "an unread broker comes first if it stopped later";
+    }
+    if (step.stage() == Stage.UNREAD) {
+      return "an election went without %s logs, which may have unsaved records".formatted(its());
+    }
+    if (advice.onlyElectedUnread(step.nodes())) {
+      return "it must not start before its disk is compared";
+    }
+    int whole = advice.returnWhole(step);
+    int others = step.partitionCount() - whole;
+    List<String> gains = new ArrayList<>();
+    if (whole > 0) {
+      Set<Integer> awaited = step.alsoAwaited();
+      boolean shownIntact = step.action() == Action.START && advice.unverified(step).isEmpty();
+      String intact = shownIntact ? "" : " if %s data is intact".formatted(its());
+      gains.add(
+          "no loss in "
+              + Words.count(whole, "partition")
+              + (awaited.isEmpty()
+                  ? intact
+                  : intact + ", with %s where needed".formatted(Words.brokers(awaited))));
+    }
+    if (others > 0) {
+      gains.add(
+          "%s may still lack records"
+              .formatted(Words.count(others, whole > 0 ? "other partition" : "partition")));
+    }
+    boolean onlyReduces = gains.size() == 1 && others > 0 && step.stage() == Stage.OTHER_LOGS;
+    return onlyReduces
+        ? "that may reduce the loss in " + Words.count(others, "partition")
+        : String.join("; ", gains);
+  }
+
+  private String election(String leaders) {
+    OfflineCase offlineCase = step.offlineCase().orElseThrow();
+    String brokers = Words.brokers(offlineCase.actOn());
+    return switch (offlineCase.step()) {
+      case KEEP_DOWN_AND_ELECT -> "keep %s down, and elect %s".formatted(brokers, leaders);
+      case KEEP_DOWN ->
+          "keep %s down, and elect only %s".formatted(brokers, Words.partitions(step.partitions()));
+      case FIX_LOG ->
+          "if the logs of %s cannot be fixed, elect only %s"
+              .formatted(brokers, Words.partitions(step.partitions()));
+      case REPAIR -> "if %s cannot be repaired, elect %s".formatted(brokers, leaders);
+      default -> "elect " + leaders;
+    };
+  }
+
+  private String cost(DataLoss loss) {
+    if (!loss.none()) {
+      return new CostText(advice.cost(step)).brief();
+    }
+    if (loss.abandoned() == 0) {
+      return "nothing is lost";
+    }
+    return "no current record is lost, but %s %s truncated"
+        .formatted(
+            LossText.records(loss, loss.abandoned(), "abandoned record"),
+            Words.are(loss.abandoned()));
+  }
+
+  private String unsaved() {
+    List<LogTail> tails = new ArrayList<>();
+    for (int node : step.nodes()) {
+      tails.addAll(Objects.requireNonNull(advice.nodes().get(node)).outcome().unsaved());
+    }
+    return "up to " + Words.count(LogTail.offsets(tails), "record");
+  }
+
+  private String pods() {
+    return PodText.named(podList());
+  }
+
+  private List<NodePod> podList() {
+    return step.nodes().stream().map(node -> advice.pod(node).orElseThrow()).toList();
+  }
+
+  private String its() {
+    return one("its", "their");
+  }
+
+  private String one(String singular, String plural) {
+    return step.nodes().size() == 1 ? singular : plural;
+  }
+}

@@ -1,0 +1,342 @@
+package dev.kafkarecovery.text.steps;
+
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.Stage;
+import dev.kafkarecovery.check.groups.GroupCheck;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Controllers;
+import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.text.AdviceLine;
+import dev.kafkarecovery.text.Verb;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.nodes.PodText;
+import dev.kafkarecovery.text.nodes.StartRiskText;
+import dev.kafkarecovery.text.nodes.VerdictText;
+import dev.kafkarecovery.text.partitions.JournalText;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/**
+ * The command lines that take a step.
+ *
+ * @param connection the options that reach this cluster
+ */
+public record StepCommands(Advice advice, Step step, String connection) {
+  private static final String ALL = "--all-offline-partitions";
+  private static final int ELECTIONS_NAMED = 5;
+  private static final Set<StartRisk.Kind> SETTLED_BY_DIRECTORIES =
+      Set.of(
+          StartRisk.Kind.DIRECTORIES_UNCONFIRMED,
+          StartRisk.Kind.LOGS_NOT_FOUND,
+          StartRisk.Kind.HOLE_BESIDE_UNREAD);
+
+  /**
+   * A command, a remark, or both.
+   *
+   * @param text when to run the command, or what to know; may be empty
+   */
+  public record Instruction(String text, Optional<String> command) {
+    static Instruction remark(String text) {
+      return new Instruction(text, Optional.empty());
+    }
+
+    static Instruction of(AdviceLine line) {
+      return line.toRun() ? new Instruction("", Optional.of(line.text())) : remark(line.text());
+    }
+
+    String line() {
+      if (command.isEmpty()) {
+        return "  " + text;
+      }
+      return text.isEmpty()
+          ? AdviceLine.COMMAND + command.get()
+          : "  " + text + ": " + command.get();
+    }
+  }
+
+  /** As they are printed below the step. */
+  public List<String> lines() {
+    return instructions().stream().map(Instruction::line).toList();
+  }
+
+  public List<Instruction> instructions() {
+    List<Instruction> all = new ArrayList<>();
+    for (int node : advice.unverified(step).keySet()) {
+      all.add(line("To verify first", checkAgain() + " --verify-disks " + node));
+    }
+    if (advice.overtakesSkip(step)) {
+      Findings found = advice.findings().orElseThrow();
+      all.add(
+          new FindingStepText(found.get(GroupCheck.WILL_REPEAT).orElseThrow().step(), found)
+              .instruction(connection));
+    }
+    all.addAll(ofAction());
+    return all;
+  }
+
+  private List<Instruction> ofAction() {
+    return switch (step.action()) {
+      case HOLD_POD -> forPods(PodText::hold);
+      case RESTORE_HOLD -> forPods(pod -> PodText.restoreHolds(List.of(pod)));
+      case STOP_EMPTY_LEADER -> thenCheck(forPods(PodText::hold));
+      case START -> thenCheck(forPods(PodText::release));
+      case RESUME_OPERATOR ->
+          PodText.resume(advice.paused()).stream().map(Instruction::of).toList();
+      case END_HOLD ->
+          run(
+              "Before a release, for the verdict on its start and the commands",
+              Verb.CHECK.command());
+      case READ_SOURCES ->
+          thenCheck(
+              new AdviceStepText(advice, step)
+                  .failures().stream().map(Instruction::remark).toList());
+      case SEARCH_ELECTIONS ->
+          List.of(
+              line(
+                  "With METADATA set to a running node's __cluster_metadata-0, or a copy",
+                  Verb.CHECK.command("--metadata-log \"${METADATA:?}\"")),
+              Instruction.remark(
+                  "--broker-shell finds it too. With ZooKeeper, add the controller's --broker-log."));
+      case ADD_READER -> run("Run", Verb.READERS.command());
+      case KEEP_ALL_DOWN, START_CONTROLLERS ->
+          run("For the steps with KRaft", Verb.QUORUM.command());
+      case RESTORE_CONTROLLER ->
+          advice
+                  .cluster()
+                  .flatMap(ClusterSnapshot::controllers)
+                  .filter(Controllers::zooKeeper)
+                  .isPresent()
+              ? run("Once ZooKeeper and the controller work", checkAgain())
+              : run("For the steps", Verb.QUORUM.command());
+      case SAVE_DIFFERENCES ->
+          List.of(
+              line(
+                  "Run",
+                  collect(
+                          advice
+                              .newSalvageDirectory()
+                              .or(advice.stopped().differences()::directory))
+                      + " --differences"),
+              line("Afterwards", checkAgain()));
+      case SAVE -> save();
+      case READ_DISK -> readDisks();
+      case SUPPLY_DIRS -> List.of(withDisks(checkAgain()));
+      case STOP_STARTING,
+          AWAIT_VOTER,
+          WAIT,
+          AWAIT_ANSWER,
+          AWAIT_VERDICT,
+          AWAIT_LEADER,
+          AWAIT_ELECTIONS,
+          SAVE_LATER ->
+          run("Afterwards", checkAgain());
+      case FIX -> fix();
+      case SETTLE_VERDICT -> settle();
+      case START_AT_RISK, START_UNCOMPARED, CHECK_PROCESS, KEEP_DOWN ->
+          run("A check shows the verdict on its start. Repeat it afterwards", checkAgain());
+      case INSPECT, FIX_LOG, REPAIR_DIRS ->
+          run("For the reasons", partitions(List.of()) + " --details");
+      case COPY_SEGMENTS ->
+          List.of(
+              line("To list them", Verb.SEGMENTS.command()),
+              line(
+                  "With the copies in the folder segments",
+                  VerdictText.collect(advice.salvageDirectory()) + " --segments segments"),
+              line("To go on without saving them", Verb.SEGMENTS.command("--dismiss")));
+      case ELECT -> elections();
+      case DECLARE_LOST -> declareLost();
+      case RECREATE -> run("Run", change(ALL + " --create-empty-replicas"));
+      case CHECK ->
+          advice.cluster().isPresent()
+              ? run("Run", Verb.CHECK.command())
+              : List.of(line("Once a broker answers", checkAgain()), withDisks(checkAgain()));
+      case FINDING -> {
+        FindingStepText text =
+            new FindingStepText(
+                step.finding().orElseThrow().step(), advice.findings().orElseThrow());
+        yield List.of(text.instruction(connection));
+      }
+      case RESTORE_ORDER ->
+          advice.changedOrders().stream()
+              .map(run -> line("Run", Verb.ORDER.command(Words.path(run.journal()))))
+              .toList();
+    };
+  }
+
+  /** A command that named them all would give up intact brokers together with the lost one. */
+  private List<Instruction> declareLost() {
+
+    if (step.nodes().size() == 1) {
+      return run(
+          "To declare it, and see the cost and the steps after it", partitions(step.nodes()));
+    }
+    String separator = advice.lost().isEmpty() ? " --lost-brokers " : ",";
+    return run(
+        "To declare it, and see the cost and the steps after it, with LOST set to the lost IDs",
+        partitions(List.of()) + separator + "\"${LOST:?}\"");
+  }
+
+  private List<Instruction> fix() {
+    if (!hasDisks()) {
+      return List.of(withDisks(checkAgain()));
+    }
+    boolean remedyWithheld =
+        step.nodes().stream()
+            .map(id -> Objects.requireNonNull(advice.nodes().get(id)))
+            .allMatch(
+                node ->
+                    node.step() == StartAdvice.Need.REPAIR
+                        && node.rehearsed().isPresent()
+                        && node.remedy().isEmpty());
+    return remedyWithheld
+        ? settle()
+        : run("A check begins with the fault and its fix. Repeat it afterwards", checkAgain());
+  }
+
+  /** The same check would give the same verdict, so the step says what has to change first. */
+  private List<Instruction> settle() {
+    List<Instruction> lines = new ArrayList<>();
+    boolean needsDirectories = false;
+    for (int node : step.nodes()) {
+      for (StartRisk risk :
+          Objects.requireNonNull(advice.nodes().get(node)).outcome().obstacles()) {
+        if (risk.kind() != StartRisk.Kind.NO_CLUSTER) {
+          lines.add(
+              Instruction.remark(
+                  "Broker %d: %s"
+                      .formatted(node, StartRiskText.reason(risk, /* noBlindStart= */ true))));
+        }
+        needsDirectories |= SETTLED_BY_DIRECTORIES.contains(risk.kind());
+      }
+    }
+    lines.add(needsDirectories ? withDisks(checkAgain()) : line("Afterwards", checkAgain()));
+    return lines;
+  }
+
+  private List<Instruction> readDisks() {
+    if (advice.nodesTo(Action.ADD_READER).containsAll(step.nodes())) {
+      return run("With the reader", checkAgain());
+    }
+    if (advice.cluster().isEmpty()) {
+      return List.of(
+          withDisks(checkAgain()),
+          Instruction.remark("If a disk cannot be read, begin with the broker that stopped last."));
+    }
+    return advice.returnWhole(step) > 0
+        ? List.of(withDisks(checkAgain()), Instruction.remark(StartRiskText.WITHOUT_DISKS))
+        : List.of(withDisks(checkAgain()));
+  }
+
+  private Instruction withDisks(String command) {
+    return line(
+        "With DISKS set to the log directories, here or behind --broker-shell",
+        command + " --log-dirs \"${DISKS:?}\"");
+  }
+
+  /** Pods share their owners, so each command is given once. */
+  private List<Instruction> forPods(Function<NodePod, List<AdviceLine>> ofPod) {
+    Set<AdviceLine> commands = new LinkedHashSet<>();
+    for (int node : step.nodes()) {
+      advice.pod(node).map(ofPod).ifPresent(commands::addAll);
+    }
+    return commands.stream().map(Instruction::of).toList();
+  }
+
+  private List<Instruction> thenCheck(List<Instruction> first) {
+    List<Instruction> all = new ArrayList<>(first);
+    all.add(line("Afterwards", checkAgain()));
+    return all;
+  }
+
+  private boolean hasDisks() {
+    return step.nodes().stream()
+        .map(advice::start)
+        .allMatch(start -> start.diskChecked() || start.pod().isPresent());
+  }
+
+  private List<Instruction> save() {
+    String collect = collect(advice.unsaved().directory());
+    if (hasDisks() && !advice.onlyJournalled(step)) {
+      return run("Run", collect);
+    }
+    return List.of(
+        hasDisks() ? line("Run", collect) : withDisks(collect),
+        line("Only if no disk has them any more", Verb.DISMISS.command("unsaved")));
+  }
+
+  private String collect(Optional<Path> directory) {
+    return VerdictText.collect(directory.orElseGet(advice::salvageDirectory));
+  }
+
+  /** No command may elect a partition for which another step is advised. */
+  private List<Instruction> elections() {
+
+    boolean lossless = step.stage() == Stage.LOSSLESS_ELECTIONS;
+    String limit = lossless ? " --max-loss 0" : "";
+    boolean noOthers = step.partitionCount() == advice.partitions().decisions().size();
+    if (noOthers || (!lossless && advice.mayElectAll())) {
+      return run(noOthers ? "Run" : "Together with the other elections", change(ALL + limit));
+    }
+    if (lossless) {
+      return run(
+          "To elect only where nothing is lost, with exit status 1 for the rest",
+          change(ALL + limit));
+    }
+    if (step.partitionCount() > ELECTIONS_NAMED) {
+      return run(
+          "To elect only these, in the console", Verb.CONSOLE.command() + lostOption(List.of()));
+    }
+    List<Instruction> lines = new ArrayList<>();
+    for (TopicPartition id : step.partitions()) {
+      lines.add(
+          line(
+              "Run",
+              change(
+                  "--topic=%s --partition %d".formatted(Words.shell(id.topic()), id.partition())
+                      + limit)));
+    }
+    return lines;
+  }
+
+  /** A check would lack the lost brokers of a run that could not journal them. */
+  private String checkAgain() {
+    boolean allLed = advice.cluster().isPresent() && advice.partitions().decisions().isEmpty();
+    return advice.lost().isEmpty() || allLed ? Verb.CHECK.command() : partitions(List.of());
+  }
+
+  private String change(String arguments) {
+    return Verb.ELECT.command(arguments + " --salvage-dir " + Words.path(advice.salvageDirectory()))
+        + lostOption(List.of());
+  }
+
+  private String partitions(List<Integer> alsoLost) {
+    return Verb.PARTITIONS.command() + lostOption(alsoLost);
+  }
+
+  private String lostOption(List<Integer> alsoLost) {
+    Set<Integer> lost = new TreeSet<>(advice.lost());
+    lost.addAll(alsoLost);
+    return lost.isEmpty() ? "" : " " + JournalText.lostOption(lost);
+  }
+
+  private List<Instruction> run(String when, String command) {
+    return List.of(line(when, command));
+  }
+
+  private Instruction line(String when, String command) {
+    return new Instruction(when, Optional.of(command + " " + connection));
+  }
+}
