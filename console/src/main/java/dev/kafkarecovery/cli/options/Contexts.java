@@ -30,6 +30,8 @@ public record Contexts(
   private static final Duration CONNECT = Duration.ofSeconds(30);
 
   /**
+   * Returns the contexts of a command that saves no records.
+   *
    * @param journal the file of {@code --journal}; null for the default
    * @param refusal why the options allow no change. The configuration can forbid it too
    */

@@ -31,6 +31,8 @@ public final class Journals {
   private Journals() {}
 
   /**
+   * Returns where this command's journals are written and found.
+   *
    * @param asked the file of {@code --journal}; null for the default
    */
   public static JournalStore store(@Nullable Path asked, Environment environment) {

@@ -114,6 +114,8 @@ public final class JsonEnvelope {
   }
 
   /**
+   * Takes the latest advice for the document.
+   *
    * @param options that the steps' commands need
    */
   public synchronized void advised(Advice latest, Supplier<String> options) {

@@ -27,6 +27,8 @@ public record RestoreResult(
   record Blocked(String topic, int partition, RestoreBlocker.Cause cause, String detail) {}
 
   /**
+   * Returns the result of a restore that has come this far.
+   *
    * @param ended false before the restore has begun, and if it was interrupted
    */
   public static RestoreResult of(

@@ -66,6 +66,8 @@ public record ElectionBasis(
   }
 
   /**
+   * Reads what the choice of leaders and its review depend on.
+   *
    * @param watch null if no source tells of the brokers that do not serve
    */
   public static ElectionBasis read(

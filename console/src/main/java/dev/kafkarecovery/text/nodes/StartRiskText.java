@@ -32,6 +32,8 @@ public final class StartRiskText {
   }
 
   /**
+   * Explains a risk of a start.
+   *
    * @param noBlindStart whether a start without reading the disk must not be offered
    */
   public static String reason(StartRisk risk, boolean noBlindStart) {

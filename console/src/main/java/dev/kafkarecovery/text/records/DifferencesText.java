@@ -20,6 +20,8 @@ public final class DifferencesText {
   private DifferencesText() {}
 
   /**
+   * Returns the lines that ask to save what differs between the disks.
+   *
    * @param disks the options that lead to all the disks
    * @param start the step that would follow, as a clause
    */
