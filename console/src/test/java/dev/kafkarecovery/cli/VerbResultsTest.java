@@ -16,7 +16,9 @@ import dev.kafkarecovery.fake.Partitions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -227,9 +229,13 @@ final class VerbResultsTest {
 
   @Test
   void the_schema_has_every_action() {
+    Set<Action> published = EnumSet.allOf(Action.class);
+    // These appear as a CHECK with the field "before".
+    published.removeAll(Set.of(Action.END_HOLD, Action.READ_SOURCES, Action.SEARCH_ELECTIONS));
+
     assertThat(SCHEMA.getSchemaNode().at("/properties/steps/items/properties/action/enum"))
         .map(action -> Action.valueOf(action.asText()))
-        .containsExactly(Action.values());
+        .containsExactlyElementsOf(published);
   }
 
   @Test
