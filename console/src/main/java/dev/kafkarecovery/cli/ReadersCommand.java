@@ -11,7 +11,6 @@ import dev.kafkarecovery.cli.output.Output;
 import dev.kafkarecovery.cli.output.UsageException;
 import dev.kafkarecovery.cli.run.CommandAdvice;
 import dev.kafkarecovery.cli.run.OperationRunner;
-import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
@@ -25,7 +24,6 @@ import dev.kafkarecovery.text.nodes.ReaderText;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -112,12 +110,7 @@ final class ReadersCommand extends VerbCommand {
     }
     try (Cluster cluster = connection.open(environment, BrokerDisks.none())) {
       ClusterSnapshot snapshot = cluster.snapshot(Targets.of(Set.of()), Collector.READ_LIMIT);
-      pods.serving(
-          Optional.of(
-              snapshot.brokers().stream()
-                  .filter(Broker::serving)
-                  .map(Broker::id)
-                  .collect(Collectors.toSet())));
+      pods.serving(Optional.of(snapshot.upIds()));
       return snapshot.clusterId();
     } catch (ClusterException e) {
       DebugLog.failure("asking which brokers serve", e);

@@ -293,8 +293,7 @@ final class SaveCommand extends VerbCommand {
         .declarations(now)
         .holding(now)
         .forEach(declared -> lost.add(declared.broker()));
-    lost.removeAll(disks.withDirectories());
-    lost.removeAll(disks.shells().named().keySet());
+    lost.removeAll(disks.namedSingly());
     return lost;
   }
 

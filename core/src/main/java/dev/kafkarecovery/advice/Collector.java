@@ -162,9 +162,7 @@ public final class Collector {
   /** Takes a snapshot that has the logs which were last seen. */
   public void take(ClusterSnapshot snapshot) {
     cluster = Observed.known(snapshot);
-    Set<Integer> serving = new TreeSet<>(snapshot.liveIds());
-    snapshot.down().forEach(broker -> serving.remove(broker.id()));
-    disks.pods().ifPresent(pods -> pods.serving(Optional.of(serving)));
+    disks.pods().ifPresent(pods -> pods.serving(Optional.of(snapshot.upIds())));
   }
 
   /** Takes a watch's latest readings; true if the journals have to be compared with them. */

@@ -27,8 +27,7 @@ final class SourceList {
     this.disks = disks;
     logs = named.logs().get();
     namedSingly.addAll(logs.named());
-    namedSingly.addAll(disks.shells().named().keySet());
-    namedSingly.addAll(disks.directories().values());
+    namedSingly.addAll(disks.namedSingly());
     named
         .missingJournal()
         .ifPresent(file -> add(Kind.JOURNAL, SourceReading.NO_NODE, State.FAILED, file.toString()));

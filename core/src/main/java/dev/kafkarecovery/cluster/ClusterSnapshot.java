@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -130,5 +131,12 @@ public record ClusterSnapshot(
 
   public Set<Integer> liveIds() {
     return brokers.stream().filter(Broker::live).map(Broker::id).collect(Collectors.toSet());
+  }
+
+  /** The live brokers without those that are {@link #down}. */
+  public Set<Integer> upIds() {
+    Set<Integer> up = new TreeSet<>(liveIds());
+    down().forEach(broker -> up.remove(broker.id()));
+    return up;
   }
 }

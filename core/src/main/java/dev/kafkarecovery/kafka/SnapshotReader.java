@@ -104,12 +104,13 @@ final class SnapshotReader implements AutoCloseable {
 
   private ClusterSnapshot readCurrent(Targets targets, Duration timeLimit)
       throws InterruptedException {
-    int longWaits = disks.longWaits();
+    int longWaits = disks.waits().longWaits();
     Attempt first = attempt(targets, timeLimit);
     // A broker that lost the controller goes on serving its last metadata.
     boolean current = first.way().map(brokers::prefer).orElse(true);
     // The cluster may have changed while a large disk was read, which a second attempt need not do.
-    current &= targets.disks() == Targets.Disks.IN_BACKGROUND || disks.longWaits() == longWaits;
+    current &=
+        targets.disks() == Targets.Disks.IN_BACKGROUND || disks.waits().longWaits() == longWaits;
     return current ? first.seen() : attempt(targets, timeLimit).seen();
   }
 

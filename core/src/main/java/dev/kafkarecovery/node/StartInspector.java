@@ -99,7 +99,7 @@ public final class StartInspector implements BrokerDetailsSource {
   @Override
   public synchronized boolean reading(int broker, Duration silence) {
     BrokerInspection inspection = inspections.get(broker);
-    return inspection != null && disks.waitLimit().isEmpty() && inspection.reading(silence);
+    return inspection != null && !disks.waits().hasLimit() && inspection.reading(silence);
   }
 
   @Override

@@ -134,7 +134,7 @@ public final class RecoveryRun {
             ? connection.disks(environment)
             : connection.disksIncludingRunning(environment);
     if (limited) {
-      disks.limitWaits(timeLimit);
+      disks.waits().limit(timeLimit);
     }
     CommandAdvice sources = sources(disks);
     if (connection.withoutCluster()) {

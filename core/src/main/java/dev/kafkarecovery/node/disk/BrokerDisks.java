@@ -10,7 +10,6 @@ import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
-import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.common.Deadline;
@@ -23,11 +22,9 @@ import dev.kafkarecovery.host.kubernetes.Pods;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,7 +53,6 @@ public final class BrokerDisks {
 
   /** What is done with a directory whose lock is held. */
   public enum Running {
-    REFUSED,
     /** Its metadata log is read at once, and its other logs once it has stopped. */
     DEFERRED,
     /** The same, and a wrong identity is shown as a cause. */
@@ -86,14 +82,14 @@ public final class BrokerDisks {
   private volatile String clusterId = "";
   private final SegmentCaches caches = new SegmentCaches();
   private final Set<Integer> verifiedInFull = ConcurrentHashMap.newKeySet();
-  private volatile Optional<Duration> operatorLimit = Optional.empty();
+  private final WaitLimits waits = new WaitLimits();
 
   /** In a view for one node's verdict, the other brokers. They matter only where nobody leads. */
   private final Set<Integer> peers = new HashSet<>();
 
   private final MetadataLogs metadataLogs = new MetadataLogs();
   private final AtomicInteger revision = new AtomicInteger();
-  private final AtomicInteger longWaits = new AtomicInteger();
+
   private volatile Predicate<DirectoryLogs> mislabelled = disk -> false;
 
   /**
@@ -103,7 +99,7 @@ public final class BrokerDisks {
    * @param directories one can have its broker before it, to be checked: {@code 3=/mnt/kafka-logs}
    * @param bootstrapHosts where a broker whose host is not known may be
    * @param pods through which the nodes without a shell are read
-   * @throws ClusterException if one is no log directory, cannot be read, or its broker runs
+   * @throws ClusterException if one is no log directory, or cannot be read
    */
   public BrokerDisks(
       List<String> directories,
@@ -125,8 +121,7 @@ public final class BrokerDisks {
         diagnose(named.broker().get(), path);
         continue;
       }
-      DirectoryLogs disk = DirectoryLogs.openLocal(path, named.broker(), caches);
-      put(running != Running.REFUSED ? disk : disk.requireStopped());
+      put(DirectoryLogs.openLocal(path, named.broker(), caches));
     }
   }
 
@@ -204,7 +199,7 @@ public final class BrokerDisks {
   /** No directories and no shells. Directories of this machine can be added. */
   public static BrokerDisks none() {
     return new BrokerDisks(
-        List.of(), Running.REFUSED, new BrokerShells(), List.of(), Optional.empty());
+        List.of(), Running.DEFERRED, new BrokerShells(), List.of(), Optional.empty());
   }
 
   private boolean openFound(DiskFile directory, int broker, boolean named) {
@@ -250,29 +245,8 @@ public final class BrokerDisks {
         .map(reader -> RecoveryDamage.inFull(broker, reader.stopped().current(partitions), stop));
   }
 
-  /** From now on, no reading waits longer than this for a disk, also while its bytes arrive. */
-  public void limitWaits(Duration limit) {
-    operatorLimit = Optional.of(limit);
-  }
-
-  /** The limit that {@link #limitWaits} has set. */
-  public Optional<Duration> waitLimit() {
-    return operatorLimit;
-  }
-
-  /** How often a reading has waited for the disks beyond its limit, because bytes kept arriving. */
-  public int longWaits() {
-    return longWaits.get();
-  }
-
-  private void countIfLong(Deadline usual, Activity work, DiskWait wait) {
-    if (usual.passed() && operatorLimit.isEmpty() && !work.silentFor(wait.limit())) {
-      longWaits.incrementAndGet();
-    }
-  }
-
-  private DiskWait limited(DiskWait wait) {
-    return operatorLimit.map(wait::endingAfter).orElse(wait);
+  public WaitLimits waits() {
+    return waits;
   }
 
   /** The title of an {@link Activity} on a broker's disk. */
@@ -330,9 +304,10 @@ public final class BrokerDisks {
     for (Map.Entry<Integer, CompletableFuture<BrokerSite>> search : searches.entrySet()) {
       try {
         var unused =
-            limited(wait)
+            waits
+                .limited(wait)
                 .await(search.getKey(), finder.activity(search.getKey()), search.getValue());
-        countIfLong(usual, finder.activity(search.getKey()), wait);
+        waits.countIfLong(usual, finder.activity(search.getKey()), wait);
       } catch (ExecutionException e) {
         DebugLog.failure("locating a broker's disks", e);
       } catch (TimeoutException e) {
@@ -396,6 +371,13 @@ public final class BrokerDisks {
   public Set<Integer> withDirectories() {
     Set<Integer> nodes = finder.withDirectories();
     nodes.addAll(localSites.keySet());
+    return nodes;
+  }
+
+  /** The nodes whose disks an option names by themselves, and not with those of all nodes. */
+  public Set<Integer> namedSingly() {
+    Set<Integer> nodes = withDirectories();
+    nodes.addAll(shells().named().keySet());
     return nodes;
   }
 
@@ -469,13 +451,14 @@ public final class BrokerDisks {
         .filter(id -> !id.isEmpty())
         .findFirst()
         .ifPresent(id -> all().forEach(disk -> check(disk, id)));
-    return metadataLogs.rank(List.copyOf(withMetadata.values()), limited(DiskWait.of(timeLimit)));
+    return metadataLogs.rank(
+        List.copyOf(withMetadata.values()), waits.limited(DiskWait.of(timeLimit)));
   }
 
   /**
    * Opens one more directory; gives the broker whose it is.
    *
-   * @throws ClusterException as the constructor, and if it is of another cluster
+   * @throws ClusterException as the constructor, and if it is of another cluster or its broker runs
    */
   public int add(String directory, String clusterId) {
     Named named = Named.of(directory);
@@ -598,69 +581,8 @@ public final class BrokerDisks {
       List<MissingEvidence> gaps,
       DiskWait wait)
       throws InterruptedException {
-    Deadline usual = Deadline.after(wait.limit());
-    List<PartitionState> offline = partitions.stream().filter(PartitionState::offline).toList();
-    Map<DiskReader, DiskReader.Scan> scans = new LinkedHashMap<>();
-    Map<Integer, RecoveryDamage> damage = new TreeMap<>();
-    Map<Integer, DiskReader> stopped = new TreeMap<>();
-    for (DiskReader reader : byBroker.values()) {
-      if (live.contains(reader.broker())) {
-        reader.markOutdated();
-        gaps.add(reader.missing("it is live and is queried directly"));
-      } else {
-        stopped.put(reader.broker(), reader);
-        scans.put(
-            reader,
-            reader.startScan(
-                peers.contains(reader.broker()) ? offline : partitions,
-                hints,
-                wait,
-                verifiesInFull(reader.broker())));
-      }
-    }
-    for (Map.Entry<DiskReader, DiskReader.Scan> scan : scans.entrySet()) {
-      DiskReader reader = scan.getKey();
-      Optional<RecoveryDamage> scanned = reader.awaitScan(scan.getValue(), limited(wait), gaps);
-      countIfLong(usual, scan.getValue().activity(), wait);
-      scanned.ifPresent(found -> damage.put(reader.broker(), found));
-      boolean current = reader.accept(lastUses, partitions, gaps);
-      if (scanned.isEmpty() || !current) {
-        stopped.remove(reader.broker());
-      }
-    }
-    stopped.values().removeIf(DiskReader::outdated);
-    return stopped.isEmpty()
-        ? partitions
-        : partitions.stream()
-            .map(partition -> withDamage(withLogs(partition, stopped, hints), damage))
-            .toList();
-  }
-
-  private static PartitionState withDamage(
-      PartitionState partition, Map<Integer, RecoveryDamage> damage) {
-    PartitionState marked = partition;
-    for (Map.Entry<Integer, RecoveryDamage> disk : damage.entrySet()) {
-      marked = disk.getValue().mark(disk.getKey(), marked);
-    }
-    return marked;
-  }
-
-  private static PartitionState withLogs(
-      PartitionState partition, Map<Integer, DiskReader> stopped, DiskHints hints) {
-    List<Replica> replicas = new ArrayList<>();
-    for (Replica replica : partition.replicas()) {
-      DiskReader reader = stopped.get(replica.broker());
-      replicas.add(reader == null ? replica : reader.describe(replica, partition, hints));
-    }
-    for (DiskReader reader : stopped.values()) {
-      if (!partition.offline() && partition.replica(reader.broker()).isEmpty()) {
-        Replica former = reader.stopped().describe(reader.broker(), partition, hints);
-        if (former.onDisk()) {
-          replicas.add(former);
-        }
-      }
-    }
-    return partition.withReplicas(replicas);
+    return new SnapshotLogs(byBroker.values(), peers, verifiedInFull, lastUses, waits)
+        .addTo(partitions, live, hints, gaps, wait);
   }
 
   /** Reads a part of a log; see {@link dev.kafkarecovery.cluster.Cluster#readLog}. */

@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -66,8 +65,8 @@ record DirectoryLogs(
     try {
       boolean running = directory.locked();
       DiskFile listed = directory.tree();
-      Properties meta = MetaProperties.load(listed);
-      Optional<Integer> written = MetaProperties.nodeIdIn(meta);
+      MetaProperties meta = MetaProperties.read(listed);
+      Optional<Integer> written = meta.nodeId();
       Map<String, Checkpoint> files = new ConcurrentHashMap<>();
       listed
           .host()
@@ -105,13 +104,13 @@ record DirectoryLogs(
       return new DirectoryLogs(
           directory,
           broker,
-          meta.getProperty("cluster.id", ""),
+          meta.clusterId(),
           logs,
           checkpoints,
           ignored,
           contents,
           listed.resolve(KafkaFiles.CLEAN_SHUTDOWN).exists(),
-          meta.getProperty("version", "").strip().equals("1"),
+          meta.kraft(),
           servedAtSecond(listed),
           listed.resolve(KafkaFiles.REMOTE_INDEX_CACHE).exists(),
           running);

@@ -28,7 +28,7 @@ public record MetaProperties(
   }
 
   /** Empty if the file is missing or corrupt. */
-  static Properties load(DiskFile directory) throws IOException {
+  private static Properties load(DiskFile directory) throws IOException {
     Properties meta = new Properties();
     try {
       meta.load(new StringReader(directory.resolve(FILE).text(64 * 1024)));

@@ -70,7 +70,7 @@ public final class DiskComparison {
    * Adds their other configured directories to the disks.
    */
   public SaveProposal propose(BrokerDisks disks, Set<Integer> brokers) throws InterruptedException {
-    context.log().lastSeen().share(disks.proofs());
+
     Map<Integer, String> unlisted = addConfiguredDirectories(disks, brokers);
     IncidentHistory history = context.log().history();
     Map<Integer, Set<TopicPartition>> expected = new UnsavedCheck(context).electedUnread(history);

@@ -294,7 +294,8 @@ final class BrokerDisksTest {
             new RandomAccessFile(disk.directory.resolve(".lock").toFile(), "rw");
         FileLock lock = file.getChannel().lock()) {
       assertThat(lock.isValid()).isTrue();
-      assertThatThrownBy(this::open).hasMessageContaining("broker 3 is running on it");
+      assertThatThrownBy(() -> open().leaveOutServing(Set.of()))
+          .hasMessageContaining("broker 3 is running on it");
     }
     assertThat(open().brokers()).containsExactly(3);
   }

@@ -111,7 +111,7 @@ final class ShellSpeed {
     BrokerDisks disks =
         new BrokerDisks(
             List.of("3=" + disk.directory),
-            BrokerDisks.Running.REFUSED,
+            BrokerDisks.Running.DEFERRED,
             shells,
             List.of(),
             Optional.empty());

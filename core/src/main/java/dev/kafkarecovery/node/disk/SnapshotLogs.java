@@ -1,0 +1,101 @@
+package dev.kafkarecovery.node.disk;
+
+import dev.kafkarecovery.cluster.MissingEvidence;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.common.Deadline;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Reads the stopped brokers' logs of a snapshot's partitions, all disks at once.
+ *
+ * @param peers the brokers whose logs are read only for offline partitions
+ */
+record SnapshotLogs(
+    Collection<DiskReader> readers,
+    Set<Integer> peers,
+    Set<Integer> verifiedInFull,
+    LastUses lastUses,
+    WaitLimits waits) {
+
+  /** Implements {@link BrokerDisks#addLogs}. */
+  List<PartitionState> addTo(
+      List<PartitionState> partitions,
+      Set<Integer> live,
+      DiskHints hints,
+      List<MissingEvidence> gaps,
+      DiskWait wait)
+      throws InterruptedException {
+    Deadline usual = Deadline.after(wait.limit());
+    List<PartitionState> offline = partitions.stream().filter(PartitionState::offline).toList();
+    Map<DiskReader, DiskReader.Scan> scans = new LinkedHashMap<>();
+    Map<Integer, RecoveryDamage> damage = new TreeMap<>();
+    Map<Integer, DiskReader> stopped = new TreeMap<>();
+    for (DiskReader reader : readers) {
+      if (live.contains(reader.broker())) {
+        reader.markOutdated();
+        gaps.add(reader.missing("it is live and is queried directly"));
+      } else {
+        stopped.put(reader.broker(), reader);
+        scans.put(
+            reader,
+            reader.startScan(
+                peers.contains(reader.broker()) ? offline : partitions,
+                hints,
+                wait,
+                verifiedInFull.contains(reader.broker())));
+      }
+    }
+    for (Map.Entry<DiskReader, DiskReader.Scan> scan : scans.entrySet()) {
+      DiskReader reader = scan.getKey();
+      Optional<RecoveryDamage> scanned =
+          reader.awaitScan(scan.getValue(), waits.limited(wait), gaps);
+      waits.countIfLong(usual, scan.getValue().activity(), wait);
+      scanned.ifPresent(found -> damage.put(reader.broker(), found));
+      boolean current = reader.accept(lastUses, partitions, gaps);
+      if (scanned.isEmpty() || !current) {
+        stopped.remove(reader.broker());
+      }
+    }
+    stopped.values().removeIf(DiskReader::outdated);
+    return stopped.isEmpty()
+        ? partitions
+        : partitions.stream()
+            .map(partition -> withDamage(withLogs(partition, stopped, hints), damage))
+            .toList();
+  }
+
+  private static PartitionState withDamage(
+      PartitionState partition, Map<Integer, RecoveryDamage> damage) {
+    PartitionState marked = partition;
+    for (Map.Entry<Integer, RecoveryDamage> disk : damage.entrySet()) {
+      marked = disk.getValue().mark(disk.getKey(), marked);
+    }
+    return marked;
+  }
+
+  private static PartitionState withLogs(
+      PartitionState partition, Map<Integer, DiskReader> stopped, DiskHints hints) {
+    List<Replica> replicas = new ArrayList<>();
+    for (Replica replica : partition.replicas()) {
+      DiskReader reader = stopped.get(replica.broker());
+      replicas.add(reader == null ? replica : reader.describe(replica, partition, hints));
+    }
+    for (DiskReader reader : stopped.values()) {
+      if (!partition.offline() && partition.replica(reader.broker()).isEmpty()) {
+        Replica former = reader.stopped().describe(reader.broker(), partition, hints);
+        if (former.onDisk()) {
+          replicas.add(former);
+        }
+      }
+    }
+    return partition.withReplicas(replicas);
+  }
+}
