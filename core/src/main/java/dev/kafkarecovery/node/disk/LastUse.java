@@ -14,17 +14,17 @@ enum LastUse {
   CONFIRMED,
   /** It was closed cleanly, and the broker was elected after that. */
   OUTDATED,
+  /**
+   * It was closed cleanly and lacks the last epoch, but the real directory can too. A cancelled
+   * reassignment takes one epoch, and with ZooKeeper so does each new controller.
+   */
+  SUSPECT,
   /** The broker led nothing last, or it crashed and may have been elected when already dead. */
   UNKNOWN;
 
-  /**
-   * Judges a directory by the logs that were scanned. Never blocks.
-   *
-   * @param named whether the operator named it. One more epoch then proves nothing against it,
-   *     since a cancelled reassignment takes one
-   */
-  static LastUse of(DirectoryLogs disk, List<PartitionState> partitions, boolean named) {
-    boolean ledLater = false;
+  /** Judges a directory by the logs that were scanned. Never blocks. */
+  static LastUse of(DirectoryLogs disk, List<PartitionState> partitions) {
+    int missingEpochs = 0;
     for (PartitionState partition : partitions) {
       if (!partition.ledLastBy(disk.broker())) {
         continue;
@@ -37,25 +37,27 @@ enum LastUse {
           if (recorded.get() >= partition.leaderEpoch() - 1) {
             return CONFIRMED;
           }
-          ledLater |=
-              !named || !PartitionState.sameOutage(recorded.get() + 1, partition.leaderEpoch());
+          missingEpochs = Math.max(missingEpochs, partition.leaderEpoch() - 1 - recorded.get());
         }
       }
     }
-    return ledLater && disk.closedCleanly() ? OUTDATED : UNKNOWN;
+    if (missingEpochs == 0 || !disk.closedCleanly()) {
+      return UNKNOWN;
+    }
+    return missingEpochs > 1 && disk.kraft() ? OUTDATED : SUSPECT;
+  }
+
+  /** Resolves {@link #SUSPECT}: such a directory counts only if the operator has named it. */
+  LastUse given(boolean named) {
+    if (this != SUSPECT) {
+      return this;
+    }
+    return named ? UNKNOWN : OUTDATED;
   }
 
   /** Why an {@link #OUTDATED} directory does not count. */
   static String uncertainty(DirectoryLogs disk) {
-    return "%s may be an old copy: it lacks the broker's last leader epoch"
+    return "%s may be an old copy: it lacks the broker's last leader epoch, unless cancelled reassignments raised that"
         .formatted(disk.directory().path());
-  }
-
-  /**
-   * Whether a directory that the operator named can be shown to be old. With ZooKeeper, each new
-   * controller raises the epochs of offline partitions, so the real directory can look old too.
-   */
-  static boolean canRefute(DirectoryLogs disk) {
-    return disk.closedCleanly() && disk.kraft();
   }
 }

@@ -58,12 +58,12 @@ final class LastUses {
                 partition -> partition.offline() && partition.replica(disk.broker()).isPresent())
             .map(partition -> new DiskProof.Offline(partition.id(), partition.leaderEpoch()))
             .toList();
-    LastUse now = LastUse.of(disk, partitions, /* named= */ !guessed(disk));
+    LastUse now = LastUse.of(disk, partitions);
     if (now != LastUse.CONFIRMED
         && !outages.isEmpty()
         && earlier(disk).stream().anyMatch(proof -> proof.confirms(outages))) {
       known.put(volume, LastUse.CONFIRMED);
-    } else if (now != LastUse.UNKNOWN && known.put(volume, now) != now) {
+    } else if (isNews(now, disk) && known.put(volume, now) != now) {
       boolean current = now == LastUse.CONFIRMED;
       proofs.add(
           new DiskProof(
@@ -71,16 +71,25 @@ final class LastUses {
               disk.key(),
               disk.servedAtSecond(),
               current,
+              now == LastUse.SUSPECT,
               current ? outages : List.of()));
     }
   }
 
-  List<DirectoryLogs> with(LastUse use, StoppedBroker broker) {
-    return broker.disks().stream().filter(disk -> tested(disk) && of(disk) == use).toList();
+  /** Elections remove evidence, so weaker evidence against a directory replaces no stronger one. */
+  private boolean isNews(LastUse now, DirectoryLogs disk) {
+    return now != LastUse.UNKNOWN && !(now == LastUse.SUSPECT && of(disk) == LastUse.OUTDATED);
   }
 
+  List<DirectoryLogs> with(LastUse use, StoppedBroker broker) {
+    return broker.disks().stream()
+        .filter(disk -> tested(disk) && of(disk).given(!guessed(disk)) == use)
+        .toList();
+  }
+
+  /** A named directory needs no proof, so it is judged only if it could be an old copy. */
   private boolean tested(DirectoryLogs disk) {
-    return guessed(disk) || LastUse.canRefute(disk);
+    return guessed(disk) || disk.closedCleanly();
   }
 
   private LastUse of(DirectoryLogs disk) {
@@ -89,8 +98,10 @@ final class LastUses {
       return seen;
     }
     List<DiskProof> earlier = disk.closedCleanly() ? earlier(disk) : List.of();
-    boolean old = !earlier.isEmpty() && !earlier.get(earlier.size() - 1).current();
-    return old ? LastUse.OUTDATED : LastUse.UNKNOWN;
+    if (earlier.isEmpty() || earlier.get(earlier.size() - 1).current()) {
+      return LastUse.UNKNOWN;
+    }
+    return earlier.get(earlier.size() - 1).onlySuspect() ? LastUse.SUSPECT : LastUse.OUTDATED;
   }
 
   /** The journalled proofs about this state of the directory, oldest first. */

@@ -254,8 +254,7 @@ public record NodeDisk(
   public Optional<String> outdated(List<PartitionState> described) {
 
     return stopped().disks().stream()
-        .filter(disk -> !layout.named() || LastUse.canRefute(disk))
-        .filter(disk -> LastUse.of(disk, described, layout.named()) == LastUse.OUTDATED)
+        .filter(disk -> LastUse.of(disk, described).given(layout.named()) == LastUse.OUTDATED)
         .findFirst()
         .map(LastUse::uncertainty)
         .filter(why -> !why.equals(layout.uncertainty()));

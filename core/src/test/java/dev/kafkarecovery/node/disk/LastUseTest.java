@@ -218,4 +218,14 @@ final class LastUseTest {
 
     assertThat(read.get(0).replica(903).orElseThrow().guessed()).isEqualTo(guessed);
   }
+
+  @ParameterizedTest
+  @CsvSource({"3, false", "2, true"})
+  void naming_a_found_directory_ends_a_suspicion_but_no_proof(int epoch, boolean old)
+      throws Exception {
+    journalReading(disks(epoch, /* clean= */ true), List.of(PAY));
+
+    assertThat(laterRun().oldCopy(903)).isPresent();
+    assertThat(laterRun(folder + "/d{id}").oldCopy(903).isPresent()).isEqualTo(old);
+  }
 }
