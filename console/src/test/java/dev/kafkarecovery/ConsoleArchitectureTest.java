@@ -73,7 +73,7 @@ final class ConsoleArchitectureTest {
         .and()
         .arePublic()
         .and()
-        .haveNameNotMatching("equals|toRun|salvageable")
+        .doNotHaveName("equals")
         .and()
         .areNotDeclaredIn(Sanitizer.class)
         .should()

@@ -15,6 +15,7 @@ import dev.kafkarecovery.cli.output.ExitStatus;
 import dev.kafkarecovery.cli.output.Output;
 import dev.kafkarecovery.cli.output.UsageException;
 import dev.kafkarecovery.cli.run.CommandAdvice;
+import dev.kafkarecovery.cli.run.NextStep;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.common.DebugLog;
@@ -124,7 +125,7 @@ final class QuorumCommand extends VerbCommand {
     if (!reading.onlyPrepares() || (format == Output.Format.json && !environment.released())) {
       general =
           reading.clusterAnswers()
-              ? CommandAdvice.separately(environment, connection, config(), contexts, output)
+              ? new NextStep(environment, connection, config(), contexts, output).read()
               : new CommandAdvice(environment, connection, disks, journal, output, Set.of())
                   .readWithoutCluster();
     }

@@ -9,7 +9,7 @@ import dev.kafkarecovery.cli.output.Environment;
 import dev.kafkarecovery.cli.output.ExitStatus;
 import dev.kafkarecovery.cli.output.Output;
 import dev.kafkarecovery.cli.output.UsageException;
-import dev.kafkarecovery.cli.run.CommandAdvice;
+import dev.kafkarecovery.cli.run.NextStep;
 import dev.kafkarecovery.cli.run.OperationRunner;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
@@ -92,7 +92,7 @@ final class ReadersCommand extends VerbCommand {
           .forEach(result -> output.line(ReaderText.result(operation.action(), result)));
     }
     cluster.readAgain();
-    CommandAdvice.printNextSeparately(environment, connection, config(), contexts, output);
+    new NextStep(environment, connection, config(), contexts, output).print(/* byDisks= */ true);
     return runner.status();
   }
 

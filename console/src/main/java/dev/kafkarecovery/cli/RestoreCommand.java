@@ -12,7 +12,6 @@ import dev.kafkarecovery.cli.output.Output;
 import dev.kafkarecovery.cli.output.RestoreResult;
 import dev.kafkarecovery.cli.output.StopSignal;
 import dev.kafkarecovery.cli.output.UsageException;
-import dev.kafkarecovery.cli.run.CommandAdvice;
 import dev.kafkarecovery.cli.run.NextStep;
 import dev.kafkarecovery.cli.run.OperationRunner;
 import dev.kafkarecovery.cluster.Cluster;
@@ -185,10 +184,12 @@ final class RestoreCommand extends VerbCommand {
     connection.properties();
     RestoreOptions options =
         options(choice.broker(), legacy.resumeAfter(salvage), choices(salvage, choice.topics()));
+    Contexts contexts = change.contexts(environment, journal);
+    NextStep next = new NextStep(environment, connection, config(), contexts, output);
     try (Cluster cluster = connection.open(environment, BrokerDisks.none());
         TargetScans scans = new TargetScans()) {
       OperationRunner runner = new OperationRunner(environment, output, change);
-      Contexts contexts = change.contexts(environment, journal);
+
       RecoveryContext context = runner.admit(contexts.connect(cluster), connection);
       Journals.notices(context.log()).forEach(output::error);
       // Another topic may be in another cluster, and no step of the incident concerns it.
@@ -196,7 +197,7 @@ final class RestoreCommand extends VerbCommand {
 
       RestoreProposal proposal = review(context, salvage, options, scans, runner, output);
       if (partOfRecovery) {
-        CommandAdvice.separately(environment, connection, config(), contexts, output)
+        next.read()
             .ifPresent(
                 advice ->
                     AdviceStepText.warnings(advice, advice.beforeRestore()).forEach(output::error));
@@ -231,7 +232,7 @@ final class RestoreCommand extends VerbCommand {
               new Presenter(proposal, context.log(), environment.stop(), output));
       boolean sameCluster = salvage.clusterId().equals(context.log().clusterId());
       if (partOfRecovery || (sameCluster && !environment.released())) {
-        CommandAdvice.printNextSeparately(environment, connection, config(), contexts, output);
+        next.print(/* byDisks= */ true);
       } else if (!environment.released()) {
         output.error(
             "Next: run %s on the cluster that these records came from."
@@ -239,7 +240,7 @@ final class RestoreCommand extends VerbCommand {
       }
       return runner.status();
     } catch (ClusterException e) {
-      new NextStep(environment, connection, config(), journal, output).printAfter(e);
+      next.printAfter(e);
       throw e;
     }
   }

@@ -131,7 +131,7 @@ final class SaveCommand extends VerbCommand {
     SaveResult result = new SaveResult(output, directory, dryRun);
     Contexts readOnly = Contexts.of(environment, journal, Optional.of("This is a dry run."));
     Contexts contexts = dryRun ? readOnly : readOnly.neverReadOnly();
-    NextStep next = new NextStep(environment, connection, config(), journal, output);
+    NextStep next = new NextStep(environment, connection, config(), contexts, output);
     if (differences || wholeLogs != null) {
       WholeLogsRun run =
           new WholeLogsRun(environment, connection, contexts.journals(), output, result);
@@ -140,7 +140,9 @@ final class SaveCommand extends VerbCommand {
               ? run.saveDifferences(directory, dryRun)
               : run.save(wholeLogs, directory, dryRun);
       result.finish(status);
-      next.print(contexts, /* byDisks= */ differences || (status == ExitStatus.FINE && !dryRun));
+      if (!environment.released()) {
+        next.print(/* byDisks= */ differences || (status == ExitStatus.FINE && !dryRun));
+      }
       return status;
     }
     try {

@@ -9,6 +9,7 @@ import dev.kafkarecovery.cli.output.Output;
 import dev.kafkarecovery.cli.v1.SalvageJsonV1;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SavedRange;
+import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.records.SalvageText;
 import java.util.List;
 import java.util.Optional;
@@ -64,6 +65,10 @@ final class SavedListCommand extends VerbCommand {
     faults.forEach(output::error);
     if (verify && faults.isEmpty()) {
       output.line("All files are intact.");
+    }
+    if (!environment.released()) {
+      output.error(
+          "Next: run %s on that cluster. It says when to restore.".formatted(Verb.CHECK.command()));
     }
     output.document(
         () ->

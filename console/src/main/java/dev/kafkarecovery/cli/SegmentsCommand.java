@@ -82,9 +82,9 @@ final class SegmentsCommand extends VerbCommand {
     Output output = new Output(environment, options.format);
     connection.properties();
     BrokerDisks disks = connection.disks(environment);
+    Contexts contexts = Contexts.of(environment, journal, Optional.empty()).neverReadOnly();
     try (Cluster cluster = connection.open(environment, disks)) {
-      RecoveryContext context =
-          Contexts.of(environment, journal, Optional.empty()).neverReadOnly().connect(cluster);
+      RecoveryContext context = contexts.connect(cluster);
       CommandAdvice advice =
           CommandAdvice.of(environment, connection, config(), disks, journal, context, output);
       if (connection.reachesDisks()) {
@@ -110,7 +110,7 @@ final class SegmentsCommand extends VerbCommand {
       advice.printNext();
       return complete ? ExitStatus.FINE : ExitStatus.FAILED;
     } catch (ClusterException e) {
-      new NextStep(environment, connection, config(), journal, output).printAfter(e);
+      new NextStep(environment, connection, config(), contexts, output).printAfter(e);
       throw e;
     }
   }

@@ -55,14 +55,9 @@ public record AdviceLine(Kind kind, String text) {
     return new AdviceLine(Kind.COMMENTED, "# " + command);
   }
 
-  /** Whether it is a command that is not commented out. */
-  public boolean toRun() {
-    return kind == Kind.COMMAND;
-  }
-
   /** The commands among these that are to be run now. */
   public static List<String> commands(List<AdviceLine> lines) {
-    return lines.stream().filter(AdviceLine::toRun).map(AdviceLine::text).toList();
+    return lines.stream().filter(line -> line.kind == Kind.COMMAND).map(AdviceLine::text).toList();
   }
 
   /** As the tools print them. */

@@ -190,4 +190,14 @@ final class DebugLogTest {
         .containsPattern("(WARN|ERROR).*<ssl.truststore.location>")
         .doesNotContain(SECRET);
   }
+
+  @Test
+  void a_verdict_is_logged_once_with_its_inputs() {
+    rig.verb("partitions --lost-brokers=3", LOG);
+
+    assertThat(rig.read("debug.log").lines().filter(line -> line.contains("verdict on node 3")))
+        .singleElement()
+        .asString()
+        .contains("UNKNOWN", "DISK_NOT_READ", "live=[1]", "offline=[orders-0]", "lost=[3]");
+  }
 }

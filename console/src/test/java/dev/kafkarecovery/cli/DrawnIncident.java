@@ -57,6 +57,7 @@ final class DrawnIncident {
     this.folder = folder;
     random = new Random(new SplittableRandom(seed).nextLong());
     rig = new OperationRig(folder);
+
     rig.tools.clusters =
         (client, addOns, read, clock) -> {
           read.check(FakeCluster.ID);
@@ -179,6 +180,9 @@ final class DrawnIncident {
     }
     for (Path file : files(folder.resolve("state"))) {
       journals.put(file, Files.readAllBytes(file));
+      if (file.toString().endsWith(".jsonl")) {
+        Files.write(folder.resolve("finished.jsonl"), journals.get(file));
+      }
     }
   }
 
@@ -255,6 +259,9 @@ final class DrawnIncident {
       verbs.add("report");
     }
     verbs.add("save segments");
+    if (Files.exists(folder.resolve("finished.jsonl"))) {
+      verbs.add("repair order @finished.jsonl --dry-run");
+    }
     if (!given.isEmpty()) {
       verbs.add("save @more --dry-run");
     }

@@ -4,13 +4,18 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.cli.options.Journals;
+import dev.kafkarecovery.cluster.DiskProof;
+import dev.kafkarecovery.cluster.DiskProofs;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.store.PlanFile;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -167,5 +172,32 @@ final class RememberedChoicesTest {
     assertThat(reviewed).isNotEmpty();
 
     assertThat(ask(elect + " --yes").at("/result/warnings")).containsAll(reviewed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"'', false", "--read-only, true"})
+  void printed_commands_leave_out_an_old_copy_that_the_journal_keeps(String option, boolean named)
+      throws IOException {
+    Files.createFile(disk.directory.resolve(".kafka_cleanshutdown"));
+    IncidentLog log =
+        new IncidentLog(Journals.store(null, rig.tools.environment()), FakeCluster.ID);
+    DiskProofs proofs = new DiskProofs();
+    proofs.add(
+        new DiskProof(
+            3,
+            disk.directory.toString(),
+            0,
+            /* current= */ false,
+            /* onlySuspect= */ false,
+            List.of()));
+    log.lastSeen().share(proofs);
+    log.record(List.of(), log.lastSeen().takeNews().memory());
+
+    List<String> commands =
+        ask(("check --log-dirs @host/disk " + option).strip())
+            .get("steps")
+            .findValuesAsText("command");
+
+    assertThat(commands).isNotEmpty().allMatch(command -> command.contains("host/disk") == named);
   }
 }

@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -76,5 +78,18 @@ final class WholeLogsTest {
     assertThat(run.status()).isEqualTo(status);
     assertThat(run.err().contains(name)).isEqualTo(status == 1);
     assertThat(saved()).extracting(one -> one.range().to()).containsExactly(20L, 20L);
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void a_broker_that_cannot_be_read_does_not_stop_the_save_of_another() {
+    Rig.Run run =
+        rig.verb(
+            "save @saved --whole-logs --broker-shell=env --broker-shell=3=env --broker-log=4=@server.log --log-dirs",
+            folder + "/dis*");
+
+    assertThat(run.status()).as(run.err()).isEqualTo(1);
+    assertThat(run.err()).contains("broker 4");
+    assertThat(saved()).extracting(one -> one.range().to()).containsExactlyInAnyOrder(10L, 20L);
   }
 }

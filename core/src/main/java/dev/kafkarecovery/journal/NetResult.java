@@ -35,7 +35,7 @@ record NetResult(
   }
 
   private static boolean settled(RecordTotals totals) {
-    return !totals.open() && !totals.unknown() && totals.allSeen() && !totals.interrupted();
+    return !totals.open() && totals.allCounted();
   }
 
   private static OptionalLong term(long count, boolean allCounted) {

@@ -208,6 +208,12 @@ final class PartitionLedger {
         .forEach(collected::remove);
   }
 
+  /** The disks may have records of an outage that no run has seen. */
+  void forgetCollected() {
+    collected.clear();
+    collectedInOutage.clear();
+  }
+
   boolean isCollected(int broker) {
     return collected.contains(broker);
   }

@@ -317,4 +317,9 @@ public record RecordTotals(
       interrupted |= balance.interrupted();
     }
   }
+
+  /** Whether the terms have every record of the outages that are over. */
+  public boolean allCounted() {
+    return !unknown() && allSeen() && !interrupted();
+  }
 }

@@ -125,6 +125,7 @@ public final class SalvageLedger {
     applications.lostRecords();
     collectedSinceElection.clear();
     if (later) {
+      Optional.ofNullable(partitions.get(id)).ifPresent(PartitionLedger::forgetCollected);
       Optional.ofNullable(partitions.get(id)).ifPresent(PartitionLedger::mayHaveLostRestored);
       Optional.ofNullable(earlier.get(id)).ifPresent(PartitionLedger::mayHaveLostRestored);
     }

@@ -161,6 +161,11 @@ public record DataLoss(
         : 0;
   }
 
+  /** Whether a salvage directory would get any record. */
+  public boolean anyToSave() {
+    return removed() > 0 || lost.isEmpty();
+  }
+
   /** What the other replicas truncate, current or abandoned. */
   public long removed() {
     return lost.orElse(0) - older + abandoned;

@@ -40,6 +40,10 @@ final class HiddenElectionsTest {
   }
 
   private void findElection(Optional<Source> recordedIn) {
+    findElection(recordedIn, 0);
+  }
+
+  private void findElection(Optional<Source> recordedIn, int epoch) {
     String topicId = rig.cluster.state(OTHER).topicId();
     Optional<Elected> record =
         recordedIn.map(
@@ -47,7 +51,7 @@ final class HiddenElectionsTest {
                 new Elected(
                     OTHER,
                     topicId,
-                    0,
+                    epoch,
                     1,
                     List.of(2),
                     List.of(),
@@ -58,7 +62,7 @@ final class HiddenElectionsTest {
         new ExternalElection.Tail(
             2,
             Source.DISK,
-            0,
+            epoch,
             10,
             10,
             12,
@@ -73,7 +77,7 @@ final class HiddenElectionsTest {
                 new ExternalElection(
                     OTHER,
                     topicId,
-                    0,
+                    epoch,
                     record,
                     OptionalLong.of(10),
                     OptionalLong.empty(),
@@ -125,5 +129,18 @@ final class HiddenElectionsTest {
     assertThat(asks(read(Source.LOG, 1), read(Source.LOG, 2))).isFalse();
     findElection(Optional.of(Source.LOG));
     assertThat(asks()).isFalse();
+  }
+
+  @Test
+  void a_save_does_not_cover_a_second_election_by_others() {
+    findElection(Optional.of(Source.METADATA_LOG));
+    rig.context()
+        .log()
+        .record(List.of(new IncidentEvent.Collected(2, /* running= */ false, List.of(OTHER))));
+    assertThat(rig.context().history().salvage().collected(OTHER, 2)).isTrue();
+
+    findElection(Optional.of(Source.METADATA_LOG), 5);
+
+    assertThat(rig.context().history().salvage().collected(OTHER, 2)).isFalse();
   }
 }

@@ -243,8 +243,8 @@ public final class JsonEnvelope {
             .map(Advice::atRisk)
             .orElse(new RecordsAtRisk(0, 0, 0, /* upperBound= */ false, /* unknown= */ anyOffline));
     boolean complete =
-        allCounted(net)
-            && allCounted(internal)
+        net.allCounted()
+            && internal.allCounted()
             && !offline.unknown()
             && incident.unread().isEmpty()
             && advice.filter(Advice::allRead).isPresent()
@@ -261,10 +261,6 @@ public final class JsonEnvelope {
             term(net.lost(), complete),
             term(internal.truncated(), complete),
             net.untracked()));
-  }
-
-  private static boolean allCounted(RecordTotals net) {
-    return !net.unknown() && net.allSeen() && !net.interrupted();
   }
 
   /** Whether no election by others and no remote segment can add to the counts. */

@@ -8,14 +8,12 @@ import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cli.options.ConfigFile;
 import dev.kafkarecovery.cli.options.ConfiguredSources;
 import dev.kafkarecovery.cli.options.ConnectionOptions;
-import dev.kafkarecovery.cli.options.Contexts;
 import dev.kafkarecovery.cli.options.Journals;
 import dev.kafkarecovery.cli.output.Environment;
 import dev.kafkarecovery.cli.output.Output;
 import dev.kafkarecovery.cli.output.UsageException;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
-import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.journal.Declarations;
@@ -26,7 +24,6 @@ import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.RememberedDisks;
 import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.text.AdviceLine;
-import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.nodes.LostBrokerText;
 import dev.kafkarecovery.text.nodes.VerdictText;
 import dev.kafkarecovery.text.partitions.JournalText;
@@ -107,60 +104,6 @@ public final class CommandAdvice {
     return sources;
   }
 
-  /**
-   * Reads on a connection of its own, for a command that does not use the disks and must not fail
-   * because of them. Empty if that fails, or the command was told to stop.
-   */
-  public static Optional<Advice> separately(
-      Environment environment,
-      ConnectionOptions connection,
-      ConfigFile config,
-      Contexts contexts,
-      Output output)
-      throws InterruptedException {
-    if (environment.stop().requested()) {
-      return Optional.empty();
-    }
-    try {
-      BrokerDisks disks = connection.disksOfAnyNode(environment);
-      try (Cluster cluster = connection.clusters(environment).open(disks).orElseThrow()) {
-        RecoveryContext context = contexts.identify(cluster);
-        CommandAdvice sources =
-            of(
-                environment,
-                connection,
-                config,
-                disks,
-                contexts.journals().chosen().orElse(null),
-                context,
-                output);
-
-        return Optional.of(sources.readAll(Collector.Scope.CONFIRMED));
-      }
-    } catch (ClusterException | UsageException e) {
-      output.error(
-          "It is unknown which steps are open (%s). For what can be read: %s"
-              .formatted(
-                  e.getMessage(),
-                  Verb.CHECK.command(
-                      connection.withAllSources(contexts.journals().chosen().orElse(null)))));
-      return Optional.empty();
-    }
-  }
-
-  /** Ends such a command with the next steps. */
-  public static void printNextSeparately(
-      Environment environment,
-      ConnectionOptions connection,
-      ConfigFile config,
-      Contexts contexts,
-      Output output)
-      throws InterruptedException {
-    String options = connection.withAllSources(contexts.journals().chosen().orElse(null));
-    separately(environment, connection, config, contexts, output)
-        .ifPresent(advice -> AdviceStepText.lines(advice, options).forEach(output::error));
-  }
-
   Collector collector() {
     return collector;
   }
@@ -199,8 +142,7 @@ public final class CommandAdvice {
           .forEach(
               (directory, broker) -> {
                 if (remembered.opened().contains(broker)) {
-                  output.error(
-                      "The disk of broker %d is read as before: %s".formatted(broker, directory));
+                  output.error(JournalText.diskResumed(broker, directory));
                 }
               });
     }

@@ -1,5 +1,7 @@
 package dev.kafkarecovery.cli.run;
 
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.cli.options.ConfigFile;
 import dev.kafkarecovery.cli.options.ConnectionOptions;
 import dev.kafkarecovery.cli.options.Contexts;
@@ -9,60 +11,83 @@ import dev.kafkarecovery.cli.output.UsageException;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.text.Verb;
+import dev.kafkarecovery.text.steps.AdviceStepText;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Ends a save or a restore with the next step where no broker may answer. Only verbs do so. */
+/**
+ * Reads the steps on a connection of its own, for a command that has no advice from its own work
+ * and must not fail for lack of it.
+ */
 public record NextStep(
     Environment environment,
     ConnectionOptions connection,
     ConfigFile config,
-    @Nullable Path journal,
+    Contexts contexts,
     Output output) {
 
   /**
-   * For a command that needed no cluster. Asks the one that the options name, if any.
+   * Asks the cluster. Empty if that fails, which is printed, or if the command was told to stop.
+   */
+  public Optional<Advice> read() throws InterruptedException {
+    if (environment.stop().requested()) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(readCluster());
+    } catch (ClusterException | UsageException e) {
+      unknown(e);
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Ends a command with the next steps, by the cluster if one is named and answers.
    *
    * @param byDisks whether the disks alone may give the step. They do not show which whole logs are
    *     unsaved, and could advise the start that deletes those
    */
-  public void print(Contexts contexts, boolean byDisks) throws InterruptedException {
-    if (wanted() && !(connection.namesCluster() && printedByCluster(contexts))) {
+  public void print(boolean byDisks) throws InterruptedException {
+    if (environment.stop().requested()) {
+      return;
+    }
+    if (!connection.namesCluster()) {
       printWithoutCluster(byDisks);
+      return;
+    }
+    try {
+      Advice advice = readCluster();
+      AdviceStepText.lines(advice, connection.withAllSources(journal())).forEach(output::error);
+    } catch (ClusterException e) {
+      if (e.kind() == ClusterException.Kind.CONNECTION) {
+        printWithoutCluster(byDisks);
+      } else {
+        unknown(e);
+      }
+    } catch (UsageException e) {
+      unknown(e);
     }
   }
 
-  /** For a command that ends because its cluster could not be read. */
+  /** Gives the steps of a verb that ends because its cluster could not be read. */
   public void printAfter(ClusterException failure) throws InterruptedException {
-    if (wanted() && failure.kind() == ClusterException.Kind.CONNECTION) {
+    boolean wanted = !environment.released() && !environment.stop().requested();
+    if (wanted && failure.kind() == ClusterException.Kind.CONNECTION) {
       printWithoutCluster(/* byDisks= */ true);
     }
   }
 
-  private boolean wanted() {
-    return !environment.released() && !environment.stop().requested();
-  }
-
-  /** False if no broker answers. */
-  private boolean printedByCluster(Contexts contexts) throws InterruptedException {
-    try {
-      BrokerDisks disks = connection.disksOfAnyNode(environment);
-      try (Cluster cluster = connection.open(environment, disks)) {
-        CommandAdvice.of(
-                environment, connection, config, disks, journal, contexts.identify(cluster), output)
-            .printNext();
-      }
-    } catch (ClusterException e) {
-      if (e.kind() == ClusterException.Kind.CONNECTION) {
-        return false;
-      }
-      unknown(e);
-    } catch (UsageException e) {
-      unknown(e);
+  private Advice readCluster() throws InterruptedException {
+    BrokerDisks disks = connection.disksOfAnyNode(environment);
+    try (Cluster cluster = connection.clusters(environment).open(disks).orElseThrow()) {
+      return CommandAdvice.of(
+              environment, connection, config, disks, journal(), contexts.identify(cluster), output)
+          .readAll(Collector.Scope.CONFIRMED);
     }
-    return true;
   }
 
   private void printWithoutCluster(boolean byDisks) throws InterruptedException {
@@ -73,7 +98,7 @@ public record NextStep(
               environment,
               connection,
               connection.disksOfAnyNode(environment),
-              journal,
+              journal(),
               Output.forPossibleJson(environment),
               Set.of());
       List<String> lines = byDisks ? sources.withoutCluster() : List.of();
@@ -84,6 +109,13 @@ public record NextStep(
   }
 
   private void unknown(RuntimeException cause) {
-    output.error("The next step is unknown: %s.".formatted(cause.getMessage()));
+    output.error(
+        "It is unknown which steps are open (%s). For what can be read: %s"
+            .formatted(
+                cause.getMessage(), Verb.CHECK.command(connection.withAllSources(journal()))));
+  }
+
+  private @Nullable Path journal() {
+    return contexts.journals().chosen().orElse(null);
   }
 }

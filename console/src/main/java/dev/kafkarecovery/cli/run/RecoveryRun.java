@@ -33,6 +33,7 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.store.SnapshotFile;
+import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.nodes.LogRecoveryTable;
 import dev.kafkarecovery.text.nodes.LogRecoveryText;
 import dev.kafkarecovery.text.nodes.LostBrokerText;
@@ -123,6 +124,11 @@ public final class RecoveryRun {
     sources.collector().take(opened);
     Advice advice = sources.advice();
     report(sources, saved, decide(saved, advice), advice).ifPresent(this::writePlan);
+    if (!environment.released() && !request.files().writesPlan()) {
+      output.error(
+          "Next: run %s on that cluster, which may have changed since this snapshot."
+              .formatted(Verb.CHECK.command()));
+    }
     return elections.finish();
   }
 

@@ -3,6 +3,7 @@ package dev.kafkarecovery.cli.run;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cli.options.ConfigFile;
 import dev.kafkarecovery.cli.options.ConnectionOptions;
+import dev.kafkarecovery.cli.options.Contexts;
 import dev.kafkarecovery.cli.options.Journals;
 import dev.kafkarecovery.cli.options.RunOptions;
 import dev.kafkarecovery.cli.output.Environment;
@@ -69,6 +70,10 @@ public final class ReplicaOrderRun {
     Map<TopicPartition, OrderChange> changes = UnfinishedRun.merged(runs);
     if (changes.isEmpty()) {
       output.line(OrderText.NOTHING_TO_RESTORE);
+      if (!environment.released()) {
+        Contexts contexts = options.contexts(environment, options.journal());
+        new NextStep(environment, connection, config, contexts, output).print(/* byDisks= */ true);
+      }
       return finish(
           new OrdersV1(journalFile, Optional.empty(), changes, options.dryRun()),
           List.of(),

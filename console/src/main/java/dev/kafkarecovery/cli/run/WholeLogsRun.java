@@ -13,7 +13,9 @@ import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.NodeDisk;
 import dev.kafkarecovery.operation.salvage.WholeLogs;
+import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.UnfinishedSave;
 import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.text.Verb;
@@ -58,10 +60,10 @@ public record WholeLogsRun(
       throw new UsageException(
           "--whole-logs needs --log-dirs: the log directories of a stopped broker");
     }
+    List<NodeDisk> read = readStopped(disks, nodes);
     WholeLogs.Result result =
         WholeLogs.save(
-            disks,
-            nodes,
+            read,
             topics,
             directory,
             /* write= */ !dryRun,
@@ -87,9 +89,31 @@ public record WholeLogsRun(
             && result.refused().isEmpty()
             && topics.isEmpty()
             && unreached.isEmpty()
+            && read.size() == nodes.size()
             && saved > 0
         ? ExitStatus.FINE
         : ExitStatus.FAILED;
+  }
+
+  /** A disk that no option names does not stop the save of the others, if there are any. */
+  private List<NodeDisk> readStopped(BrokerDisks disks, List<Broker> nodes)
+      throws InterruptedException {
+    List<NodeDisk> read = new ArrayList<>();
+    int failures = 0;
+    for (Broker node : nodes) {
+      try {
+        read.add(WholeLogs.readStopped(disks, node));
+      } catch (SalvageException e) {
+        failures++;
+        if (disks.namedSingly().contains(node.id()) || failures == nodes.size()) {
+          throw e;
+        }
+        outcome.problem(
+            "Not saved: %s. To choose the disks, name them with --log-dirs ID=DIR."
+                .formatted(e.getMessage()));
+      }
+    }
+    return read;
   }
 
   /** Gives the exit status. */

@@ -184,7 +184,10 @@ public final class PodText {
       lines.add(
           AdviceLine.detail(safe ? "To start it:" : "If you decide to start it all the same:"));
       for (AdviceLine line : start(pod)) {
-        lines.add(safe || !line.toRun() ? line : AdviceLine.commented(line.text()));
+        lines.add(
+            safe || line.kind() != AdviceLine.Kind.COMMAND
+                ? line
+                : AdviceLine.commented(line.text()));
       }
     }
     return lines;

@@ -113,6 +113,12 @@ public final class JournalText {
         .formatted(broker);
   }
 
+  /** Names a remembered directory. Nothing shows a run of its broker between two commands. */
+  public static String diskResumed(int broker, String directory) {
+    return "The disk of broker %d is read as before: %s (if that is a copy, and the broker has run since, name a new one)"
+        .formatted(broker, directory);
+  }
+
   public static String servesAgain(int broker) {
     return "Broker %d serves again, so it is no longer declared lost.".formatted(broker);
   }

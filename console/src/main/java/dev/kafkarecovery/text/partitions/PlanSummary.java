@@ -65,11 +65,6 @@ public final class PlanSummary {
                     Words.few(partitions)));
   }
 
-  /** Whether a salvage directory would save any record. */
-  public boolean salvageable() {
-    return removed > 0 || unknown > 0;
-  }
-
   /** What is saved in this directory first, and what cannot be; empty if nothing is removed. */
   public Optional<String> saved(Path directory, long offloaded, long lastSeen) {
     List<String> saved = new ArrayList<>();

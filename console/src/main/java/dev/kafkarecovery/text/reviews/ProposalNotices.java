@@ -272,7 +272,7 @@ public final class ProposalNotices {
   /** What is saved first; empty if nothing is truncated. */
   public Optional<Notice> salvage() {
     if (proposal.salvageDirectory().isEmpty()) {
-      if (!summary.salvageable()) {
+      if (!summary.total().anyToSave()) {
         return Optional.empty();
       }
       return Optional.of(

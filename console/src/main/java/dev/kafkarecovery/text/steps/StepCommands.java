@@ -54,7 +54,9 @@ public record StepCommands(Advice advice, Step step, String connection) {
     }
 
     static Instruction of(AdviceLine line) {
-      return line.toRun() ? new Instruction("", Optional.of(line.text())) : remark(line.text());
+      return line.kind() == AdviceLine.Kind.COMMAND
+          ? new Instruction("", Optional.of(line.text()))
+          : remark(line.text());
     }
 
     String line() {

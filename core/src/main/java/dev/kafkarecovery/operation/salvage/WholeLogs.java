@@ -60,40 +60,36 @@ public final class WholeLogs {
    * @param topics empty for all
    * @param write false to only list the logs, and check the directory
    * @param journal takes a cluster ID and an event for its journal, before and after the copying
-   * @throws SalvageException if a disk or the directory cannot be used
+   * @throws SalvageException if the directory cannot be used
    */
   public static Result save(
-      BrokerDisks disks,
-      Collection<Broker> nodes,
+      List<NodeDisk> read,
       Set<String> topics,
       Path directory,
       boolean write,
       BiConsumer<String, IncidentEvent> journal,
       BooleanSupplier stop)
       throws InterruptedException {
-    List<NodeDisk> read = new ArrayList<>();
+
     List<LogTail> logs = new ArrayList<>();
     List<WholeLogFolders> sorted = new ArrayList<>();
     List<UnsavedFolder> refused = new ArrayList<>();
     List<String> gaps = new ArrayList<>();
     String clusterId = "";
-    for (Broker node : nodes) {
-      NodeDisk disk = read(disks, node);
-      if (disk.running() || !disk.unread().isEmpty()) {
-        throw unreadable(node, disk.running() ? "a process runs on it" : disk.unread().get(0));
-      }
-      read.add(disk);
+    for (NodeDisk disk : read) {
+
       WholeLogFolders folders =
           WholeLogFolders.of(disk, topic -> topics.isEmpty() || topics.contains(topic));
       logs.addAll(folders.logs());
       sorted.add(folders);
       folders
           .refused()
-          .forEach((path, why) -> refused.add(new UnsavedFolder(node.id(), path.toString(), why)));
+          .forEach(
+              (path, why) -> refused.add(new UnsavedFolder(disk.node(), path.toString(), why)));
       for (Path path : folders.damaged()) {
         gaps.add(
             "%s on broker %d is damaged, and may hold more than is saved"
-                .formatted(path, node.id()));
+                .formatted(path, disk.node()));
       }
       for (StorageDirectory logDir : disk.directories()) {
         clusterId = clusterId.isEmpty() ? logDir.meta().clusterId() : clusterId;
@@ -170,6 +166,19 @@ public final class WholeLogs {
         (range, log) ->
             Optional.ofNullable(unsaved.get(range)).ifPresent(why -> failed.put(log, why)));
     return new Result(logs, failed, List.of(), gaps.stream().sorted().toList());
+  }
+
+  /**
+   * Reads a disk for {@link #save}.
+   *
+   * @throws SalvageException if a process runs on it, or a part of it cannot be read
+   */
+  public static NodeDisk readStopped(BrokerDisks disks, Broker node) throws InterruptedException {
+    NodeDisk disk = read(disks, node);
+    if (disk.running() || !disk.unread().isEmpty()) {
+      throw unreadable(node, disk.running() ? "a process runs on it" : disk.unread().get(0));
+    }
+    return disk;
   }
 
   public static NodeDisk read(BrokerDisks disks, Broker node) throws InterruptedException {
