@@ -60,6 +60,8 @@ public record StartRisk(
     DISK_NOT_READ(StartVerdict.Kind.UNKNOWN),
     /** A process holds its lock. */
     RUNNING(StartVerdict.Kind.UNKNOWN),
+    /** Its process has no broker role. The risks to records are those of a later broker start. */
+    CONTROLLER_ONLY(StartVerdict.Kind.UNKNOWN),
     /** That process retries a start which a fault of its disk keeps from succeeding. */
     STUCK(StartVerdict.Kind.UNKNOWN),
     /** The directories that were read may not be those that it uses. */

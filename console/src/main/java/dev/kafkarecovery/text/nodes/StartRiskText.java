@@ -116,6 +116,7 @@ public final class StartRiskText {
           "this assumes that no disk error stopped it, which no log confirms. Give its current --broker-log, or verify its logs of %s with --verify-disks (%s): Kafka deletes all records after a damaged batch."
               .formatted(partitions, costOfVerifying(risk.bytes().orElse(0)));
       case STUCK -> "it cannot serve before its disk is repaired.";
+      case CONTROLLER_ONLY -> "that process is a controller only, which truncates no partition.";
       case RUNNING -> "a process already runs on its disk.";
       case DIRECTORIES_UNCONFIRMED ->
           "the directories that were read may not be those that it uses: %s. Name exactly its log.dirs and metadata.log.dir, as in --log-dirs ID=DIR,ID=DIR."

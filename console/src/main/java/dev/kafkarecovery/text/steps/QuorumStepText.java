@@ -27,6 +27,7 @@ import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.nodes.PodText;
 import dev.kafkarecovery.text.nodes.QuorumText;
+import dev.kafkarecovery.text.nodes.StartRiskText;
 import dev.kafkarecovery.text.nodes.VerdictText;
 import dev.kafkarecovery.text.records.DifferencesText;
 import dev.kafkarecovery.text.shell.QuorumCommands;
@@ -419,6 +420,13 @@ public final class QuorumStepText {
             AdviceLine.detail(
                 "The logs of node %d were compared with the other disks that were read: no unsaved record differs."
                     .formatted(node)));
+        for (StartRisk risk : verdict(node).without(StartRisk.Kind.NO_CLUSTER).risks()) {
+          if (risk.kind().verdict() != StartVerdict.Kind.SAFE) {
+            lines.add(
+                AdviceLine.detail(
+                    Words.capital(StartRiskText.reason(risk, /* noBlindStart= */ true))));
+          }
+        }
       } else {
         lines.add(AdviceLine.detail(VerdictText.sentence(node, verdict(node))));
       }

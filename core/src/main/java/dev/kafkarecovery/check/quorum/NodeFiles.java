@@ -138,6 +138,11 @@ public record NodeFiles(
     return config.filter(NodeConfig::broker).isPresent();
   }
 
+  /** Whether its verdict is that of a broker: it may be one now, or gets that role back. */
+  boolean judgedAsBroker() {
+    return brokerRoleRemoved || config.map(NodeConfig::broker).orElse(true);
+  }
+
   boolean combined() {
     return brokerRoleRemoved || (broker() && config.orElseThrow().controller());
   }

@@ -45,6 +45,30 @@ final class NodeStarts {
         : step;
   }
 
+  /** Returns the step, unless it starts a broker on which the advisor's verdict is yet to come. */
+  QuorumStep afterVerdicts(QuorumStep step) {
+    for (int node : step.nodes()) {
+      boolean startsBroker =
+          step.kind() == Kind.RESTORE_BROKER_ROLE
+              || (step.kind() == Kind.START && !state.files(node).brokerRoleRemoved());
+      if (startsBroker && evidence.verdict(node).has(StartRisk.Kind.BEING_READ)) {
+        return QuorumStep.of(
+            Kind.WAIT,
+            node,
+            "the log and the disk of node %d are still being read. If that does not end, a check names the source to correct or leave out"
+                .formatted(node));
+      }
+    }
+    return step;
+  }
+
+  /**
+   * A pending verdict only delays the node's step: passing it over could elect without its logs.
+   */
+  private StartVerdict verdictSoFar(int node) {
+    return evidence.verdict(node).without(StartRisk.Kind.BEING_READ);
+  }
+
   QuorumStep correctVoters(int node) {
     if (state.running(node)) {
       return QuorumStep.of(
@@ -135,7 +159,7 @@ final class NodeStarts {
   }
 
   boolean mayRestoreBroker(int node) {
-    StartVerdict verdict = evidence.verdict(node);
+    StartVerdict verdict = verdictSoFar(node);
     if (!state.lost().contains(node)) {
       return verdict.startable();
     }
@@ -162,7 +186,7 @@ final class NodeStarts {
    * Without a controller no start can be shown to be safe, and there is no other way to get one.
    */
   boolean mayStart(int node) {
-    StartVerdict verdict = evidence.verdict(node);
+    StartVerdict verdict = verdictSoFar(node);
     if (state.files(node).brokerRoleRemoved()) {
       verdict = verdict.ofController();
     }

@@ -7,7 +7,6 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.node.DiskDifferences;
-import dev.kafkarecovery.node.disk.NodeConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -53,20 +52,28 @@ public record QuorumEvidence(
     return Objects.requireNonNull(verdicts.get(node));
   }
 
+  /** Whether the node runs, and its configuration gives it no broker role. */
+  public boolean runsAsController(int node) {
+    return running.contains(node) && controllerOnly(node);
+  }
+
+  private boolean controllerOnly(int node) {
+    return of(node).flatMap(NodeFiles::config).filter(config -> !config.broker()).isPresent();
+  }
+
   /**
-   * This evidence, with the advisor's objections added to the verdict on each stopped broker. The
-   * advisor also reads the nodes' logs, their pods and the logs that earlier runs saw.
+   * Returns this evidence with the advisor's verdict joined to that on each node whose broker may
+   * start. The advisor also reads the nodes' logs, their pods and the logs that earlier runs saw.
    */
   public QuorumEvidence heeding(Map<Integer, StartVerdict> advised, Set<Integer> lost) {
     Map<Integer, StartVerdict> joined = new TreeMap<>(verdicts);
     advised.forEach(
         (node, theirs) -> {
           StartVerdict own = verdicts.get(node);
-          boolean broker = of(node).flatMap(NodeFiles::config).map(NodeConfig::broker).orElse(true);
-          if (own != null && broker) {
+          if (own != null && of(node).filter(NodeFiles::judgedAsBroker).isPresent()) {
             List<StartRisk> more =
                 theirs.risks().stream()
-                    .filter(risk -> !own.has(risk.kind()) && objects(risk, node, lost))
+                    .filter(risk -> !own.has(risk.kind()) && !settles(risk, node, lost))
                     .toList();
             joined.put(
                 node,
@@ -78,17 +85,36 @@ public record QuorumEvidence(
   }
 
   /**
-   * Whether a risk that the advisor sees still stands. The guide knows the lost nodes, and finds
-   * directories that the advisor may lack, so what only comes from their absence does not.
+   * Whether the guide's own reading answers a risk that the advisor sees. Every other one stands.
    */
-  private boolean objects(StartRisk risk, int node, Set<Integer> lost) {
+  private boolean settles(StartRisk risk, int node, Set<Integer> lost) {
     return switch (risk.kind()) {
-      case DATA_MISSING, HARMS_QUORUM -> false;
+      // The guide has read and compared directories that the advisor may lack.
+      case DISK_NOT_READ,
+          SAVED_EARLIER,
+          ELECTED_UNREAD,
+          NOT_COMPARED,
+          DATA_MISSING,
+          LOGS_NOT_FOUND,
+          LEADS_EMPTY,
+          REPLICAS_UNREAD,
+          HOLE_BESIDE_UNREAD ->
+          true;
+      // The planner has its own steps for the quorum, and for a node that runs.
+      case HARMS_QUORUM, NO_CLUSTER, RUNNING, CONTROLLER_ONLY, STUCK -> true;
+      // The advisor may lack the metadata directory of a rebuilt voter, which the quorum needs.
+      case NOT_REPAIRED -> controllerOnly(node);
+      // A configuration confirms the directories, unless the doubt is about that very file.
+      case DIRECTORIES_UNCONFIRMED ->
+          controllerOnly(node)
+              || of(node)
+                  .flatMap(NodeFiles::config)
+                  .filter(config -> !risk.detail().contains(config.file().toString()))
+                  .isPresent();
       case TRUNCATES_STOPPED ->
-          risk.brokers().stream().anyMatch(other -> !lost.contains(other) && of(other).isEmpty());
-      case REPAIR_NOT_VISIBLE -> !lost.contains(node);
-      case JOURNAL_UNREAD -> true;
-      default -> risk.kind().verdict() == StartVerdict.Kind.KEEP_DOWN;
+          risk.brokers().stream().allMatch(other -> lost.contains(other) || of(other).isPresent());
+      case REPAIR_NOT_VISIBLE -> lost.contains(node);
+      default -> risk.kind().verdict() == StartVerdict.Kind.SAFE;
     };
   }
 

@@ -62,7 +62,7 @@ public final class QuorumPlanner {
                     state.active()
                         ? new StepsWithLeader(state).next()
                         : new StepsWithoutLeader(state).next());
-    return new Plan(step, all, Optional.of(state));
+    return new Plan(new NodeStarts(state).afterVerdicts(step), all, Optional.of(state));
   }
 
   private static Optional<QuorumStep> mistypedNode(QuorumState state, QuorumChoices choices) {

@@ -8,7 +8,6 @@ import dev.kafkarecovery.node.Diagnosis;
 import dev.kafkarecovery.node.StartInspector;
 import dev.kafkarecovery.node.causes.ClusterView;
 import dev.kafkarecovery.node.disk.BrokerDisks;
-import dev.kafkarecovery.node.disk.NodeConfig;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -18,7 +17,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** The start verdicts of the nodes that the {@link QuorumGuide} has read. */
+/**
+ * Applies the advisor's start rules to the disks that the {@link QuorumGuide} has read. It has no
+ * rules of its own, but other inputs: the directories of named configurations, the lost nodes, and
+ * the logs of a controller that will be a broker again. {@link QuorumEvidence#heeding} adds what
+ * only the advisor has read.
+ */
 record QuorumVerdicts(StartInspector.Clusters clusters) {
   /** For the nodes that have a metadata log, and are stopped or have lost their broker role. */
   Map<Integer, StartVerdict> of(QuorumEvidence seen, Map<Integer, NodeDisk> read, Set<Integer> lost)
@@ -29,9 +33,7 @@ record QuorumVerdicts(StartInspector.Clusters clusters) {
       NodeFiles files = seen.of(disk.node()).orElseThrow();
       if (!seen.running().contains(disk.node()) || files.brokerRoleRemoved()) {
         stopped.add(disk);
-        boolean broker =
-            files.brokerRoleRemoved() || files.config().map(NodeConfig::broker).orElse(true);
-        if (broker && files.log().isPresent()) {
+        if (files.judgedAsBroker() && files.log().isPresent()) {
           brokers.add(disk.node());
         }
       }

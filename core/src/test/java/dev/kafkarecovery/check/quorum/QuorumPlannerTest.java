@@ -250,4 +250,51 @@ final class QuorumPlannerTest {
     nodes.controller(2).log(3, 90, "orders");
     assertStep(plan(), Kind.START, 2);
   }
+
+  @Test
+  void no_broker_role_is_restored_against_the_advisors_verdict() {
+    List.of(1, 3).forEach(id -> nodes.combined(id).log(3, 90, "orders").holds("orders").runs());
+    nodes.ledBy(1);
+    nodes.combined(2).log(3, 90, "orders").holds("orders").controllerOnly().runs();
+    advised.put(2, StartVerdict.of(StartRisk.Kind.RUNNING, ""));
+    assertStep(plan(2), Kind.RESTORE_BROKER_ROLE, 2);
+
+    advised.put(2, StartVerdict.of(StartRisk.Kind.STALE_LEADER, ""));
+    assertStep(plan(2), Kind.HOLD, 2);
+
+    nodes.combined(2).log(3, 90, "orders").holds("orders").controllerOnly();
+    assertStep(plan(2), Kind.START, 2);
+  }
+
+  @Test
+  void a_pending_verdict_is_awaited_and_its_broker_still_comes_before_an_election() {
+    List.of(1, 3).forEach(id -> nodes.combined(id).log(3, 90, "orders").holds("orders").runs());
+    nodes.ledBy(1);
+    nodes
+        .combined(2)
+        .log(3, 90, "orders")
+        .controllerOnly()
+        .runs()
+        .risks(StartRisk.Kind.TRUNCATES_OTHERS);
+    nodes.broker(4).log(3, 90, "orders").holds("orders");
+    advised.put(4, StartVerdict.of(StartRisk.Kind.BEING_READ, ""));
+
+    assertStep(plan(2), Kind.WAIT, 4);
+  }
+
+  @Test
+  void a_configuration_confirms_the_directories_unless_the_nodes_log_contradicts_it() {
+    List.of(1, 3).forEach(id -> nodes.combined(id).log(3, 90, "orders").holds("orders").runs());
+    nodes.ledBy(1);
+    nodes.combined(2).log(3, 90, "orders").holds("orders");
+    StartRisk.Kind doubt = StartRisk.Kind.DIRECTORIES_UNCONFIRMED;
+    advised.put(2, StartVerdict.of(doubt, "they were found by their node ID alone"));
+    assertStep(plan(), Kind.START, 2);
+
+    advised.put(
+        2,
+        StartVerdict.of(
+            doubt, "its log names other directories than /etc/kafka/server.properties"));
+    assertStep(plan(), Kind.HOLD, 2);
+  }
 }
