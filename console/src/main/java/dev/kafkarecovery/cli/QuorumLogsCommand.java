@@ -1,7 +1,9 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cli.output.Environment;
+import dev.kafkarecovery.cli.output.Output;
 import dev.kafkarecovery.cli.run.RecoveryRequest.Mode;
+import dev.kafkarecovery.text.Verb;
 import java.util.List;
 import picocli.CommandLine.Command;
 
@@ -22,5 +24,17 @@ final class QuorumLogsCommand extends OfflineCommand {
   @Override
   Mode mode() {
     return Mode.RANK_METADATA_LOGS;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    int status = super.call();
+    if (!environment.stop().requested()) {
+      Output output = Output.forPossibleJson(environment);
+      output.error(
+          "Next: get the steps that bring back the quorum, before you start or copy anything.");
+      output.error("  Run: " + Verb.QUORUM.command(connection.withAllSources(null)));
+    }
+    return status;
   }
 }
