@@ -7,8 +7,10 @@ import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -96,5 +98,52 @@ final class QuorumAdviceTest {
 
     assertThat(run.tree().at("/result/step").asText()).isEqualTo("READ");
     assertThat(run.tree().at("/result/text").toString()).contains("does not list", "backup/data");
+  }
+
+  @Test
+  void a_process_that_runs_no_broker_is_not_stopped_for_its_records(@TempDir Path host)
+      throws IOException {
+    StoppedDisk node = new StoppedDisk(host);
+    rig = node.rig;
+    node.put(Partitions.partition("pay", 0).alive(2, "0:100 2:200").dead(3).leader(2).isr(2))
+        .fill(0, 150);
+    node.disk.log(Partitions.partition("__cluster_metadata", 0).dead(3).build()).fill(1, 10);
+    voting(1, 2, 3);
+    String disk = "--log-dirs=3=" + node.disk.directory;
+    try (FileChannel file =
+        FileChannel.open(node.file(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      var unused = file.lock();
+      node.configure("broker,controller", node.disk.directory);
+      assertThat(rig.verb("check --output=json", disk).tree().findValuesAsText("action"))
+          .startsWith("STOP_STARTING", "SAVE");
+
+      node.configure("controller", node.disk.directory);
+      Rig.Run check = rig.verb("check --output=json", disk);
+      assertThat(check.tree().findValuesAsText("action")).as(check.out()).startsWith("SAVE");
+      assertThat(check.tree().at("/stoppedNodes/0/verdict").asText()).isEqualTo("SAVE_FIRST");
+      assertThat(check.out()).doesNotContainIgnoringCase("stop it now");
+
+      Path named =
+          Files.move(
+              node.disk.directory.resolveSibling("server.properties"), host.resolve("3.conf"));
+      voting(1, 3);
+      assertThat(rig.verb("quorum", disk).out()).contains("stop broker 3");
+      assertThat(rig.verb("quorum", disk, "--node-config=3=" + named).out())
+          .doesNotContain("stop broker 3");
+    }
+  }
+
+  @Test
+  void the_ranking_of_metadata_logs_leads_to_the_guide() {
+    rig.file("disk/meta.properties", "node.id=7");
+    rig.file("disk/__cluster_metadata-0/00000000000000000040.log", "");
+
+    Rig.Run verb = rig.verb("quorum logs", "--log-dirs=@disk");
+
+    assertThat(verb.err())
+        .containsSubsequence(
+            "Next: ", "kafka-recovery quorum --bootstrap-server", "--log-dirs disk");
+    assertThat(verb.out()).doesNotContain("Next");
+    assertThat(rig.recovery("--show-metadata-logs", "--log-dirs=@disk").err()).isEmpty();
   }
 }

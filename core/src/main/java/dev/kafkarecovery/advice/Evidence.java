@@ -73,6 +73,14 @@ public record Evidence(
     return known != null && known.comingBack();
   }
 
+  /** Whether the node's log or gauges show that a broker loads its logs, or has loaded them. */
+  boolean loadsLogs(int node) {
+    BrokerRecovery known = nodes.get(node);
+    return known != null
+        && (known.state() == BrokerRecovery.State.RECOVERING
+            || known.state() == BrokerRecovery.State.LOADED);
+  }
+
   boolean controllerResponds() {
     return cluster
         .asOptional()

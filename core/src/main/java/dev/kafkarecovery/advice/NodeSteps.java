@@ -75,14 +75,14 @@ record NodeSteps(
   private List<Action> prevention(StartAdvice node) {
     BrokerStart start = evidence.start(node.node());
     boolean starting = evidence.starting(node.node());
+    StartVerdict outcome = node.outcome().ofProcess();
     if (start.pod().isEmpty()) {
-      boolean mayLose = node.warns() || node.outcome().has(StartRisk.Kind.ELECTED_UNREAD);
+      boolean mayLose = outcome.harmful() || outcome.has(StartRisk.Kind.ELECTED_UNREAD);
       boolean stuck = node.outcome().has(StartRisk.Kind.STUCK);
       return (mayLose || stuck) && (starting || start.running())
           ? List.of(Action.STOP_STARTING)
           : List.of();
     }
-    StartVerdict outcome = node.outcome();
     boolean harmful =
         outcome.kind().compareTo(StartVerdict.Kind.SAVE_FIRST) >= 0
             || outcome.has(StartRisk.Kind.REPAIR_NOT_VISIBLE)
@@ -143,7 +143,7 @@ record NodeSteps(
       Action action = evidence.starting(id) && !node.warns() ? Action.WAIT : action(node);
       if (node.outcome().has(StartRisk.Kind.ELECTED_UNREAD)
           && (action == Action.WAIT || action == Action.CHECK_PROCESS)) {
-        // An earlier step stops it.
+        // An earlier step stops it, unless it runs no broker.
         action = Action.READ_DISK;
       }
       if (action != Action.WAIT && isNeeded(id)) {

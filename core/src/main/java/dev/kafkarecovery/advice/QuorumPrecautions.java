@@ -1,7 +1,5 @@
 package dev.kafkarecovery.advice;
 
-import dev.kafkarecovery.check.Stage;
-import dev.kafkarecovery.check.quorum.NodeFiles;
 import dev.kafkarecovery.check.quorum.QuorumAdvice;
 import dev.kafkarecovery.check.quorum.QuorumStep;
 import dev.kafkarecovery.cluster.StartRisk;
@@ -9,8 +7,10 @@ import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.node.causes.Causes;
 import dev.kafkarecovery.plan.StartAdvice;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** What the advisor contributes to the steps for a quorum. */
@@ -38,33 +38,47 @@ public final class QuorumPrecautions {
 
   /** The advisor's steps that prevent harm, which come before the guide's step. */
   public static List<Step> before(QuorumAdvice quorum, Advice advice) {
+    Map<Integer, StartAdvice> nodes = new TreeMap<>(advice.nodes());
+    nodes.replaceAll(
+        (id, node) -> quorum.evidence().runsAsController(id) ? asController(node) : node);
+    List<Step> stops =
+        new ArrayList<>(
+            new NodeSteps(advice.evidence(), nodes, advice.lost(), advice.partitions().groups())
+                .preventHarm());
+    advice.steps().stream()
+        .filter(step -> step.action() == Action.STOP_EMPTY_LEADER)
+        .forEach(stops::add);
+    stops.sort(Comparator.comparing(Step::action));
     List<Step> steps = new ArrayList<>();
-    for (Step step : advice.steps()) {
-      List<Integer> nodes =
-          step.nodes().stream().filter(node -> applies(step.action(), node, quorum)).toList();
-      if (step.stage() == Stage.STOPS && !nodes.isEmpty()) {
-        steps.add(Step.of(step.stage(), step.action(), nodes, step.groups()));
+    for (Step step : stops) {
+      List<Integer> left =
+          step.nodes().stream()
+              .filter(node -> !replaces(quorum.plan().step(), step.action(), node))
+              .toList();
+      if (!left.isEmpty()) {
+        steps.add(Step.of(step.stage(), step.action(), left, step.groups()));
       }
     }
     return steps;
   }
 
-  private static boolean applies(Action action, int node, QuorumAdvice quorum) {
-    QuorumStep next = quorum.plan().step();
-    if (action == Action.ADD_READER) {
-      // A step that has to read nodes adds the readers itself.
-      return next.kind() != QuorumStep.Kind.READ;
-    }
-    // The advisor judges every node as a broker, also one that the guide runs as a controller only.
-    boolean runsAsController =
-        quorum.evidence().running().contains(node)
-            && quorum
-                .evidence()
-                .of(node)
-                .flatMap(NodeFiles::config)
-                .filter(config -> !config.broker())
-                .isPresent();
-    boolean startsNext = next.kind() == QuorumStep.Kind.START && next.nodes().contains(node);
-    return !runsAsController && !startsNext;
+  /**
+   * Tells the advisor of a role that only {@code --node-config} may show. Whether a controller
+   * harms the quorum depends on the history that is kept, so the guide's own step says that.
+   */
+  private static StartAdvice asController(StartAdvice node) {
+    StartVerdict verdict =
+        node.verdict()
+            .without(StartRisk.Kind.HARMS_QUORUM)
+            .with(List.of(StartRisk.of(StartRisk.Kind.CONTROLLER_ONLY, "")));
+    return new StartAdvice(
+        node.node(), verdict, Optional.empty(), node.remedy(), node.faulty(), node.pod());
+  }
+
+  /** Whether the guide's step adds the readers itself, or starts the node that would be held. */
+  private static boolean replaces(QuorumStep next, Action action, int node) {
+    return action == Action.ADD_READER
+        ? next.kind() == QuorumStep.Kind.READ
+        : next.kind() == QuorumStep.Kind.START && next.nodes().contains(node);
   }
 }

@@ -70,7 +70,11 @@ final class Verdicts {
       basis.add(List.of(node, start.verdict(), start.remedy(), start.faults(), start.pending()));
       basis.add(start.pod().map(pod -> List.of(pod.name(), pod.state(), pod.reader())));
       basis.add(
-          List.of(anySaved(node, evidence), evidence.starting(node), collected(node, evidence)));
+          List.of(
+              anySaved(node, evidence),
+              evidence.starting(node),
+              evidence.loadsLogs(node),
+              collected(node, evidence)));
     }
     return basis;
   }
@@ -109,6 +113,10 @@ final class Verdicts {
             ? StartRisk.Kind.BEING_READ
             : StartRisk.Kind.DISK_NOT_READ;
     StartVerdict verdict = start.verdict().orElse(StartVerdict.of(missing, ""));
+    if (evidence.loadsLogs(node)) {
+      // The configuration that was read is not the one with which this process started.
+      verdict = verdict.without(StartRisk.Kind.CONTROLLER_ONLY);
+    }
     boolean notCompared = verdict.has(StartRisk.Kind.DISK_NOT_READ) || start.running();
     Optional<ClusterSnapshot> cluster = evidence.cluster().asOptional();
     if (cluster.isPresent() && (notCompared || start.verdict().isEmpty())) {

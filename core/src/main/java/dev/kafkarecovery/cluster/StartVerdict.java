@@ -149,6 +149,11 @@ public record StartVerdict(
         Set.of());
   }
 
+  /** Returns what the node's present process can do: one that runs no broker truncates nothing. */
+  public StartVerdict ofProcess() {
+    return has(StartRisk.Kind.CONTROLLER_ONLY) ? ofController() : this;
+  }
+
   /** Whether a start would lose records or harm other nodes, apart from any fault of its disk. */
   public boolean harmful() {
     return without(StartRisk.Kind.NOT_REPAIRED).kind().compareTo(Kind.SAVE_FIRST) >= 0;

@@ -15,6 +15,7 @@ import dev.kafkarecovery.node.causes.ProbeInput;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.BrokerSite;
 import dev.kafkarecovery.node.disk.DiskCheck;
+import dev.kafkarecovery.node.disk.NodeConfig;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import dev.kafkarecovery.node.disk.NodeLayout;
 import dev.kafkarecovery.node.log.BrokerRun;
@@ -117,7 +118,23 @@ final class DiskInspection {
     if (beforeLoading) {
       var unused = diagnose(disk, log);
     }
-    return confirmStuck(disk, log).with(warnings);
+    Diagnosis found = confirmStuck(disk, log);
+    return found.with(
+        runsNoBroker(disk)
+            ? warnings.with(List.of(StartRisk.of(StartRisk.Kind.CONTROLLER_ONLY, "")))
+            : warnings);
+  }
+
+  /** Reads a controller's configuration again, since a quick restart can make it a broker. */
+  private boolean runsNoBroker(NodeDisk disk) {
+    return disk.running()
+        && disk.layout().configured()
+        && disk.layout()
+            .config()
+            .filter(config -> !config.broker())
+            .flatMap(config -> NodeConfig.read(disk.host(), config.file()))
+            .filter(config -> !config.broker() && config.nodeId().equals(Optional.of(node)))
+            .isPresent();
   }
 
   /**

@@ -263,7 +263,7 @@ public final class VerdictText {
               ? "once the commands print Done, its start removes no unsaved record and harms no other node. If anybody has elected a leader since, run this again first."
               : "its disk was read, and it removes no unsaved record and harms no other node.");
     }
-    if (verdict.has(StartRisk.Kind.RUNNING) && !subject.inPod() && verdict.harmful()) {
+    if (verdict.has(StartRisk.Kind.RUNNING) && !subject.inPod() && verdict.ofProcess().harmful()) {
       reasons.add("stop it now, and its automatic restarts too.");
     }
     if (subject.rehearsed() && !subject.hasRemedy()) {
@@ -293,8 +293,8 @@ public final class VerdictText {
    * @param starting whether it was started already
    */
   public static String warning(StartAdvice advice, boolean starting) {
-    StartVerdict verdict = advice.outcome();
-    if (advice.step() == StartAdvice.Need.SAVE) {
+    StartVerdict verdict = advice.outcome().ofProcess();
+    if (advice.step() == StartAdvice.Need.SAVE && verdict.harmful()) {
       return (starting ? "STOP IT" : "DO NOT START") + ": would truncate unsaved records";
     }
     for (StartRisk risk : verdict.risks()) {
