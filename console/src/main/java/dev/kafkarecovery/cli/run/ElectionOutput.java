@@ -218,6 +218,7 @@ public final class ElectionOutput {
       }
       ResultText.causes(done.results(), "not elected")
           .forEach(cause -> output.error(tools.complete(cause.headline()) + "."));
+      warn(ResultText.beforeRestarts(done.results(), proposal.snapshot()));
       output.line(ResultText.totals(done, proposal));
       outcome.salvaged().ifPresent(directory -> output.line(RunText.salvaged(directory)));
       if (environment.stop().requested()

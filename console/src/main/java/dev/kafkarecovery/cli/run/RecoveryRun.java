@@ -38,6 +38,7 @@ import dev.kafkarecovery.text.nodes.LogRecoveryTable;
 import dev.kafkarecovery.text.nodes.LogRecoveryText;
 import dev.kafkarecovery.text.nodes.LostBrokerText;
 import dev.kafkarecovery.text.nodes.MissingEvidenceText;
+import dev.kafkarecovery.text.partitions.DecisionText;
 import dev.kafkarecovery.text.partitions.JournalText;
 import dev.kafkarecovery.text.partitions.PartitionReport;
 import dev.kafkarecovery.text.partitions.StatusText;
@@ -366,6 +367,7 @@ public final class RecoveryRun {
       }
     }
     elections.warn(LostBrokerText.warnings(request.lostBrokers(), snapshot));
+    elections.warn(DecisionText.beforeRestarts(decisions, snapshot));
     report.heldBack(awaited);
     if (!mode.changesLeaders()) {
       elections.warn(

@@ -3,6 +3,7 @@ package dev.kafkarecovery.text.nodes;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Voters;
 import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.Words;
@@ -39,7 +40,12 @@ public final class VoterText {
    * the quorum is known to survive that.
    */
   public static String beforeRestart(Findings all, Collection<Integer> brokers) {
-    Controllers quorum = all.health().cluster().controllers().orElse(null);
+    return beforeRestart(all.health().cluster(), brokers);
+  }
+
+  /** The warning to append to the advice to restart brokers, by the voters of a snapshot. */
+  public static String beforeRestart(ClusterSnapshot cluster, Collection<Integer> brokers) {
+    Controllers quorum = cluster.controllers().orElse(null);
     if (quorum == null) {
       return brokers.isEmpty()
           ? ""
@@ -51,7 +57,7 @@ public final class VoterText {
             .map(Controllers.Member::id)
             .filter(brokers::contains)
             .toList();
-    if (voting.size() <= quorum.spare()) {
+    if (voting.isEmpty() || voting.size() <= quorum.spare()) {
       return "";
     }
     return quorum.spare() > 0
@@ -65,6 +71,14 @@ public final class VoterText {
                     ? ""
                     : " First bring back the missing voters with %s."
                         .formatted(Verb.QUORUM.command()));
+  }
+
+  /** The warning before a restart as a line of its own; none if the quorum survives that. */
+  public static List<String> restartWarning(ClusterSnapshot cluster, Collection<Integer> brokers) {
+    String warning = beforeRestart(cluster, brokers);
+    return warning.isEmpty()
+        ? List.of()
+        : List.of("Take care with the restart of %s.%s".formatted(Words.brokers(brokers), warning));
   }
 
   /** The warning for a hold that the operator may choose, also for several pods. */

@@ -2,6 +2,7 @@ package dev.kafkarecovery.text.partitions;
 
 import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -12,10 +13,13 @@ import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.KeepDown;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.nodes.VoterText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** What a decision means, in a few words for tables and in sentences for details. */
 public final class DecisionText {
@@ -82,6 +86,20 @@ public final class DecisionText {
       sentences.add("A reassignment is in progress and continues once the partition has a leader.");
     }
     return sentences;
+  }
+
+  /** What the quorum risks by the restarts that the sentences on these decisions advise. */
+  public static List<String> beforeRestarts(List<Decision> decisions, ClusterSnapshot cluster) {
+    Set<Integer> brokers = new TreeSet<>();
+    for (Decision decision : decisions) {
+      if (decision.diskOffline()) {
+        brokers.addAll(
+            decision
+                .partition()
+                .brokers(replica -> replica.state() == Replica.State.LOG_DIR_OFFLINE));
+      }
+    }
+    return VoterText.restartWarning(cluster, brokers);
   }
 
   static String stopFirst(int broker) {

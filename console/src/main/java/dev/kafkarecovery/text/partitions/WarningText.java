@@ -14,6 +14,7 @@ import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.plan.Truncation;
 import dev.kafkarecovery.text.Notice;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.nodes.VoterText;
 import dev.kafkarecovery.text.shell.KafkaTools;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +53,9 @@ public final class WarningText {
         sentence +=
             " It was %s, and is back since %s."
                 .formatted(JournalText.drops(uptime), Words.moment(uptime.since()));
+      }
+      if (warning.kind() == ElectionWarning.Kind.OTHER_DISK_OFFLINE) {
+        sentence += VoterText.beforeRestart(snapshot, List.of(warning.broker()));
       }
       if (headline.isPresent()) {
         notices.add(new Notice(headline.get(), sentence, ids));

@@ -2,6 +2,7 @@ package dev.kafkarecovery.text.results;
 
 import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -22,6 +23,7 @@ import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.plan.ResultCode.Outcome;
 import dev.kafkarecovery.text.Notice;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.nodes.VoterText;
 import dev.kafkarecovery.text.partitions.DecisionText;
 import dev.kafkarecovery.text.partitions.ImpactText;
 import dev.kafkarecovery.text.partitions.LossText;
@@ -33,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** What became of elections, and what to do where they failed. */
 public final class ResultText {
@@ -164,6 +167,18 @@ public final class ResultText {
         .sorted(Comparator.comparing(entry -> -entry.getValue().size()))
         .map(entry -> notice(entry.getKey(), entry.getValue()))
         .toList();
+  }
+
+  /** What the quorum risks by the restarts that the clauses on these results advise. */
+  public static List<String> beforeRestarts(List<ElectionResult> results, ClusterSnapshot cluster) {
+    Set<Integer> brokers = new TreeSet<>();
+    for (ElectionResult result : results) {
+      if (result.code() == ResultCode.LEADER_NOT_RESPONDING
+          || result.code() == ResultCode.NOT_SERVING) {
+        result.leader().ifPresent(brokers::add);
+      }
+    }
+    return VoterText.restartWarning(cluster, brokers);
   }
 
   private static Notice notice(String cause, List<ElectionResult> results) {

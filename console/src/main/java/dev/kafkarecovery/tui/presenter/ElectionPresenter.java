@@ -305,8 +305,11 @@ public final class ElectionPresenter {
       return new Run.Ending(
           report.orders().isEmpty() && faults.isEmpty(),
           Stream.concat(
-                  ResultText.causes(report.results(), "not elected").stream()
-                      .map(cause -> console.kafkaTools().complete(cause.headline()) + "."),
+                  Stream.concat(
+                      ResultText.causes(report.results(), "not elected").stream()
+                          .map(cause -> console.kafkaTools().complete(cause.headline()) + "."),
+                      ResultText.beforeRestarts(report.results(), operation.proposal().snapshot())
+                          .stream()),
                   Stream.concat(
                       report.notes().stream()
                           .filter(note -> note.kind() == RecoveryReport.Note.Kind.UNREAD)

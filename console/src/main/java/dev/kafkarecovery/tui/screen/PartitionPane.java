@@ -88,6 +88,13 @@ final class PartitionPane {
         DecisionText.sentences(decision, state.leader(decision), state.recovery())) {
       y = draw(canvas, y, sentence, Role.DIM);
     }
+    for (String warning :
+        state
+            .snapshot()
+            .map(seen -> DecisionText.beforeRestarts(List.of(decision), seen))
+            .orElse(List.of())) {
+      y = draw(canvas, y, warning, Role.WAITING);
+    }
     for (Replica replica : partition.replicas()) {
       if (replica.storage().isPresent()) {
         y =
