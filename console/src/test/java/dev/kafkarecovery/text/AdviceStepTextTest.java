@@ -8,6 +8,7 @@ import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Controllers;
+import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.Targets;
@@ -15,6 +16,7 @@ import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.text.steps.AdviceStepText;
+import dev.kafkarecovery.text.steps.StepCommands;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -54,5 +57,31 @@ final class AdviceStepTextTest {
     assertThat(first.action()).isEqualTo(Action.WAIT);
     assertThat(caveat).isNotEmpty();
     assertThat(caveat.contains(Verb.QUORUM.command())).isNotEqualTo(secondVotes);
+  }
+
+  @Test
+  void the_command_for_a_missing_reader_has_the_connection() {
+    BrokerRecovery unread =
+        Advised.node(
+            3, BrokerRecovery.State.UNKNOWN, StartVerdict.of(StartRisk.Kind.DISK_NOT_READ, ""));
+    BrokerRecovery inPod =
+        unread.with(
+            unread.start().in(PodTextTest.pod(NodePod.State.HELD, ""), /* hasItsFiles= */ true));
+    FakeCluster cluster = new FakeCluster(Clock.systemUTC());
+    cluster.put(partition("orders", 0).alive(1, "0:10").dead(3).isr(3));
+    Advice advice =
+        Advised.advice(
+            cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO),
+            Map.of(3, inPod),
+            UnsavedRecords.NONE,
+            Set.of());
+    Step step =
+        advice.steps().stream()
+            .filter(one -> one.action() == Action.READ_SOURCES)
+            .findFirst()
+            .orElseThrow();
+
+    assertThat(new StepCommands(advice, step, "--kubernetes kafka").lines())
+        .contains("  Run: bin/kafka-recovery brokers readers --kubernetes kafka");
   }
 }

@@ -179,13 +179,9 @@ public record AdviceStepText(Advice advice, Step step) {
       sentences.add(PodText.WHAT_ENDS_A_HOLD);
     }
     if (step.action() == Action.READ_SOURCES) {
-      boolean inPods =
-          advice.failedSources().stream()
-              .allMatch(
-                  source -> advice.pod(source.node()).filter(NodePod::needsReader).isPresent());
       sentences.add(
-          inPods
-              ? "A pod needs a reader for that: %s.".formatted(Verb.READERS.command())
+          needsReaders()
+              ? "A pod needs a reader for that."
               : "Correct its option, or leave that out if the source is gone for good.");
     }
     if (step.action() == Action.RESTORE_HOLD) {
@@ -245,6 +241,13 @@ public record AdviceStepText(Advice advice, Step step) {
     }
     sentences.removeIf(String::isEmpty);
     return String.join(" ", sentences);
+  }
+
+  /** Whether this step is about sources that all failed for want of a reader in their pods. */
+  public boolean needsReaders() {
+    return step.action() == Action.READ_SOURCES
+        && advice.failedSources().stream()
+            .allMatch(source -> advice.pod(source.node()).filter(NodePod::needsReader).isPresent());
   }
 
   public String what() {

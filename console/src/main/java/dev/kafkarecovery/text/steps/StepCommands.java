@@ -101,10 +101,7 @@ public record StepCommands(Advice advice, Step step, String connection) {
           run(
               "Before a release, for the verdict on its start and the commands",
               Verb.CHECK.command());
-      case READ_SOURCES ->
-          thenCheck(
-              new AdviceStepText(advice, step)
-                  .failures().stream().map(Instruction::remark).toList());
+      case READ_SOURCES -> readSources();
       case SEARCH_ELECTIONS ->
           List.of(
               line(
@@ -189,6 +186,16 @@ public record StepCommands(Advice advice, Step step, String connection) {
     return run(
         "To declare it, and see the cost and the steps after it, with LOST set to the lost IDs",
         partitions(List.of()) + separator + "\"${LOST:?}\"");
+  }
+
+  private List<Instruction> readSources() {
+    AdviceStepText text = new AdviceStepText(advice, step);
+    List<Instruction> lines =
+        new ArrayList<>(text.failures().stream().map(Instruction::remark).toList());
+    if (text.needsReaders()) {
+      lines.add(line("Run", Verb.READERS.command()));
+    }
+    return thenCheck(lines);
   }
 
   private List<Instruction> fix() {

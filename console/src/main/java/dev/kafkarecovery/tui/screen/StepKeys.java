@@ -4,6 +4,7 @@ import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.Stage;
+import dev.kafkarecovery.text.steps.AdviceStepText;
 import java.util.Optional;
 
 /** The keys of the main screen that take the steps without a review. */
@@ -57,6 +58,9 @@ final class StepKeys {
 
   /** A sentence after a blank, if the step needs a disk that was not read. */
   static String hint(Advice advice, Step step) {
+    if (new AdviceStepText(advice, step).needsReaders()) {
+      return " R adds one.";
+    }
     boolean unread =
         step.action() == Action.SAVE
             && !step.nodes().stream().allMatch(node -> advice.start(node).diskChecked());
