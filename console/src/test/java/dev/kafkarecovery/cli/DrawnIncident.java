@@ -257,6 +257,7 @@ final class DrawnIncident {
                             .get(seed % 5))));
     if (answers) {
       verbs.add("report");
+      verbs.add("quorum");
     }
     verbs.add("save segments");
     if (Files.exists(folder.resolve("finished.jsonl"))) {

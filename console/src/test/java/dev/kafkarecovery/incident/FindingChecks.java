@@ -37,30 +37,22 @@ final class FindingChecks {
     return Set.copyOf(confirmed);
   }
 
-  /** Checks until a finding is reported, since brokers learn of a change one after another. */
+  /** Waits for the brokers' metadata, and checks once. That check must report this finding. */
   Report await(String code, String... options) throws Exception {
-    List<Report> reports = new ArrayList<>();
-    ClusterContract.soon(
-        () -> {
-          Report report = check(options);
-          reports.add(report);
-          report.finding(code);
-        });
-    return reports.get(reports.size() - 1);
+    Report report = check(options);
+    var unused = report.finding(code);
+    return report;
   }
 
-  /** Waits for a finding, which must have exactly these subjects. */
+  /** One check must report this finding, with exactly these subjects. */
   Report expect(String code, Object... subjects) throws Exception {
     return await(code).expect(code, subjects);
   }
 
-  /** Checks until none of these findings is reported. */
+  /** One check must report none of these findings. */
   void expectEnded(String... codes) throws Exception {
-    ClusterContract.soon(
-        () -> {
-          Report report = check();
-          assertThat(report.findings.keySet()).as(report.output).doesNotContain(codes);
-        });
+    Report report = check();
+    assertThat(report.findings.keySet()).as(report.output).doesNotContain(codes);
   }
 
   /** The journals that the tools have written so far. */
@@ -77,6 +69,7 @@ final class FindingChecks {
   }
 
   private Report check(String... options) throws Exception {
+    QuorumLab.awaitMetadata(tools.lab());
     List<String> arguments = new ArrayList<>(List.of("check"));
     arguments.addAll(List.of(options));
     Tool.Run run = tools.start(arguments.toArray(String[]::new)).await();

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -491,19 +492,23 @@ final class KubernetesIT {
       operator.awaitHeld(Lab.CONTROLLER_ID);
       Folders.delete(pods.volume(Lab.CONTROLLER_ID).resolve("metadata"));
 
-      StringBuilder transcript = new StringBuilder();
+      List<String> taken = new ArrayList<>();
       String command = "bin/kafka-recovery quorum" + operator.options();
-      for (int step = 0;
-          step < 25 && !transcript.toString().contains("Controller 100 leads");
-          step++) {
-        String printed = operator.shell(command).out();
-        transcript.append(printed);
+      String printed = "";
+      while (!printed.contains("\nStart node 100")) {
+        printed = operator.shell(command).out();
+        // The step follows the state of the nodes, after an empty line.
+        String step = printed.substring(printed.indexOf("\n\n"));
+        assertThat(step)
+            .as("%s after %s", printed, taken)
+            .doesNotContain("\nWait: ")
+            .isNotIn(taken);
+        taken.add(step);
+        assertThat(taken).hasSizeLessThan(10);
         for (MatchResult next : NEXT.matcher(printed).results().toList()) {
           operator.succeed(next.group(1) + " --yes");
         }
-        if (!printed.contains("Controller 100 leads")) {
-          operator.succeed(PodOperator.commands(printed) + "\n");
-        }
+        operator.succeed(PodOperator.commands(printed) + "\n");
         command =
             AGAIN
                 .matcher(printed)
@@ -513,7 +518,9 @@ final class KubernetesIT {
                 .orElse(command);
       }
 
-      assertThat(transcript).contains("Controller 100 leads");
+      pods.awaitPod(Lab.CONTROLLER_ID, "condition=Ready");
+      operator.awaitQuorum();
+      assertThat(operator.shell(command).out()).contains("Controller 100 leads");
       ClusterContract.soon(() -> assertThat(operator.records()).isEqualTo(before));
     }
   }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -275,17 +276,13 @@ final class LostQuorumIT {
           .contains("Confirm that")
           .doesNotContain("\nStart node");
 
+      long epoch = cluster.lastEpoch(1);
       List.of(1, 2, 3).forEach(cluster::start);
       Await.until(
           "the old voters to elect a leader",
           Duration.ofMinutes(2),
-          () -> {
-            try {
-              return operator.followUntil(any -> true).contains("--keep-metadata-of");
-            } catch (Exception e) {
-              throw new AssertionError(e);
-            }
-          });
+          () -> Stream.of(1, 2, 3).allMatch(node -> cluster.lastEpoch(node) > epoch));
+      assertThat(operator.followUntil(any -> true)).contains("--keep-metadata-of");
       operator.add("--keep-metadata-of 4");
       operator.finish();
 

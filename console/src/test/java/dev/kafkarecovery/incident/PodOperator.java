@@ -149,18 +149,26 @@ record PodOperator(KubernetesLab pods, Path folder) {
     return shell.start(pods.run() + " " + Shell.CONSOLE + options());
   }
 
-  /** By a stock consumer that reaches the pods directly. */
+  void awaitQuorum() throws Exception {
+    var unused = stockClient(QuorumWait.class);
+  }
+
+  /** Runs a client that reaches the pods directly, and gives its output. */
+  private String stockClient(Class<?> main) throws Exception {
+    return succeed(
+        "'%s/bin/java' -XX:TieredStopAtLevel=1 -Djdk.net.hosts.file='%s' -cp '%s' %s %s %s"
+            .formatted(
+                System.getProperty("java.home"),
+                pods.hosts(),
+                System.getProperty("java.class.path"),
+                main.getName(),
+                pods.model().address(1),
+                pods.clientProperties().map(Path::toString).orElse("")));
+  }
+
+  /** The records of each partition, by a stock consumer. */
   Map<String, Long> records() throws Exception {
-    String printed =
-        succeed(
-            "'%s/bin/java' -XX:TieredStopAtLevel=1 -Djdk.net.hosts.file='%s' -cp '%s' %s %s %s"
-                .formatted(
-                    System.getProperty("java.home"),
-                    pods.hosts(),
-                    System.getProperty("java.class.path"),
-                    RecordCount.class.getName(),
-                    pods.model().address(1),
-                    pods.clientProperties().map(Path::toString).orElse("")));
+    String printed = stockClient(RecordCount.class);
     Map<String, Long> counts = new TreeMap<>();
     Pattern.compile("(?m)^count (\\S+) (\\d+)$")
         .matcher(printed)

@@ -10,6 +10,8 @@ import dev.kafkarecovery.lab.ToolResult;
 import dev.kafkarecovery.lab.Topics;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,7 +21,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** A cluster with three voters and acknowledged records, whose nodes can lose their disks. */
 final class QuorumLab implements AutoCloseable {
@@ -129,6 +134,49 @@ final class QuorumLab implements AutoCloseable {
         () ->
             !lab.isRunning(node)
                 || Tool.text(lab.serverLog(node)).indexOf("[RaftManager", before) >= 0);
+  }
+
+  /**
+   * Waits until every running broker has fetched the metadata that are committed now, since brokers
+   * learn of a change one after another. It also waits until the leader misses each stopped voter.
+   * Returns at once if no KRaft controller runs.
+   */
+  static void awaitMetadata(Lab lab) throws Exception {
+    boolean controllerStopped =
+        Files.exists(lab.serverLog(Lab.CONTROLLER_ID).resolveSibling("server.properties"))
+            && !lab.isRunning(Lab.CONTROLLER_ID);
+    if (controllerStopped || lab.kafkaVersion().endsWith("zookeeper")) {
+      return;
+    }
+    long committed = lab.admin().describeMetadataQuorum().quorumInfo().get().highWatermark();
+    ClusterContract.soon(
+        () -> {
+          QuorumInfo quorum = lab.admin().describeMetadataQuorum().quorumInfo().get();
+          assertThat(Stream.concat(quorum.voters().stream(), quorum.observers().stream()))
+              .filteredOn(node -> node.logEndOffset() >= committed)
+              .map(QuorumInfo.ReplicaState::replicaId)
+              .containsAll(lab.brokerIds().stream().filter(lab::isRunning).toList());
+          long fetchTimeout = System.currentTimeMillis() - 5_000;
+          assertThat(quorum.voters())
+              .filteredOn(voter -> !lab.isRunning(voter.replicaId()))
+              .allMatch(voter -> voter.lastFetchTimestamp().orElse(0) < fetchTimeout);
+        });
+  }
+
+  /** The epoch of the last batch in the first segment of a node's metadata log. */
+  int lastEpoch(int node) {
+    Path segment =
+        lab.dir().resolve("broker-%d/metadata/__cluster_metadata-0/%020d.log".formatted(node, 0));
+    int epoch = -1;
+    try {
+      for (RecordBatch batch :
+          MemoryRecords.readableRecords(ByteBuffer.wrap(Files.readAllBytes(segment))).batches()) {
+        epoch = batch.partitionLeaderEpoch();
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+    return epoch;
   }
 
   /** Overwrites the middle of a stopped node's metadata log, and empties its quorum-state. */

@@ -88,7 +88,9 @@ final class StreamsIT {
 
     Set<String> seen = new TreeSet<>();
     long end = System.nanoTime() + REPAIR_LIMIT.toNanos();
+    List<Object> last = List.of();
     while (true) {
+      awaitCluster();
       Tool.Run check =
           Tool.run(folder, "kafka-repair", "check", "--bootstrap-server=" + lab.bootstrapServers());
       if (check.status() == 0) {
@@ -101,7 +103,11 @@ final class StreamsIT {
       }
       assertThat(end - System.nanoTime()).as("time for the repair: %s", check.out()).isPositive();
       System.out.println(step.group(1));
-      seen.addAll(follow(step.group(1)));
+      List<String> kinds = follow(step.group(1));
+      List<Object> advice = List.of(step.group(1), kinds);
+      assertThat(advice).as("a step that changed nothing: %s", check.out()).isNotEqualTo(last);
+      last = advice;
+      seen.addAll(kinds);
     }
 
     assertThat(tools.run(0, "check").get("finished").asBoolean()).isTrue();
@@ -109,6 +115,17 @@ final class StreamsIT {
     if (release.startsWith("4.")) {
       assertThat(seen).containsAnyOf("PRODUCER_EPOCHS_SET_BACK", "STUCK_TRANSACTIONAL_IDS");
     }
+  }
+
+  /** Waits until no replica moves, and the coordinators have loaded their logs. */
+  private void awaitCluster() throws Exception {
+    ClusterContract.soon(
+        () -> {
+          assertThat(lab.admin().listPartitionReassignments().reassignments().get()).isEmpty();
+          assertThat(lab.admin().listGroups().all()).succeedsWithin(LIMIT);
+          assertThat(lab.admin().listTransactions().all()).succeedsWithin(LIMIT);
+        });
+    QuorumLab.awaitMetadata(lab);
   }
 
   private void start(String release) {

@@ -68,6 +68,12 @@ final class TieredFindings {
     // An open transaction holds back uploads, but not local retention.
     try (var transaction = cluster.clients().begin("holds-uploads", Set.of(TIERED))) {
       cluster.clients().write(Set.of(TIERED), NEW);
+      Await.until(
+          "broker 3 to delete what is not uploaded",
+          Duration.ofSeconds(60),
+          () ->
+              lab.replicaBatches(3, TIERED.topic(), 0).stream()
+                  .allMatch(batch -> batch.lastOffset() > COMMON));
       checks.expect(CODE, TIERED);
       cluster.move(TIERED, 2, 3);
       cluster.stop(3);
@@ -77,6 +83,8 @@ final class TieredFindings {
       transaction.commitTransaction();
     }
     cluster.clients().write(Set.of(TIERED), 1);
+    // The transaction's record and marker, and the last write.
+    awaitUploaded(lab, COMMON + NEW + 3);
     checks.expectEnded(CODE);
     cluster.move(TIERED, 3, 2);
     assertThat(cluster.clients().read(Map.of(TIERED, (long) COMMON)).get(TIERED))
