@@ -55,7 +55,13 @@ final class LostQuorumIT {
   /** The slip: only a stopped broker's log is given, which lacks a topic that the others serve. */
   @Test
   void the_only_controller_is_rebuilt_and_not_from_a_stale_copy() throws Exception {
-    try (Lab lab = Lab.start(LabSpec.defaults().withBrokers(2), Progress.silent())) {
+    // Without a controller, a broker takes a whole core once this time is over.
+    Map<String, String> settings =
+        Boolean.getBoolean("recovery.long")
+            ? Map.of()
+            : Map.of("controller.quorum.fetch.timeout.ms", "600000");
+    LabSpec spec = LabSpec.defaults().withBrokers(2).withBrokerConfig(settings);
+    try (Lab lab = Lab.start(spec, Progress.silent())) {
       Topics topics = new Topics(lab.admin());
       topics.create("early", List.of(List.of(1)), Map.of());
       lab.stopBroker(2);
