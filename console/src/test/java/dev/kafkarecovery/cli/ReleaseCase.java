@@ -28,6 +28,7 @@ import dev.kafkarecovery.store.SnapshotFile;
 import dev.kafkarecovery.tui.screen.ConsoleProgram;
 import dev.kafkarecovery.tui.screen.ConsoleSettings;
 import dev.kafkarecovery.tui.terminal.Role;
+import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -41,7 +42,9 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -57,6 +60,9 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 record ReleaseCase(Path release, String line) {
   /** As in the commands that the released checks print. Nothing connects to it. */
   private static final String SERVERS = "127.0.0.1:24999,127.0.0.1:17235";
+
+  /** The folders of a release to which no journal or configuration refers. */
+  private static final Set<String> RECORDED_OUTPUT = Set.of("help", "verbs");
 
   static List<Path> releases() throws IOException {
     try (Stream<Path> folders = Files.list(Path.of("src/test/resources/releases"))) {
@@ -303,12 +309,35 @@ record ReleaseCase(Path release, String line) {
     }
   }
 
+  /** Copies what the case can reach. Copying a whole release takes longer than most cases. */
   private void copyTo(Path folder) throws IOException {
-    for (Path file : files(release)) {
-      Path copy = folder.resolve(release.relativize(file));
-      Files.createDirectories(copy.getParent());
-      Files.copy(file, copy);
+    Optional<String> after = variable("AFTER");
+    Optional<String> replayed =
+        after.isPresent()
+            ? Optional.of(ReleasedIncident.homeOf(release, after.get()))
+            : Optional.empty();
+    for (File entry : Objects.requireNonNull(release.toFile().listFiles())) {
+      if (reaches(entry.getName(), replayed)) {
+        try (Stream<Path> tree = Files.walk(entry.toPath())) {
+          for (Path file : tree.toList()) {
+            Files.copy(file, folder.resolve(release.relativize(file)));
+          }
+        }
+      }
     }
+  }
+
+  /**
+   * Whether the case names an entry of the release, or reads a file that may name it.
+   *
+   * @param replayed the home of the incident whose journals the case installs
+   */
+  private boolean reaches(String entry, Optional<String> replayed) {
+    if (ReleasedIncident.HOMES.contains(entry + "/")) {
+      return line.contains(entry + "/") || replayed.equals(Optional.of(entry + "/"));
+    }
+    boolean readsPaths = replayed.equals(Optional.of("")) || line.contains("CONFIG");
+    return line.contains(entry) || (readsPaths && !RECORDED_OUTPUT.contains(entry));
   }
 
   private Rig.Run run(Rig rig, Path folder, String servers, int metricsPort) throws IOException {

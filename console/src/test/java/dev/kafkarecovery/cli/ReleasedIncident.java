@@ -139,7 +139,7 @@ final class ReleasedIncident {
     this.folder = folder;
     this.last = last;
     clock = clock(release);
-    home = homeOfLast();
+    home = homeOf(release, last);
     // The incidents of 9fa87056 are the scenarios and steps of 61192cae.
     String scenarios = release.endsWith("9fa87056") ? "61192cae" : release.getFileName().toString();
     facts = Objects.requireNonNull(INCIDENTS.get(Path.of(scenarios, home).toString()));
@@ -167,18 +167,19 @@ final class ReleasedIncident {
     return Clock.fixed(Instant.parse(now), ZoneOffset.UTC);
   }
 
-  private String homeOfLast() throws IOException {
+  /** Which of {@link #HOMES} has the journal of this process. */
+  static String homeOf(Path release, String last) throws IOException {
     for (String incident : HOMES) {
-      if (Files.exists(folder.resolve(incident + "journals"))
-          && journals(incident).stream().anyMatch(this::isLast)) {
+      if (Files.exists(release.resolve(incident + "journals"))
+          && journals(release, incident).stream().anyMatch(journal -> isOf(last, journal))) {
         return incident;
       }
     }
     throw new AssertionError("no journal ends in " + last);
   }
 
-  private boolean isLast(Path journal) {
-    return journal.toString().endsWith("-" + last + ".jsonl");
+  private static boolean isOf(String process, Path journal) {
+    return journal.toString().endsWith("-" + process + ".jsonl");
   }
 
   /** Installs the journals, and gives the cluster the state after the last. */
@@ -187,9 +188,9 @@ final class ReleasedIncident {
     kafka.defaultMinIsr = OptionalInt.of(2);
     facts.minIsrOfThree().forEach(topic -> kafka.settings.put(SettingKey.minIsr(topic), "3"));
     facts.groups().forEach(group -> kafka.committed(group, ORDERS, 0));
-    List<Path> journals = new ArrayList<>(journals(home));
+    List<Path> journals = new ArrayList<>(journals(folder, home));
     // A restore writes two journals with the same process ID.
-    while (!isLast(journals.get(journals.size() - 1))) {
+    while (!isOf(last, journals.get(journals.size() - 1))) {
       journals.remove(journals.size() - 1);
     }
     for (Path journal : journals) {
@@ -264,7 +265,7 @@ final class ReleasedIncident {
     return "%08x".formatted(checksum.getValue());
   }
 
-  private List<Path> journals(String incident) throws IOException {
+  private static List<Path> journals(Path folder, String incident) throws IOException {
     try (Stream<Path> files = Files.list(folder.resolve(incident + "journals"))) {
       return files.filter(file -> file.toString().endsWith(".jsonl")).sorted().toList();
     }
