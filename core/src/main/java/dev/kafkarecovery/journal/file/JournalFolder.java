@@ -129,6 +129,10 @@ public final class JournalFolder {
   }
 
   private static Optional<Named> named(Path file) {
+    // The temporary folder is searched too, and may hold thousands of other files.
+    if (!file.toString().endsWith(".jsonl")) {
+      return Optional.empty();
+    }
     Matcher name = NAME.matcher(file.getFileName().toString());
     if (!name.matches()) {
       return Optional.empty();
