@@ -22,6 +22,8 @@ final class Shell implements AutoCloseable {
 
   private static final Duration LIMIT = Duration.ofSeconds(60);
 
+  private static final long SHORTEST_PAUSE_MILLIS = 50;
+  private static final long LONGEST_PAUSE_MILLIS = 300;
   private static final AtomicInteger SERVERS = new AtomicInteger();
 
   /** Its own, because the server of an earlier shell may still be exiting. */
@@ -110,21 +112,28 @@ final class Shell implements AutoCloseable {
   }
 
   Shell await(String what, Predicate<String> wanted) {
-    long end = System.nanoTime() + LIMIT.toNanos();
+    long begun = System.nanoTime();
+    long end = begun + LIMIT.toNanos();
     for (String screen = screen(); !wanted.test(screen); screen = screen()) {
       if (System.nanoTime() > end) {
         gone = true;
         tmux("kill-server");
         throw new AssertionError("%s did not come:%n%s".formatted(what, screen));
       }
-      pause();
+      // Each look starts a process, so a long wait looks less often.
+      long waited = Duration.ofNanos(System.nanoTime() - begun).toMillis();
+      sleep(Math.max(SHORTEST_PAUSE_MILLIS, Math.min(waited / 10, LONGEST_PAUSE_MILLIS)));
     }
     return this;
   }
 
   static void pause() {
+    sleep(SHORTEST_PAUSE_MILLIS);
+  }
+
+  private static void sleep(long millis) {
     try {
-      Thread.sleep(50);
+      Thread.sleep(millis);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new AssertionError(e);
