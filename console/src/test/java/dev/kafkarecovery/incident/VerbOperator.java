@@ -17,6 +17,9 @@ import java.util.Set;
 /**
  * Takes the first step of {@code check --output json} as it is printed, until the check exits with
  * 0. The operator's only knowledge is which brokers are lost, and so cannot be started.
+ *
+ * <p>The step with which a verb ends is taken at once. With {@code -Drecovery.long=true}, a check
+ * follows each verb instead.
  */
 final class VerbOperator {
   private static final Duration WAIT_LIMIT = Duration.ofMinutes(5);
@@ -87,10 +90,23 @@ final class VerbOperator {
       // The declaration changes nothing by itself: it prints the steps that follow from it.
       return take(next(run(commands.get(0) + " --output json")));
     }
-    Tool.Run run = run(Tool.confirmed(commands.get(0)));
-    System.out.print(run.err() + run.out());
+    boolean checksEachStep = Boolean.getBoolean("recovery.long");
+    Tool.Run run = run(Tool.confirmed(commands.get(0)) + (checksEachStep ? "" : " --output json"));
+    System.out.print(run.err() + (checksEachStep ? run.out() : ""));
     assertThat(run.status()).as("%s%n%s", commands.get(0), run.err()).isIn(0, 1);
+    if (!checksEachStep && namesNextStep(run)) {
+      var unused = take(next(run));
+    }
     return true;
+  }
+
+  /** Whether a verb ends with another step than a check. */
+  private static boolean namesNextStep(Tool.Run run) throws IOException {
+    JsonNode document = new ObjectMapper().readTree(run.out());
+    JsonNode steps = document.path("steps");
+    return !document.path("status").asText().equals("DONE")
+        && !steps.isEmpty()
+        && !action(steps.get(0)).equals("CHECK");
   }
 
   private static String action(JsonNode step) {
