@@ -10,6 +10,7 @@
 
   <modules>
     <module>lab</module>
+    <module>lab-tests</module>
     <module>core</module>
     <module>console</module>
     <module>broker-addon</module>
@@ -45,6 +46,8 @@
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <google-java-format.version>1.28.0</google-java-format.version>
+    <!-- More than two cores need, since many tests wait for deadlines. Each fork loads and compiles the code again. -->
+    <test.forks>3</test.forks>
     <!-- Saves CPU time in virtual machines. Only Linux has the option. -->
     <huge.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:disable</huge.pages>
   </properties>
@@ -195,8 +198,7 @@
           <version>3.5.4</version>
           <configuration>
             <trimStackTrace>false</trimStackTrace>
-            <!-- More than cores: many tests wait, for deadlines that they are about. -->
-            <forkCount>4</forkCount>
+            <forkCount>${test.forks}</forkCount>
             <argLine>-Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${huge.pages}</argLine>
             <systemPropertyVariables>
               <recovery.home>${maven.multiModuleProjectDirectory}</recovery.home>
@@ -211,7 +213,7 @@
             <trimStackTrace>false</trimStackTrace>
             <!-- The slow ones begin first by their names, so that none runs alone at the end. -->
             <runOrder>reversealphabetical</runOrder>
-            <forkCount>3</forkCount>
+            <forkCount>${test.forks}</forkCount>
             <argLine>-Xmx768m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${huge.pages}</argLine>
             <systemPropertyVariables>
               <recovery.home>${maven.multiModuleProjectDirectory}</recovery.home>

@@ -12,6 +12,7 @@
   <name>Broker add-on: an agent that answers for a broker's logs, also while it recovers them</name>
 
   <properties>
+    <test.forks>1</test.forks>
     <agent>dev/kafkarecovery/addon/Agent.java</agent>
   </properties>
 

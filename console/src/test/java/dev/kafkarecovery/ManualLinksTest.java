@@ -49,7 +49,8 @@ final class ManualLinksTest {
   @Test
   void pages_that_code_and_scripts_name_exist() throws IOException {
     List<Path> sources = files("bin", "bench", ".ci", "dist/container", "dist/src");
-    for (String module : List.of("core", "console", "lab", "broker-addon")) {
+    sources.addAll(files("lab/src/main/java", "lab-tests/src/test/java"));
+    for (String module : List.of("core", "console", "broker-addon")) {
       sources.addAll(files(module + "/src/main/java", module + "/src/test/java"));
     }
     List<String> broken = new ArrayList<>();
