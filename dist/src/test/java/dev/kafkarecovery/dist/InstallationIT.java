@@ -31,6 +31,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -335,6 +337,7 @@ final class InstallationIT {
   }
 
   @Test
+  @Execution(ExecutionMode.CONCURRENT)
   void incident_is_recovered_over_tls_with_a_login_and_jmx() throws Exception {
     assertThat(run("sh", "-c", "command -v java").out()).isEmpty();
     LabSpec spec = LabSpec.defaults().withSecured(true).withDir(folder.resolve("lab"));
@@ -395,8 +398,9 @@ final class InstallationIT {
     assertThat(tool(traced, "kafka-repair", "check").out())
         .contains("RepairCommand")
         .doesNotContain("ch.qos.logback");
-    Run run = tool("kafka-repair", "check", "--debug-log=debug.log");
+    Path log = folder.resolve("tmp/debug.log");
+    Run run = tool("kafka-repair", "check", "--debug-log=" + work.relativize(log));
     assertThat(run.err().lines()).singleElement().asString().contains("--bootstrap-server");
-    assertThat(work.resolve("debug.log")).content().contains("kafka-repair check", "exit status 2");
+    assertThat(log).content().contains("kafka-repair check", "exit status 2");
   }
 }
