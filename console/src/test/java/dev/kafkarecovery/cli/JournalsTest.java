@@ -108,7 +108,9 @@ final class JournalsTest {
     leaveWorkUnfinished();
     List<Path> journals = journals();
     long first = Long.getLong("mutation.seed", 1275);
-    for (long seed = first; seed < first + Integer.getInteger("mutation.tries", 200); seed++) {
+    int tries =
+        Integer.getInteger("mutation.tries", Boolean.getBoolean("recovery.long") ? 200 : 50);
+    for (long seed = first; seed < first + tries; seed++) {
       Random random = new Random(new SplittableRandom(seed).nextLong());
       Path journal = journals.get(random.nextInt(journals.size()));
       byte[] whole = Files.readAllBytes(journal);

@@ -37,11 +37,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Seeded properties: any mutation of a released file gives a result or an error that names it.
  *
- * <p>{@code -Dmutation.tries} (200) and {@code -Dmutation.seed} (1275) choose the damage.
+ * <p>{@code -Dmutation.tries} (50, or 200 in a long run) and {@code -Dmutation.seed} (1275) choose
+ * the damage.
  */
 final class MutatedFilesTest {
   private static final long SEED = Long.getLong("mutation.seed", 1275);
-  private static final int TRIES = Integer.getInteger("mutation.tries", 200);
+  private static final int TRIES =
+      Integer.getInteger("mutation.tries", Boolean.getBoolean("recovery.long") ? 200 : 50);
   private static final Map<String, String> SEALED_JOURNALS =
       Map.of(
           "654577f0",

@@ -21,6 +21,7 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /**
  * Besides the main path: runs that are killed or stopped, the console, and a broker that returns.
@@ -35,6 +36,7 @@ final class ClusterOnKafka440IT extends ClusterContract {
 
   @Test
   @Order(0)
+  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
   void log_of_a_broker_that_stopped_after_it_was_read_counts_in_the_loss() throws Exception {
     String topic = "orders.events";
     long newest = lab.replicaLog(2, topic, 1).orElseThrow().logEndOffset();
@@ -210,6 +212,7 @@ final class ClusterOnKafka440IT extends ClusterContract {
 
   @Test
   @Order(40)
+  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
   void commit_before_the_log_start_and_a_fresh_transaction_are_repaired_on_request()
       throws Exception {
     var id = new org.apache.kafka.common.TopicPartition("leftovers", 0);

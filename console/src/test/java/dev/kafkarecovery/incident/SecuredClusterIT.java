@@ -32,7 +32,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * A cluster that wants TLS, a login and rights: what is missing is named, and no secret is told.
@@ -80,17 +81,20 @@ final class SecuredClusterIT {
     lab.admin().createAcls(List.of(binding)).all().get();
   }
 
+  /** What to replace in the client's properties, by what, and what the tool must then say. */
+  static Stream<Arguments> refusals() {
+    return Stream.of(
+            Arguments.of("oncall-lab-password", WRONG, "the password in sasl.jaas.config is wrong"),
+            Arguments.of("ssl.truststore", "#", "not signed by a CA in ssl.truststore.*"),
+            Arguments.of("ssl.key", "#", "a trusted client certificate"),
+            Arguments.of("SASL_SSL", "SASL_PLAINTEXT", "SASL_PLAINTEXT"),
+            Arguments.of("security.protocol", "#", "PLAINTEXT"))
+        .limit(Boolean.getBoolean("recovery.long") ? Long.MAX_VALUE : 2);
+  }
+
   @ParameterizedTest
   @Order(1)
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "oncall-lab-password|" + WRONG + "|the password in sasl.jaas.config is wrong",
-        "ssl.truststore|#|not signed by a CA in ssl.truststore.*",
-        "ssl.key|#|a trusted client certificate",
-        "SASL_SSL|SASL_PLAINTEXT|SASL_PLAINTEXT",
-        "security.protocol|#|PLAINTEXT",
-      })
+  @MethodSource("refusals")
   void client_that_does_not_get_in_is_told_why(String part, String instead, String said)
       throws Exception {
     Path file = Files.createTempFile(folder, "client", ".properties");

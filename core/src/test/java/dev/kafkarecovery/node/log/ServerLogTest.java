@@ -100,7 +100,8 @@ final class ServerLogTest {
 
   @Test
   void any_layout_noise_and_chunking_give_the_last_start() {
-    for (int seed = 0; seed < 300; seed++) {
+    int seeds = Boolean.getBoolean("recovery.long") ? 300 : 75;
+    for (int seed = 0; seed < seeds; seed++) {
       Random random = new Random(seed);
       int layout = random.nextInt(3);
       int restarts = random.nextInt(3);
