@@ -122,7 +122,7 @@ public final class PodTextTest {
       NodePod.State state, String reader, int unread, int commands) {
     Map<Integer, BrokerRecovery> recovery = down(pod(state, reader), Optional.empty());
 
-    Advice advice = advise(recovery, UnsavedRecords.NONE.withUnread(Set.of(unread)));
+    Advice advice = advise(recovery, UnsavedRecords.NONE.withUnread(Set.of(unread), Map.of()));
 
     assertThat(PodText.commands(advice, advice.nodes().get(3)))
         .hasSize(commands)

@@ -93,7 +93,8 @@ record ClosingSteps(Evidence evidence, Set<Integer> lost) {
       nodes.removeAll(lost);
       nodes.removeIf(
           node ->
-              evidence.start(node).diskChecked()
+              (evidence.start(node).diskChecked()
+                      && !evidence.unsaved().doubted().containsKey(node))
                   || incident.get().salvage().collectedSinceElection(node));
     }
     return nodes;

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.cluster;
 
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -30,6 +31,19 @@ public interface ElectionSources {
         public Optional<Instant> lastUsed(int broker) {
           return Optional.empty();
         }
+
+        @Override
+        public void testDisks(List<ElectionTraces.Elected> elections) {}
+
+        @Override
+        public Optional<String> oldCopy(int broker) {
+          return Optional.empty();
+        }
+
+        @Override
+        public boolean hasAllDirectories(int broker) {
+          return false;
+        }
       };
 
   /** Searches the metadata logs and the logs. Blocks for a limited time. */
@@ -43,4 +57,13 @@ public interface ElectionSources {
 
   /** Empty if the disk has no checkpoint for it. A snapshot then shows a guess. */
   OptionalLong checkpointedHighWatermark(int broker, TopicPartition id);
+
+  /** Lets {@link #oldCopy} go by these elections too, once a snapshot has read their logs. */
+  void testDisks(List<ElectionTraces.Elected> elections);
+
+  /** Why a broker's disk is taken for an old copy; empty if it is not. */
+  Optional<String> oldCopy(int broker);
+
+  /** Whether a broker's configuration or log shows that none of its directories is left out. */
+  boolean hasAllDirectories(int broker);
 }

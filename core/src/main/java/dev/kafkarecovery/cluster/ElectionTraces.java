@@ -49,6 +49,7 @@ public record ElectionTraces(
    * @param epoch the last leader epoch before the election
    * @param lastInSync empty if the source does not name them
    * @param rejoined the other replicas that were seen to join the ISR afterwards
+   * @param lastLeader before the election; empty if the source does not name it
    */
   public record Elected(
       TopicPartition id,
@@ -59,7 +60,36 @@ public record ElectionTraces(
       List<Integer> rejoined,
       Optional<Instant> offlineSince,
       Optional<Time> at,
-      Source source) {}
+      Source source,
+      Optional<Leadership> lastLeader) {
+
+    /** Creates the election of a source that does not name the last leader. */
+    public Elected(
+        TopicPartition id,
+        String topicId,
+        int epoch,
+        int leader,
+        List<Integer> lastInSync,
+        List<Integer> rejoined,
+        Optional<Instant> offlineSince,
+        Optional<Time> at,
+        Source source) {
+      this(
+          id,
+          topicId,
+          epoch,
+          leader,
+          lastInSync,
+          rejoined,
+          offlineSince,
+          at,
+          source,
+          Optional.empty());
+    }
+  }
+
+  /** A broker, and the last epoch in which it led a partition. */
+  public record Leadership(int broker, int epoch) {}
 
   /**
    * A follower removed the end of its log.

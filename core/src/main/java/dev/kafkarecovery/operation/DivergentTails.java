@@ -159,7 +159,7 @@ final class DivergentTails {
         from,
         log.endOffset(),
         Math.max(from, committed),
-        disk.intact(),
+        disk.intact() && sources.oldCopy(disk.broker()).isEmpty(),
         log.sparse().isPresent(),
         droppedBefore);
   }

@@ -124,6 +124,7 @@ public final class ElectionSearch {
 
     List<Searched> searched = new ArrayList<>(traces.searched());
     searched.addAll(tails.compareDisks(health, recorded, differing));
+    sources.testDisks(recorded.stream().flatMap(id -> traced.of(id).recorded().stream()).toList());
     Map<TopicPartition, List<Compared>> disks = tails.disks(health, recorded);
     List<Truncated> truncations =
         traces.truncations().stream().filter(truncation -> recent(truncation.at(), now)).toList();
@@ -180,7 +181,7 @@ public final class ElectionSearch {
       }
     }
     Set<TopicPartition> recorded = new HashSet<>(traced.partitions().keySet());
-    recorded.removeIf(id -> !traced.of(id).anyRecorded());
+    recorded.removeIf(id -> traced.of(id).recorded().isEmpty());
     return recorded;
   }
 

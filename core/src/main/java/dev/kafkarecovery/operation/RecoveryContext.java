@@ -140,6 +140,10 @@ public final class RecoveryContext {
     return new RecoveryContext(cluster, log, readOnly, salvage, settings, files);
   }
 
+  public ElectionSources sources() {
+    return sources;
+  }
+
   public ElectionSearch electionSearch() {
     return search;
   }

@@ -3,6 +3,7 @@ package dev.kafkarecovery.operation;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Remedy;
@@ -43,26 +44,19 @@ import java.util.stream.Stream;
  * @param folder the salvage directory to suggest; empty for {@link SalvageTarget#next}
  */
 public record UnsavedCheck(
-    IncidentLog log, boolean journalled, Optional<Path> folder, Optional<Cluster> cluster) {
+    IncidentLog log, boolean journalled, Optional<Path> folder, Optional<RecoveryContext> context) {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
   /** Nothing records that a broker has served since an election, so an older one is left out. */
   private static final Duration RECENT = Duration.ofDays(3);
 
   public UnsavedCheck(RecoveryContext context, Path folder) {
-    this(
-        context.log(),
-        context.readOnly().isEmpty(),
-        Optional.of(folder),
-        Optional.of(context.cluster()));
+    this(context.log(), context.readOnly().isEmpty(), Optional.of(folder), Optional.of(context));
   }
 
   public UnsavedCheck(RecoveryContext context) {
     this(
-        context.log(),
-        context.readOnly().isEmpty(),
-        context.collectFolder(),
-        Optional.of(context.cluster()));
+        context.log(), context.readOnly().isEmpty(), context.collectFolder(), Optional.of(context));
   }
 
   /**
@@ -120,8 +114,13 @@ public record UnsavedCheck(
       Map<Integer, List<LogTail>> removed,
       Consumer<FileException> notJournalled) {
     UnsavedLedger ledger = history.unsaved();
+    Map<Integer, Set<TopicPartition>> unread = electedUnread(history);
+    Map<Integer, String> doubted =
+        new DoubtfulDisks(
+                context.map(RecoveryContext::sources).orElse(ElectionSources.NONE), unread)
+            .forStart();
     if (ledger.open().isEmpty() && removed.values().stream().allMatch(List::isEmpty)) {
-      return UnsavedRecords.NONE.withUnread(electedUnread(history).keySet());
+      return UnsavedRecords.NONE.withUnread(unread.keySet(), doubted);
     }
     Set<LogTail> tails = new LinkedHashSet<>(ledger.open());
     SavedRanges ranges = new SavedRanges(history);
@@ -174,7 +173,8 @@ public record UnsavedCheck(
         settled,
         dismissed,
         Optional.of(directory),
-        electedUnread(history).keySet(),
+        unread.keySet(),
+        doubted,
         Salvager.cannotTake(directory, bytes));
   }
 
@@ -183,14 +183,14 @@ public record UnsavedCheck(
     Set<TopicPartition> ids = new HashSet<>();
     tails.stream().filter(tail -> tail.epoch().isPresent()).forEach(tail -> ids.add(tail.id()));
     Map<TopicPartition, PartitionState> led = new HashMap<>();
-    if (ids.isEmpty() || cluster.isEmpty()) {
+    if (ids.isEmpty() || context.isEmpty()) {
       return led;
     }
+    Cluster cluster = context.get().cluster();
     try {
-      ids.removeAll(cluster.get().offline(LIMIT).keySet());
+      ids.removeAll(cluster.offline(LIMIT).keySet());
       if (!ids.isEmpty()) {
         cluster
-            .get()
             .snapshot(Targets.of(ids).with(Targets.Disks.IN_BACKGROUND), LIMIT)
             .partitions()
             .forEach(partition -> led.put(partition.id(), partition));

@@ -189,8 +189,9 @@ public final class ExternalElections {
     return topicId.isEmpty() || topicId.equals(partition.topicId());
   }
 
-  public boolean anyRecorded() {
-    return !elections.isEmpty();
+  /** The elections that a controller has recorded. */
+  public List<Elected> recorded() {
+    return List.copyOf(elections.values());
   }
 
   /** The epochs whose ends {@link #result} needs. */

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -21,6 +22,7 @@ import java.util.Set;
  * @param directory a new salvage directory that could take them; empty if none is known
  * @param unread the brokers whose logs a recent election has cut unread, and that were not
  *     collected
+ * @param doubted why the supplied disks of some of those do not settle that
  * @param cannotSave why that directory cannot take the records
  */
 public record UnsavedRecords(
@@ -29,10 +31,11 @@ public record UnsavedRecords(
     Set<LogTail> dismissed,
     Optional<Path> directory,
     Set<Integer> unread,
+    Map<Integer, String> doubted,
     Optional<String> cannotSave) {
   public static final UnsavedRecords NONE =
       new UnsavedRecords(
-          List.of(), Set.of(), Set.of(), Optional.empty(), Set.of(), Optional.empty());
+          List.of(), Set.of(), Set.of(), Optional.empty(), Set.of(), Map.of(), Optional.empty());
 
   public UnsavedRecords {
     open = List.copyOf(open);
@@ -41,8 +44,8 @@ public record UnsavedRecords(
     unread = Set.copyOf(unread);
   }
 
-  public UnsavedRecords withUnread(Set<Integer> brokers) {
-    return new UnsavedRecords(open, settled, dismissed, directory, brokers, cannotSave);
+  public UnsavedRecords withUnread(Set<Integer> brokers, Map<Integer, String> doubts) {
+    return new UnsavedRecords(open, settled, dismissed, directory, brokers, doubts, cannotSave);
   }
 
   /** The verdict without what is settled, and with what was seen on this broker earlier. */
@@ -67,7 +70,16 @@ public record UnsavedRecords(
             .filter(tail -> dismissed.contains(tail.range()))
             .map(LogTail::id)
             .toList();
-    StartRisk loss = new StartRisk(StartRisk.Kind.TRUNCATES_DISMISSED, givenUp, List.of(), "");
-    return verdict.withUnsaved(tails).with(givenUp.isEmpty() ? List.of() : List.of(loss));
+    List<StartRisk> risks = new ArrayList<>();
+    if (!givenUp.isEmpty()) {
+      risks.add(new StartRisk(StartRisk.Kind.TRUNCATES_DISMISSED, givenUp, List.of(), ""));
+    }
+    String doubt = doubted.get(broker);
+    if (doubt != null
+        && !verdict.has(StartRisk.Kind.DIRECTORIES_UNCONFIRMED)
+        && !verdict.has(StartRisk.Kind.LOGS_NOT_FOUND)) {
+      risks.add(StartRisk.of(StartRisk.Kind.DIRECTORIES_UNCONFIRMED, doubt));
+    }
+    return verdict.withUnsaved(tails).with(risks);
   }
 }

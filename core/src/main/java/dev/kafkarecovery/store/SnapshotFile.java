@@ -142,7 +142,8 @@ public final class SnapshotFile {
     return new Saved(
         document.cluster(),
         recovery,
-        new UnsavedRecords(open, Set.of(), Set.of(), Optional.empty(), Set.of(), Optional.empty()));
+        new UnsavedRecords(
+            open, Set.of(), Set.of(), Optional.empty(), Set.of(), Map.of(), Optional.empty()));
   }
 
   /** The same for the cluster alone. */

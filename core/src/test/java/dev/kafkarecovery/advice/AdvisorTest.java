@@ -239,7 +239,13 @@ final class AdvisorTest {
     LogTail tail = new LogTail(new TopicPartition("orders", 0), "id", 3, 100, 150);
     unsaved =
         new UnsavedRecords(
-            List.of(tail), Set.of(), Set.of(), Optional.empty(), Set.of(), Optional.empty());
+            List.of(tail),
+            Set.of(),
+            Set.of(),
+            Optional.empty(),
+            Set.of(),
+            Map.of(),
+            Optional.empty());
     assertThat(named(advise(3).steps())).startsWith("SAVE [3]", "ELECT");
 
     put(3, BrokerRecovery.State.RECOVERING, StartVerdict.of(StartRisk.Kind.RUNNING, ""));
@@ -368,7 +374,13 @@ final class AdvisorTest {
     LogTail tail = new LogTail(new TopicPartition("orders", 0), "id", 3, 100, 150);
     unsaved =
         new UnsavedRecords(
-            List.of(tail), Set.of(), Set.of(), Optional.empty(), Set.of(), Optional.empty());
+            List.of(tail),
+            Set.of(),
+            Set.of(),
+            Optional.empty(),
+            Set.of(),
+            Map.of(),
+            Optional.empty());
     assertThat(advise().onlyJournalled(advise().steps().get(0))).isFalse();
     readDisk(3);
     assertThat(advise().onlyJournalled(advise().steps().get(0))).isTrue();
@@ -438,7 +450,7 @@ final class AdvisorTest {
     put(3, BrokerRecovery.State.RECOVERING, StartVerdict.of(StartRisk.Kind.BEING_READ, ""));
     assertThat(named(advise().steps())).startsWith("WAIT [3]");
 
-    unsaved = UnsavedRecords.NONE.withUnread(Set.of(3));
+    unsaved = UnsavedRecords.NONE.withUnread(Set.of(3), Map.of());
     assertThat(named(advise().steps())).startsWith("STOP_STARTING [3]", "READ_DISK [3]");
   }
 
@@ -448,7 +460,7 @@ final class AdvisorTest {
     put(2, BrokerRecovery.State.RECOVERING, StartVerdict.of(StartRisk.Kind.RUNNING, ""));
     assertThat(advise().toStop()).isEmpty();
 
-    unsaved = UnsavedRecords.NONE.withUnread(Set.of(3));
+    unsaved = UnsavedRecords.NONE.withUnread(Set.of(3), Map.of());
     assertThat(advise().toStop()).containsExactly(2);
   }
 

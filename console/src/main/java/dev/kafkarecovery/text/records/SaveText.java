@@ -82,13 +82,7 @@ public final class SaveText {
       String why = log.replica().log().why().map(DecisionText::unknown).orElse("");
       lines.add("%s: broker %d: %s".formatted(log.id(), log.replica().broker(), why));
     }
-    proposal
-        .unlisted()
-        .forEach(
-            (broker, why) ->
-                lines.add(
-                    "Broker %d may have more directories than are collected: %s."
-                        .formatted(broker, why)));
+    lines.addAll(unlisted(proposal));
     proposal.undecided().forEach(id -> lines.add(id + ": its next leader is not known yet"));
     return lines;
   }
@@ -100,7 +94,20 @@ public final class SaveText {
     if (!collected.after().running().isEmpty()) {
       lines.add(started(collected.after().running()));
     }
+    lines.addAll(unlisted(collected.after()));
     collected.journalFailure().map(ReportText::notRecorded).ifPresent(lines::add);
+    return lines;
+  }
+
+  private static List<String> unlisted(SaveProposal proposal) {
+    List<String> lines = new ArrayList<>();
+    proposal
+        .unlisted()
+        .forEach(
+            (broker, why) ->
+                lines.add(
+                    "Broker %d may have more directories than are collected: %s."
+                        .formatted(broker, why)));
     return lines;
   }
 

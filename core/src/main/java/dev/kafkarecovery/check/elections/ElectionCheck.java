@@ -177,14 +177,19 @@ public final class ElectionCheck implements Check {
   private static List<OldLeader> oldLeaders(List<ExternalElection> elections, CheckInput evidence) {
     Set<Integer> settled = new HashSet<>(evidence.health().liveBrokers());
     settled.addAll(evidence.offline().lost());
+    Set<Integer> doubted = evidence.offline().unsaved().doubted().keySet();
     evidence.searched().stream()
-        .filter(source -> source.source() == Source.DISK)
+        .filter(source -> source.source() == Source.DISK && !doubted.contains(source.node()))
         .forEach(disk -> settled.add(disk.node()));
     Map<Integer, List<TopicPartition>> brokers = new TreeMap<>();
     for (ExternalElection election : elections) {
       List<Integer> unread = election.unread();
       election.elected().ifPresent(elected -> unread.removeAll(elected.rejoined()));
-      election.tails().forEach(tail -> unread.remove(Integer.valueOf(tail.broker())));
+      for (ExternalElection.Tail tail : election.tails()) {
+        if (tail.truncated() || !doubted.contains(tail.broker())) {
+          unread.remove(Integer.valueOf(tail.broker()));
+        }
+      }
       unread.removeIf(
           broker ->
               settled.contains(broker)

@@ -3,6 +3,7 @@ package dev.kafkarecovery.node.disk;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.DiskProofs;
+import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.MetadataLog;
 import dev.kafkarecovery.cluster.MissingEvidence;
@@ -40,9 +41,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -59,17 +57,6 @@ public final class BrokerDisks {
     ACCEPTED
   }
 
-  private record Named(Optional<Integer> broker, String directory) {
-    private static final Pattern FORM = Pattern.compile("(\\d{1,9})=(.*)");
-
-    static Named of(String text) {
-      Matcher parts = FORM.matcher(text);
-      return parts.matches()
-          ? new Named(Optional.of(Integer.valueOf(parts.group(1))), parts.group(2))
-          : new Named(Optional.empty(), text);
-    }
-  }
-
   private final Map<Integer, DiskReader> byBroker = new ConcurrentSkipListMap<>();
   private final Map<String, DirectoryLogs> withMetadata = new ConcurrentSkipListMap<>();
   private final Map<Integer, BrokerSite> localSites = new ConcurrentSkipListMap<>();
@@ -78,7 +65,8 @@ public final class BrokerDisks {
   private final BrokerShells shells;
   private final Optional<Pods> pods;
 
-  private final LastUses lastUses = new LastUses();
+  private final NodeLayouts layouts;
+  private final LastUses lastUses;
   private volatile String clusterId = "";
   private final SegmentCaches caches = new SegmentCaches();
   private final Set<Integer> verifiedInFull = ConcurrentHashMap.newKeySet();
@@ -110,7 +98,11 @@ public final class BrokerDisks {
     this.pods = pods;
     this.shells = shells;
     finder = new DiskFinder(shells, pods, bootstrapHosts, this::openFound);
-    for (Named named : directories.stream().map(Named::of).toList()) {
+    layouts =
+        new NodeLayouts(
+            node -> Optional.ofNullable(localSites.get(node)).or(() -> finder.found(node)));
+    lastUses = new LastUses(node -> peers.contains(node) || layouts.configured(node));
+    for (NamedDirectory named : directories.stream().map(NamedDirectory::of).toList()) {
       if (finder.claim(named.broker(), named.directory())) {
         continue;
       }
@@ -191,6 +183,7 @@ public final class BrokerDisks {
   private void include(NodeDisk disk) {
     byBroker.put(disk.node(), new DiskReader(disk.node(), disk.stopped(), caches));
     peers.remove(disk.node());
+    layouts.saw(disk.node(), disk.layout());
     if (disk.verifiedInFull()) {
       verifiedInFull.add(disk.node());
     }
@@ -262,6 +255,15 @@ public final class BrokerDisks {
 
   public DiskProofs proofs() {
     return lastUses.proofs();
+  }
+
+  public NodeLayouts layouts() {
+    return layouts;
+  }
+
+  /** Tests the logs that were read against the leaders that these elections have replaced. */
+  public void testAgainst(List<ElectionTraces.Elected> elections) {
+    listing().disks().forEach(disk -> lastUses.update(disk, LastOutage.before(elections, disk)));
   }
 
   /** Why a directory of this broker is taken for an old copy; empty if none is. */
@@ -396,12 +398,6 @@ public final class BrokerDisks {
     return clusterId;
   }
 
-  static void startInBackground(Runnable task) {
-    Thread thread = new Thread(task, "disk");
-    thread.setDaemon(true);
-    thread.start();
-  }
-
   private synchronized void put(DirectoryLogs disk) {
     if (!disk.directory().host().remote()) {
       localSites.put(
@@ -461,7 +457,7 @@ public final class BrokerDisks {
    * @throws ClusterException as the constructor, and if it is of another cluster or its broker runs
    */
   public int add(String directory, String clusterId) {
-    Named named = Named.of(directory);
+    NamedDirectory named = NamedDirectory.of(directory);
     if (named.broker().isPresent() && finder.claim(named.broker(), named.directory())) {
       drop(disk -> disk.broker() == named.broker().get() && lastUses.guessed(disk));
       return named.broker().get();
@@ -480,12 +476,7 @@ public final class BrokerDisks {
 
   /** The broker of each directory on this machine, by its absolute path. */
   public Map<String, Integer> directories() {
-    return listing()
-        .disks()
-        .filter(disk -> !disk.directory().host().remote())
-        .collect(
-            Collectors.toMap(
-                DirectoryLogs::key, DirectoryLogs::broker, (first, same) -> first, TreeMap::new));
+    return listing().localDirectories();
   }
 
   public Set<Integer> brokers() {

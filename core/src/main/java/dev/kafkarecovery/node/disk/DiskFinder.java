@@ -162,7 +162,7 @@ final class DiskFinder {
           new Search(
               activity.start(
                   () -> first ? firstSearch(broker, typed) : search(broker, typed),
-                  BrokerDisks::startInBackground),
+                  DiskFinder::startInBackground),
               Deadline.after(RETRY),
               Optional.ofNullable(search).map(Search::result),
               activity);
@@ -170,6 +170,15 @@ final class DiskFinder {
     }
     return (search.result().isDone() ? search.result() : search.before().orElse(search.result()))
         .thenApply(Found::site);
+  }
+
+  /** Returns what the last search has found, without beginning another. */
+  synchronized Optional<BrokerSite> found(int broker) {
+    return Optional.ofNullable(searches.get(broker))
+        .flatMap(
+            search -> search.result().isDone() ? Optional.of(search.result()) : search.before())
+        .filter(result -> !result.isCompletedExceptionally())
+        .map(result -> result.join().site());
   }
 
   /** The work of the latest search for this broker's directories. */
@@ -317,7 +326,7 @@ final class DiskFinder {
           name,
           CompletableFuture.supplyAsync(
               () -> nodesOn(() -> shells.host(command.of(broker, name)), patterns, unseen),
-              BrokerDisks::startInBackground));
+              DiskFinder::startInBackground));
     }
     return surveys;
   }
@@ -374,5 +383,11 @@ final class DiskFinder {
         .filter(command -> !command.needsId())
         .map(command -> surveyAll(command, 0, patterns))
         .orElse(Map.of());
+  }
+
+  static void startInBackground(Runnable task) {
+    Thread thread = new Thread(task, "disk");
+    thread.setDaemon(true);
+    thread.start();
   }
 }

@@ -100,6 +100,14 @@ public final class DiskListing {
     return disks().flatMap(disk -> disk.logs().keySet().stream()).collect(Collectors.toSet());
   }
 
+  Map<String, Integer> localDirectories() {
+    return disks()
+        .filter(disk -> !disk.directory().host().remote())
+        .collect(
+            Collectors.toMap(
+                DirectoryLogs::key, DirectoryLogs::broker, (first, same) -> first, TreeMap::new));
+  }
+
   Stream<DirectoryLogs> disks() {
     return byBroker.values().stream().flatMap(reader -> reader.stopped().disks().stream());
   }

@@ -204,13 +204,14 @@ final class DiskReader {
   }
 
   Optional<String> oldCopy(LastUses lastUses) {
-    return lastUses.with(LastUse.OUTDATED, stopped).stream().findFirst().map(LastUse::uncertainty);
+    return lastUses.oldCopies(broker, stopped).stream().findFirst().map(LastUse::uncertainty);
   }
 
   /** Whether the logs are used. An old copy is, if it was named: its records can still be saved. */
   boolean accept(
       LastUses lastUses, List<PartitionState> partitions, List<MissingEvidence> missing) {
-    stopped.disks().forEach(disk -> lastUses.update(disk, partitions));
+    LastOutage outage = LastOutage.of(broker, partitions);
+    stopped.disks().forEach(disk -> lastUses.update(disk, outage));
     Optional<String> oldCopy = oldCopy(lastUses);
     if (oldCopy.isPresent()) {
       missing.add(
@@ -218,17 +219,14 @@ final class DiskReader {
               "%s. Name its current log.dirs with --log-dirs %d=DIR"
                   .formatted(oldCopy.get(), broker)));
       unconfirmed = true;
-      return lastUses.with(LastUse.OUTDATED, stopped).stream().noneMatch(lastUses::guessed);
+      return lastUses.oldCopies(broker, stopped).stream().noneMatch(lastUses::guessed);
     }
     boolean decidesLoss =
         partitions.stream()
             .anyMatch(partition -> partition.offline() && partition.lastInSync().contains(broker));
     List<String> paths =
-        lastUses.with(LastUse.UNKNOWN, stopped).stream()
-            .filter(lastUses::guessed)
-            .map(disk -> disk.directory().toString())
-            .toList();
-    unconfirmed = lastUses.with(LastUse.CONFIRMED, stopped).isEmpty() && !paths.isEmpty();
+        lastUses.unconfirmed(stopped).stream().map(disk -> disk.directory().toString()).toList();
+    unconfirmed = !paths.isEmpty();
     if (decidesLoss && unconfirmed) {
       missing.add(
           new MissingEvidence(

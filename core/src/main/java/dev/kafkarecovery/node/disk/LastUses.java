@@ -2,11 +2,11 @@ package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.DiskProof;
 import dev.kafkarecovery.cluster.DiskProofs;
-import dev.kafkarecovery.cluster.PartitionState;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
 
 /**
  * Whether stopped brokers last ran on their log directories, by this run's readings and by the
@@ -25,6 +25,15 @@ final class LastUses {
 
   private final Map<Volume, LastUse> known = new ConcurrentHashMap<>();
   private final DiskProofs proofs = new DiskProofs();
+
+  private final IntPredicate configured;
+
+  /**
+   * @param configured whether a broker's configuration lists the directories that are read of it
+   */
+  LastUses(IntPredicate configured) {
+    this.configured = configured;
+  }
 
   DiskProofs proofs() {
     return proofs;
@@ -47,18 +56,13 @@ final class LastUses {
   }
 
   /** Judges a directory. The evidence ends with an election, so what it has shown is kept. */
-  void update(DirectoryLogs disk, List<PartitionState> partitions) {
+  void update(DirectoryLogs disk, LastOutage outage) {
     Volume volume = Volume.of(disk);
-    if (!tested(disk) || known.get(volume) == LastUse.CONFIRMED) {
+    if (known.get(volume) == LastUse.CONFIRMED) {
       return;
     }
-    List<DiskProof.Offline> outages =
-        partitions.stream()
-            .filter(
-                partition -> partition.offline() && partition.replica(disk.broker()).isPresent())
-            .map(partition -> new DiskProof.Offline(partition.id(), partition.leaderEpoch()))
-            .toList();
-    LastUse now = LastUse.of(disk, partitions);
+    List<DiskProof.Offline> outages = outage.offline();
+    LastUse now = LastUse.of(disk, outage);
     if (now != LastUse.CONFIRMED
         && !outages.isEmpty()
         && earlier(disk).stream().anyMatch(proof -> proof.confirms(outages))) {
@@ -81,15 +85,14 @@ final class LastUses {
     return now != LastUse.UNKNOWN && !(now == LastUse.SUSPECT && of(disk) == LastUse.OUTDATED);
   }
 
-  List<DirectoryLogs> with(LastUse use, StoppedBroker broker) {
-    return broker.disks().stream()
-        .filter(disk -> tested(disk) && of(disk).given(!guessed(disk)) == use)
-        .toList();
+  List<DirectoryLogs> oldCopies(int id, StoppedBroker broker) {
+    return LastUse.oldCopies(broker, this::of, disk -> !guessed(disk), () -> configured.test(id));
   }
 
-  /** A named directory needs no proof, so it is judged only if it could be an old copy. */
-  private boolean tested(DirectoryLogs disk) {
-    return guessed(disk) || disk.closedCleanly();
+  /** Returns the directories that nobody named, unless one of the broker's is confirmed. */
+  List<DirectoryLogs> unconfirmed(StoppedBroker broker) {
+    boolean anyConfirmed = broker.disks().stream().anyMatch(disk -> of(disk) == LastUse.CONFIRMED);
+    return anyConfirmed ? List.of() : broker.disks().stream().filter(this::guessed).toList();
   }
 
   private LastUse of(DirectoryLogs disk) {
@@ -97,9 +100,12 @@ final class LastUses {
     if (seen != null) {
       return seen;
     }
-    List<DiskProof> earlier = disk.closedCleanly() ? earlier(disk) : List.of();
+    List<DiskProof> earlier = earlier(disk);
     if (earlier.isEmpty() || earlier.get(earlier.size() - 1).current()) {
       return LastUse.UNKNOWN;
+    }
+    if (!disk.closedCleanly()) {
+      return LastUse.BEHIND;
     }
     return earlier.get(earlier.size() - 1).onlySuspect() ? LastUse.SUSPECT : LastUse.OUTDATED;
   }

@@ -2,6 +2,7 @@ package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.ElectionTraces.Elected;
+import dev.kafkarecovery.cluster.ElectionTraces.Leadership;
 import dev.kafkarecovery.cluster.ElectionTraces.Searched;
 import dev.kafkarecovery.cluster.ElectionTraces.Source;
 import dev.kafkarecovery.cluster.ElectionTraces.Time;
@@ -45,6 +46,7 @@ public final class MetadataElections {
     int leader;
     int epoch;
     boolean recovering;
+    Optional<Leadership> lastLeader = Optional.empty();
     Optional<Instant> offlineSince = Optional.empty();
     final List<Elected> elections = new ArrayList<>(0);
 
@@ -195,6 +197,9 @@ public final class MetadataElections {
       return;
     }
     int leader = fields.leader.get();
+    if (partition.leader != NO_LEADER) {
+      partition.lastLeader = Optional.of(new Leadership(partition.leader, partition.epoch));
+    }
     TopicPartition id = id(key);
     if (partition.leader == NO_LEADER && leader != NO_LEADER) {
       outages.add(id);
@@ -213,7 +218,8 @@ public final class MetadataElections {
               new ArrayList<>(0),
               partition.offlineSince,
               time(timestamp),
-              Source.METADATA_LOG);
+              Source.METADATA_LOG,
+              partition.lastLeader);
       partition.elections.add(elected);
       elections.add(elected);
     }

@@ -55,7 +55,7 @@ final class MetadataLogs {
     Activity activity = new Activity();
     Reading next =
         new Reading(
-            activity, activity.start(() -> scan(folder, before), BrokerDisks::startInBackground));
+            activity, activity.start(() -> scan(folder, before), DiskFinder::startInBackground));
     scans.put(folder, next);
     return next;
   }

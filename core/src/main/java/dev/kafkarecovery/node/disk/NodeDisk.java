@@ -76,6 +76,7 @@ public record NodeDisk(
         unreadable.add(DiskFile.reason(e));
       }
     }
+    known.layouts().saw(node, layout);
     NodeLayout judged = known.oldCopy(node).map(layout::inDoubt).orElse(layout);
     return new NodeDisk(
         node, host, judged, directories, running, unreadable, known.verifiesInFull(node));
@@ -253,8 +254,10 @@ public record NodeDisk(
   /** Why the directories seem to be older than the node's last run. */
   public Optional<String> outdated(List<PartitionState> described) {
 
-    return stopped().disks().stream()
-        .filter(disk -> LastUse.of(disk, described).given(layout.named()) == LastUse.OUTDATED)
+    LastOutage outage = LastOutage.of(node, described);
+    return LastUse.oldCopies(
+            stopped(), disk -> LastUse.of(disk, outage), disk -> layout.named(), layout::configured)
+        .stream()
         .findFirst()
         .map(LastUse::uncertainty)
         .filter(why -> !why.equals(layout.uncertainty()));

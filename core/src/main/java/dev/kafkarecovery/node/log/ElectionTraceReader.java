@@ -106,6 +106,21 @@ public final class ElectionTraceReader implements ElectionSources {
     return disks.listing().lastCheckpoint(broker);
   }
 
+  @Override
+  public void testDisks(List<ElectionTraces.Elected> elections) {
+    disks.testAgainst(elections);
+  }
+
+  @Override
+  public Optional<String> oldCopy(int broker) {
+    return disks.oldCopy(broker);
+  }
+
+  @Override
+  public boolean hasAllDirectories(int broker) {
+    return disks.layouts().complete(broker);
+  }
+
   /** Searches again only when a leader, an ISR or the sources have changed. */
   @Override
   public synchronized ElectionTraces read(ClusterHealth health) throws InterruptedException {

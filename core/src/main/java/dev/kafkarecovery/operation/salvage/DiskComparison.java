@@ -18,8 +18,8 @@ import dev.kafkarecovery.journal.SavedRanges;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.DiskWait;
 import dev.kafkarecovery.node.disk.NodeLayout;
+import dev.kafkarecovery.operation.DoubtfulDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
-import dev.kafkarecovery.operation.UnsavedCheck;
 import dev.kafkarecovery.operation.salvage.SaveProposal.Tail;
 import dev.kafkarecovery.operation.salvage.SaveProposal.Unreadable;
 import dev.kafkarecovery.plan.PlannedElection;
@@ -73,27 +73,18 @@ public final class DiskComparison {
 
     Map<Integer, String> unlisted = addConfiguredDirectories(disks, brokers);
     IncidentHistory history = context.log().history();
-    Map<Integer, Set<TopicPartition>> expected = new UnsavedCheck(context).electedUnread(history);
+
     Set<TopicPartition> partitions = new HashSet<>();
     for (Map.Entry<Integer, DiskContents> disk : disks.listing().contents().entrySet()) {
       if (brokers.contains(disk.getKey())) {
-        Set<TopicPartition> found = disk.getValue().folders().keySet();
-        partitions.addAll(found);
-        Set<TopicPartition> missing = new HashSet<>(expected.getOrDefault(disk.getKey(), Set.of()));
-        missing.removeAll(found);
-        if (!missing.isEmpty()) {
-          unlisted.putIfAbsent(
-              disk.getKey(),
-              "none has its log of %s, which a start may truncate"
-                  .formatted(Collections.min(missing)));
-        }
+        partitions.addAll(disk.getValue().folders().keySet());
       }
     }
     ClusterSnapshot snapshot =
         context
             .cluster()
             .snapshot(Targets.of(partitions).with(Targets.Disks.VERIFIED), READ_TIMEOUT);
-    brokers.forEach(broker -> disks.oldCopy(broker).ifPresent(why -> unlisted.put(broker, why)));
+    DoubtfulDisks.of(context, history).forSave(brokers).forEach(unlisted::putIfAbsent);
     Map<Integer, String> unread =
         new UnreadReplicas(context.cluster(), history, disks, snapshot).of(brokers);
     return withDifferences(compare(snapshot, brokers, unlisted, unread));

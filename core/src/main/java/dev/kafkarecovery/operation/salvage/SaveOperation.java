@@ -13,6 +13,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.operation.Consent;
+import dev.kafkarecovery.operation.DoubtfulDisks;
 import dev.kafkarecovery.operation.ElectionSearch;
 import dev.kafkarecovery.operation.NotStartedException;
 import dev.kafkarecovery.operation.Operation;
@@ -154,6 +155,10 @@ public final class SaveOperation
     }
     ClusterSnapshot now =
         context.cluster().snapshot(Targets.of(Set.of()), DiskComparison.READ_TIMEOUT);
+    // The search for elections may have shown that the disks are not the ones to save.
+    Map<Integer, String> unlisted =
+        DoubtfulDisks.of(context, context.log().history()).forSave(proposal.brokers());
+    unlisted.putAll(proposal.unlisted());
     SaveProposal after =
         new SaveProposal(
             new ClusterSnapshot(
@@ -173,7 +178,7 @@ public final class SaveOperation
                 .toList(),
             proposal.saved(),
             proposal.unreadable(),
-            proposal.unlisted(),
+            unlisted,
             proposal.unread(),
             proposal.withHoles(),
             proposal.undecided(),
@@ -205,6 +210,11 @@ public final class SaveOperation
       ClusterHealth health =
           context.cluster().repairs().assignments(topics, DiskComparison.READ_TIMEOUT);
       ElectionTraces traces = search.traces(health);
+      // A topic that these directories lack may be in another one of the broker.
+      if (topics.addAll(
+          traces.elections().stream().map(election -> election.id().topic()).toList())) {
+        health = context.cluster().repairs().assignments(topics, DiskComparison.READ_TIMEOUT);
+      }
       var unused =
           search.run(
               health,
@@ -219,8 +229,10 @@ public final class SaveOperation
     }
   }
 
-  private static IncidentEvent ended(int broker, SaveProposal after, RecordSaver.Saved saved) {
-    boolean intact = !SaveProposal.damaged(after.snapshot(), broker);
+  private IncidentEvent ended(int broker, SaveProposal after, RecordSaver.Saved saved) {
+    boolean intact =
+        !SaveProposal.damaged(after.snapshot(), broker)
+            && context.sources().oldCopy(broker).isEmpty();
     Set<TopicPartition> compared =
         after.removals().stream()
             .map(removal -> removal.partition().id())

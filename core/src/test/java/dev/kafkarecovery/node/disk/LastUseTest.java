@@ -3,6 +3,7 @@ package dev.kafkarecovery.node.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.fake.Partitions;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -227,5 +229,50 @@ final class LastUseTest {
 
     assertThat(laterRun().oldCopy(903)).isPresent();
     assertThat(laterRun(folder + "/d{id}").oldCopy(903).isPresent()).isEqualTo(old);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, true", "true, false"})
+  void named_snapshot_is_an_old_copy_unless_a_configuration_lists_it(
+      boolean configured, boolean old) throws Exception {
+    if (configured) {
+      Files.writeString(
+          folder.resolve("server.properties"),
+          "node.id=903\nprocess.roles=broker\nlog.dirs=" + folder.resolve("d903"));
+    }
+
+    assertThat(inDoubt(disks(2, /* clean= */ false, folder + "/d{id}"), PAY)).isEqualTo(old);
+    NodeDisk disk = LocalDisks.read(903, List.of(folder.resolve("d903")));
+    assertThat(disk.outdated(disk.describe(List.of(PAY))).isPresent()).isEqualTo(old);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, 0, true", "6, 0, false", "2, 300, false"})
+  void the_last_election_by_others_shows_an_old_copy(int epoch, long writtenAt, boolean old)
+      throws Exception {
+    var unused = disks(epoch, /* clean= */ true);
+    Path checkpoint =
+        Files.writeString(folder.resolve("d903").resolve(KafkaFiles.HIGH_WATERMARKS), "0\n0\n");
+    Files.setLastModifiedTime(checkpoint, FileTime.from(Instant.ofEpochSecond(writtenAt)));
+    BrokerDisks disks = open(folder + "/d{id}");
+    assertThat(counts(disks, PAY.ledBy(902))).isTrue();
+
+    disks.testAgainst(List.of(electedAfter(2, 100), electedAfter(6, 200)));
+
+    assertThat(disks.oldCopy(903).isPresent()).isEqualTo(old);
+  }
+
+  private static ElectionTraces.Elected electedAfter(int ledIn, long second) {
+    return new ElectionTraces.Elected(
+        PAY.id(),
+        PAY.topicId(),
+        ledIn + 1,
+        902,
+        List.of(903),
+        List.of(),
+        Optional.empty(),
+        Optional.of(new ElectionTraces.Time(Instant.ofEpochSecond(second), /* zoned= */ true)),
+        ElectionTraces.Source.METADATA_LOG,
+        Optional.of(new ElectionTraces.Leadership(903, ledIn)));
   }
 }

@@ -1,0 +1,72 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.node.disk.DiskFolder;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Somebody else has elected without broker 3, and has moved its replica of that partition. */
+final class ElectedByOthersTest {
+  private static final TopicPartition THEIRS = new TopicPartition("theirs", 0);
+
+  @TempDir private Path folder;
+  private OperationRig rig;
+
+  @BeforeEach
+  void start() throws IOException {
+    rig = new OperationRig(folder);
+    rig.tools.clusters =
+        (client, addOns, disks, clock) -> {
+          disks.check(FakeCluster.ID);
+          return rig.cluster;
+        };
+    Partitions kept = partition("kept", 0).alive(2, "0:10").onDisk(3, "0:10").leader(2).isr(2);
+    rig.cluster.put(kept, partition("theirs", 0).alive(2, "0:100 2:200").leader(2).isr(2));
+    rig.cluster.change(THEIRS, state -> ScenarioState.inEpoch(state, 2));
+    new DiskFolder(folder.resolve("host/disk"), 3, FakeCluster.ID).log(kept.build()).fill(0, 10);
+  }
+
+  private JsonNode ask(String verb, String electedAt) {
+    rig.tools.file(
+        "server.log",
+        "[%s,000] INFO [QuorumController id=2] UNCLEAN partition change for theirs-0 with topic ID %s: isr: [3] -> [2], leader: -1 -> 2, leaderRecoveryState: RECOVERED -> RECOVERING, leaderEpoch: 1 -> 2, partitionEpoch: 3 -> 4%n"
+            .formatted(electedAt, rig.cluster.state(THEIRS).topicId()));
+    return rig.tools.verb(verb + " --broker-log=2=@server.log --output json").tree();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, UNKNOWN", "true, SAFE"})
+  void a_disk_without_that_log_settles_it_only_if_there_is_no_other(
+      boolean configured, String verdict) {
+    if (configured) {
+      rig.tools.file(
+          "host/server.properties", "node.id=3\nprocess.roles=broker\nlog.dirs=@host/disk\n");
+    }
+
+    JsonNode check = ask("check --log-dirs @host/disk", "2026-11-29 11:58:00");
+
+    assertThat(check.at("/stoppedNodes/0/verdict").asText()).isEqualTo(verdict);
+    assertThat(check.get("steps").findValuesAsText("finding").contains("OLD_LEADERS_UNREAD"))
+        .isEqualTo(!configured);
+  }
+
+  @Test
+  void a_first_save_without_that_log_fails() {
+    JsonNode save = ask("save @saved --log-dirs @host/disk", "2026-11-29 11:58:00");
+
+    assertThat(save.get("exitStatus").asInt()).isEqualTo(1);
+    assertThat(save.at("/result/volumes")).isEmpty();
+    assertThat(save.at("/result/problems/0").asText()).contains("theirs-0");
+  }
+}

@@ -1,0 +1,48 @@
+package dev.kafkarecovery.node.disk;
+
+import dev.kafkarecovery.common.DebugLog;
+import dev.kafkarecovery.host.HostException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
+
+/** The latest layout of each stopped node, by its verdict or else read on demand. Thread-safe. */
+public final class NodeLayouts {
+  private final Map<Integer, NodeLayout> known = new ConcurrentHashMap<>();
+  private final IntFunction<Optional<BrokerSite>> sites;
+
+  NodeLayouts(IntFunction<Optional<BrokerSite>> sites) {
+    this.sites = sites;
+  }
+
+  void saw(int node, NodeLayout layout) {
+    known.put(node, layout);
+  }
+
+  /**
+   * Whether the node is shown to have no other log directories than those that are read. Blocks.
+   */
+  public boolean complete(int node) {
+    return of(node).filter(NodeLayout::complete).isPresent();
+  }
+
+  /** Whether the node is shown to use the directories that are read. Blocks. */
+  boolean configured(int node) {
+    return of(node).filter(NodeLayout::configured).isPresent();
+  }
+
+  private Optional<NodeLayout> of(int node) {
+    Optional<BrokerSite> site = known.containsKey(node) ? Optional.empty() : sites.apply(node);
+    if (site.isPresent()) {
+      try {
+        saw(node, NodeLayout.of(site.get(), node, List.of()));
+      } catch (IOException | HostException e) {
+        DebugLog.failure("reading a node's configuration", e);
+      }
+    }
+    return Optional.ofNullable(known.get(node));
+  }
+}
