@@ -69,4 +69,13 @@ final class ElectedByOthersTest {
     assertThat(save.at("/result/volumes")).isEmpty();
     assertThat(save.at("/result/problems/0").asText()).contains("theirs-0");
   }
+
+  @ParameterizedTest
+  @CsvSource({"2026-11-29 12:30:00, false", "2026-11-28 11:00:00, true"})
+  void a_declaration_does_not_cover_a_later_election(String electedAt, boolean holds) {
+    rig.tools.verb("partitions --lost-brokers 3");
+
+    assertThat(ask("check", electedAt).at("/stoppedNodes/0/declaredLost").asBoolean())
+        .isEqualTo(holds);
+  }
 }

@@ -13,11 +13,15 @@ import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.store.PlanFile;
+import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.BeforeEach;
@@ -199,5 +203,24 @@ final class RememberedChoicesTest {
             .findValuesAsText("command");
 
     assertThat(commands).isNotEmpty().allMatch(command -> command.contains("host/disk") == named);
+  }
+
+  @Test
+  void an_earlier_declaration_yields_to_a_start() {
+    ask("partitions --lost-brokers 3");
+    String log = "--broker-log=3=@server.log";
+    rig.tools.file(
+        "server.log",
+        "[%s] INFO Loading logs from log dirs [/data]%n"
+            .formatted(
+                DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss,SSS")
+                    .format(LocalDateTime.now(ZoneId.systemDefault()))));
+
+    assertThat(ask("check " + log).at("/steps/0/action").asText()).isEqualTo("WAIT");
+    HeadlessConsole console = rig.console(log);
+    assertThat(console.advice().lost()).isEmpty();
+    console.stopWatching();
+    assertThat(ask("partitions --lost-brokers 3 " + log).at("/steps/0/action").asText())
+        .isEqualTo("ELECT");
   }
 }

@@ -97,6 +97,7 @@ final class CheckInputReader {
         .declarations(health.cluster())
         .holding(health.cluster())
         .forEach(declared -> lost.add(declared.broker()));
+    lost.removeAll(BrokerRecovery.startingSoundly(stopped));
     OfflineBrokers offline = new OfflineBrokers(failedDirs(health), unsaved, stopped, lost);
     return new CheckInput(
         health,

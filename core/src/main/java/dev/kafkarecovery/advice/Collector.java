@@ -333,8 +333,16 @@ public final class Collector {
     return request.propose(new RepairInput(context(), found, newCheck(), onDisks));
   }
 
-  /** The brokers that the journals record as lost, and that have not served since. */
+  /**
+   * The brokers that the journals record as lost, unless they have served since or are starting.
+   */
   public Set<Integer> declaredLost() {
+    Set<Integer> lost = journalledLost();
+    lost.removeAll(BrokerRecovery.startingSoundly(nodes));
+    return lost;
+  }
+
+  private Set<Integer> journalledLost() {
     Set<Integer> lost = new TreeSet<>();
     Optional<IncidentHistory> history = journals.asOptional().flatMap(JournalState::history);
     Optional<ClusterSnapshot> seen = cluster.asOptional();
@@ -380,7 +388,7 @@ public final class Collector {
     stopped.removeAll(now.liveIds());
     Set<Integer> declared = new TreeSet<>(lost);
     declared.retainAll(stopped);
-    declared.removeAll(declaredLost());
+    declared.removeAll(journalledLost());
     List<IncidentEvent> news = new ArrayList<>(IncidentEvent.Declared.lost(declared));
     Map<String, Integer> directories = disks.directories();
     directories.values().retainAll(stopped);

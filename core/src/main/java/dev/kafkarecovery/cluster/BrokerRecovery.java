@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -145,5 +147,22 @@ public record BrokerRecovery(
     return timeLeft.isUnknown(Observed.Reason.UNREACHABLE)
         && !start.diskChecked()
         && !willNotStart();
+  }
+
+  /**
+   * Returns the brokers that are starting, with no sign that this will fail. An earlier run's
+   * declaration that one is lost does not count meanwhile.
+   */
+  public static Set<Integer> startingSoundly(Map<Integer, BrokerRecovery> nodes) {
+    Set<Integer> ids = new TreeSet<>();
+    for (BrokerRecovery node : nodes.values()) {
+      boolean fails =
+          !node.start.faults().isEmpty()
+              || node.start.pod().filter(NodePod::crashLoops).isPresent();
+      if (node.comingBack() && !fails) {
+        ids.add(node.broker);
+      }
+    }
+    return ids;
   }
 }

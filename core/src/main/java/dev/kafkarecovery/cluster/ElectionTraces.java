@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cluster;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -40,7 +41,12 @@ public record ElectionTraces(
    *
    * @param zoned false if the log names no time zone, and the time is read as if it were in UTC
    */
-  public record Time(Instant instant, boolean zoned) {}
+  public record Time(Instant instant, boolean zoned) {
+    /** The latest moment that this can be. No time zone is more than 12 hours behind UTC. */
+    public Instant latest() {
+      return zoned ? instant : instant.plus(Duration.ofHours(12));
+    }
+  }
 
   /**
    * A controller elected a replica that was not in sync.

@@ -2,6 +2,7 @@ package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.ElectionTraces;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -92,6 +93,15 @@ public final class Declarations {
   void end(int broker) {
     lost.computeIfPresent(broker, (id, declared) -> declared.ended());
     disks.values().removeIf(disk -> disk.broker() == broker);
+  }
+
+  /** Ends the declarations from before an election for which their brokers were in sync. */
+  void overtakenBy(ElectionTraces.Elected election) {
+    Instant latest = election.at().map(ElectionTraces.Time::latest).orElse(Instant.MAX);
+    for (int broker : election.lastInSync()) {
+      lost.computeIfPresent(
+          broker, (id, declared) -> declared.at().isBefore(latest) ? declared.ended() : declared);
+    }
   }
 
   /** The disks of brokers that are not live. */

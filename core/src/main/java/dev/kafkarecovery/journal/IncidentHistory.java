@@ -292,6 +292,11 @@ public final class IncidentHistory {
     for (ExternalElection found : externalElections(event)) {
       if (isNewLoss(found)) {
         salvage.electedByOthers(found.id(), isAfterAnother(found));
+        // A declaration holds for the outages that are journalled with it.
+        found
+            .elected()
+            .filter(elected -> !knows(elected.id(), elected.epoch()))
+            .ifPresent(declarations::overtakenBy);
       }
       if (found.foundAt().isAfter(begun) && ExternalOutages.since(found).isBefore(first)) {
         first = ExternalOutages.since(found);

@@ -120,15 +120,22 @@ public final class Journals {
   /**
    * Tells of the declarations of earlier runs that these options lack.
    *
+   * @param starting the brokers whose declarations do not count now
    * @param applied whether this run goes by them all the same
    */
   public static Optional<String> declaredEarlier(
-      IncidentHistory history, ClusterSnapshot now, Set<Integer> given, boolean applied) {
+      IncidentHistory history,
+      ClusterSnapshot now,
+      Set<Integer> given,
+      Set<Integer> starting,
+      boolean applied) {
     List<Declarations.Lost> lost =
         history.declarations(now).holding(now).stream()
             .filter(
                 declared ->
-                    !given.contains(declared.broker()) && now.broker(declared.broker()).isPresent())
+                    !given.contains(declared.broker())
+                        && !starting.contains(declared.broker())
+                        && now.broker(declared.broker()).isPresent())
             .toList();
     return lost.isEmpty()
         ? Optional.empty()

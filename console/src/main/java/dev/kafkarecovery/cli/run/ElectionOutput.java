@@ -21,6 +21,7 @@ import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryReport;
 import dev.kafkarecovery.plan.RecoveryReport.Note;
 import dev.kafkarecovery.salvage.SalvageException;
+import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.records.SaveText;
 import dev.kafkarecovery.text.results.ResultText;
 import dev.kafkarecovery.text.results.RunText;
@@ -203,6 +204,11 @@ public final class ElectionOutput {
       printResults();
       stillAwaited(elections.stream().map(PlannedElection::id), RunText::onlyByWaiting);
       output.line(text.dryRun(elections.size() + proposal.unsent().size() - results.size()));
+      if (!wait.partitions().isEmpty()) {
+        output.line(
+            "--wait would first hold back %s for starting brokers."
+                .formatted(Words.count(wait.partitions().size(), "partition")));
+      }
     }
 
     @Override

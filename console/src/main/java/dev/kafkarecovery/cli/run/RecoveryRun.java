@@ -288,7 +288,11 @@ public final class RecoveryRun {
     elections.warn(Journals.notices(context.log(), basis.history()));
     elections.warn(
         Journals.declaredEarlier(
-                basis.history(), snapshot, request.lostBrokers(), /* applied= */ !namesAllLost())
+                basis.history(),
+                snapshot,
+                request.lostBrokers(),
+                BrokerRecovery.startingSoundly(basis.advice().recovery()),
+                /* applied= */ !namesAllLost())
             .stream()
             .toList());
     if (asked.isEmpty()) {

@@ -18,6 +18,7 @@ import dev.kafkarecovery.cli.output.Environment;
 import dev.kafkarecovery.cli.output.FindingsOutput;
 import dev.kafkarecovery.cli.output.Output;
 import dev.kafkarecovery.cli.output.UsageException;
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.journal.repairs.RepairResult;
@@ -107,7 +108,12 @@ public final class RepairRunner {
         new ArrayList<>(
             found.unread(UnreadSource.Source.JOURNAL).stream().map(JournalText::unread).toList());
     if (!lost.containsAll(found.health().downBrokers())) {
-      Journals.declaredEarlier(context.log().history(), cluster, lost, /* applied= */ false)
+      Journals.declaredEarlier(
+              context.log().history(),
+              cluster,
+              lost,
+              BrokerRecovery.startingSoundly(found.offline().nodes()),
+              /* applied= */ false)
           .ifPresent(notices::add);
     }
     try {

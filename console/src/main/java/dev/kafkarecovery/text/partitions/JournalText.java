@@ -52,7 +52,7 @@ public final class JournalText {
 
   public static String stillLost(List<Declarations.Lost> lost) {
     return declared(lost)
-        + " That holds until a broker serves again, or b in the console takes it back.";
+        + " That holds until a broker starts again, or b in the console takes it back.";
   }
 
   public static String lostOption(Collection<Integer> brokers) {
@@ -117,6 +117,11 @@ public final class JournalText {
   public static String diskResumed(int broker, String directory) {
     return "The disk of broker %d is read as before: %s (if that is a copy, and the broker has run since, name a new one)"
         .formatted(broker, directory);
+  }
+
+  public static String noLongerLost(int broker) {
+    return "Broker %d no longer counts as lost: it may have started since it was declared so."
+        .formatted(broker);
   }
 
   public static String servesAgain(int broker) {

@@ -2,6 +2,7 @@ package dev.kafkarecovery.tui.presenter;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.Declarations;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.operation.ResumedIncident;
 import dev.kafkarecovery.plan.Decision;
@@ -20,6 +21,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -34,7 +36,10 @@ public final class Choices {
   private final Map<TopicPartition, PlannedElection> planned = new HashMap<>();
   private final Set<Integer> lost = new TreeSet<>();
 
-  /** Those of them that were seen not to serve since they were declared lost. */
+  /** The lost brokers that only earlier runs have declared. */
+  private final Set<Integer> resumed = new HashSet<>();
+
+  /** The lost brokers that were seen not to serve since they were declared lost. */
   private final Set<Integer> seenDown = new HashSet<>();
 
   private final List<IncidentEvent> unrecorded = new ArrayList<>();
@@ -59,7 +64,11 @@ public final class Choices {
 
   /** Takes over what earlier runs decided. */
   void resume(ResumedIncident earlier) {
-    earlier.lost().forEach(declared -> lost.add(declared.broker()));
+    for (Declarations.Lost declared : earlier.lost()) {
+      if (lost.add(declared.broker())) {
+        resumed.add(declared.broker());
+      }
+    }
     leaders.resume(earlier.choices());
     changed();
   }
@@ -71,6 +80,7 @@ public final class Choices {
   /** A broker will not come back with its data; or it will, after all. */
   public void toggleLost(int broker) {
     boolean declared = !lost.remove(broker) && lost.add(broker);
+    resumed.remove(broker);
     seenDown.remove(broker);
     unrecorded.add(new IncidentEvent.Declared(broker, declared));
     changed();
@@ -88,9 +98,21 @@ public final class Choices {
     }
     if (!back.isEmpty()) {
       back.forEach(lost::remove);
+      back.forEach(resumed::remove);
       changed();
     }
     return back;
+  }
+
+  /** Ends those of the resumed declarations that are overtaken, and returns their brokers. */
+  public List<Integer> endResumed(Predicate<Integer> overtaken) {
+    List<Integer> ended = resumed.stream().filter(overtaken).toList();
+    if (!ended.isEmpty()) {
+      ended.forEach(resumed::remove);
+      ended.forEach(lost::remove);
+      changed();
+    }
+    return ended;
   }
 
   Optional<LeaderChoice.Named> designated(TopicPartition id) {

@@ -8,6 +8,7 @@ import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.progress.InvalidOptionException;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.partitions.JournalText;
 import dev.kafkarecovery.text.results.RunText;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.widget.App;
@@ -216,6 +217,10 @@ final class ProgressMonitor {
                         .isPresent());
     Map<Integer, BrokerRecovery> all = new TreeMap<>(latest);
     all.putAll(earlier);
+    state
+        .choices()
+        .endResumed(BrokerRecovery.startingSoundly(all)::contains)
+        .forEach(id -> app.say(JournalText.noLongerLost(id)));
     if (state.collector().takeNodes(all)) {
       jobs.start(
           () -> state.collector().readJournals(failure -> {}), history -> state.evidenceChanged());
