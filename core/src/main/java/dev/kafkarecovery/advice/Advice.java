@@ -143,6 +143,13 @@ public final class Advice {
     return new ClosingSteps(evidence, lost).failedSources();
   }
 
+  /** Whether this step is about sources that all failed for want of a reader in their pods. */
+  public boolean needsReaders(Step step) {
+    return step.action() == Action.READ_SOURCES
+        && failedSources().stream()
+            .allMatch(source -> pod(source.node()).filter(NodePod::needsReader).isPresent());
+  }
+
   /** The nodes of all steps with one of these actions, in the order of the steps. */
   public List<Integer> nodesTo(Action... actions) {
     List<Action> wanted = List.of(actions);

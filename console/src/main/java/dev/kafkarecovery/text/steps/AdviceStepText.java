@@ -180,7 +180,7 @@ public record AdviceStepText(Advice advice, Step step) {
     }
     if (step.action() == Action.READ_SOURCES) {
       sentences.add(
-          needsReaders()
+          advice.needsReaders(step)
               ? "A pod needs a reader for that."
               : "Correct its option, or leave that out if the source is gone for good.");
     }
@@ -241,13 +241,6 @@ public record AdviceStepText(Advice advice, Step step) {
     }
     sentences.removeIf(String::isEmpty);
     return String.join(" ", sentences);
-  }
-
-  /** Whether this step is about sources that all failed for want of a reader in their pods. */
-  public boolean needsReaders() {
-    return step.action() == Action.READ_SOURCES
-        && advice.failedSources().stream()
-            .allMatch(source -> advice.pod(source.node()).filter(NodePod::needsReader).isPresent());
   }
 
   public String what() {

@@ -192,7 +192,7 @@ public record StepCommands(Advice advice, Step step, String connection) {
     AdviceStepText text = new AdviceStepText(advice, step);
     List<Instruction> lines =
         new ArrayList<>(text.failures().stream().map(Instruction::remark).toList());
-    if (text.needsReaders()) {
+    if (advice.needsReaders(step)) {
       lines.add(line("Run", Verb.READERS.command()));
     }
     return thenCheck(lines);

@@ -4,7 +4,6 @@ import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.Stage;
-import dev.kafkarecovery.text.steps.AdviceStepText;
 import java.util.Optional;
 
 /** The keys of the main screen that take the steps without a review. */
@@ -58,7 +57,7 @@ final class StepKeys {
 
   /** A sentence after a blank, if the step needs a disk that was not read. */
   static String hint(Advice advice, Step step) {
-    if (new AdviceStepText(advice, step).needsReaders()) {
+    if (advice.needsReaders(step)) {
       return " R adds one.";
     }
     boolean unread =

@@ -62,7 +62,7 @@ final class BrokerDisksTest {
         topicId,
         OptionalInt.empty(),
         /* leaderHidden= */ false,
-        7,
+        3,
         java.util.Arrays.stream(replicas)
             .mapToObj(
                 broker ->

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.host.BrokerShells;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -14,7 +13,6 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.SnapshotFooterRecord;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -95,14 +93,9 @@ final class MetadataLogsTest {
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE)) {
       assertThat(lock.lock().isValid()).isTrue();
-      assertThatThrownBy(() -> LocalDisks.open(directories)).hasMessageContaining("is running");
-      BrokerDisks disks =
-          new BrokerDisks(
-              directories,
-              BrokerDisks.Running.DEFERRED,
-              new BrokerShells(),
-              List.of(),
-              Optional.empty());
+
+      BrokerDisks disks = LocalDisks.open(directories);
+      assertThat(disks.anyRunning()).isTrue();
       assertThat(rank(disks)).containsExactly("1 1/10/0");
       log.fill(1, 20);
       assertThat(rank(disks)).containsExactly("1 1/20/0");
