@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -186,7 +187,8 @@ abstract class OfflineCommand extends VerbCommand {
             detail(),
             showsLogRecovery(),
             Duration.ofMillis(durationMs),
-            lostBrokers.ids(),
+            lostBrokers.none() ? Set.of() : lostBrokers.ids(),
+            lostBrokers.none(),
             Optional.ofNullable(wait),
             new RecoveryFiles(planFile(), saveSnapshot, overwrite, options.dryRun()));
     if (request.mode() != Mode.RANK_METADATA_LOGS) {

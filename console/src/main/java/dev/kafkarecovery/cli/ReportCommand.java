@@ -87,7 +87,7 @@ final class ReportCommand extends VerbCommand {
       Optional<IncidentReport> report =
           context.report().map(incidentReport -> incidentReport.checked(found.asCheck()));
       int status = print(context.log(), report, run.name(), context.readOnly().isEmpty());
-      if (!advice.steps().isEmpty()) {
+      if (!advice.steps().isEmpty() || !environment.released()) {
         sources.next(advice).forEach(output::error);
       }
       return status;

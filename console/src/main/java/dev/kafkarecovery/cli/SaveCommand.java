@@ -174,11 +174,14 @@ final class SaveCommand extends VerbCommand {
       unreached.values().forEach(result::problem);
       Set<Integer> brokers = disks.brokers();
       if (brokers.isEmpty() && segments == null) {
+        if (!environment.released()) {
+          advice.printNext();
+        }
         throw new UsageException(
             connection.kubernetes().isPresent()
                 ? "no disk of a stopped broker could be read. A check says whether to hold its pod. Add a reader: "
                     + Verb.READERS.command(connection.asTyped(journal))
-                : "no disk of a stopped broker was found behind --broker-shell");
+                : "no disk of a stopped broker was found behind --broker-shell. For one that the cluster no longer lists, write --broker-shell ID=COMMAND");
       }
       ClusterSnapshot snapshot =
           cluster.snapshot(Targets.of(Set.of()), DiskComparison.READ_TIMEOUT);

@@ -223,4 +223,19 @@ final class RememberedChoicesTest {
     assertThat(ask("partitions --lost-brokers 3 " + log).at("/steps/0/action").asText())
         .isEqualTo("ELECT");
   }
+
+  @Test
+  void none_takes_a_declaration_back() {
+    ask("partitions --lost-brokers 3");
+    ask("partitions --lost-brokers none");
+
+    assertThat(ask("check").at("/stoppedNodes/0/declaredLost")).hasToString("false");
+    assertThat(rig.tools.verb("repair replicas --lost-brokers none --dry-run").status())
+        .isEqualTo(2);
+  }
+
+  @Test
+  void a_printed_command_declares_no_broker_lost_that_serves() {
+    assertThat(firstCommand("partitions --lost-brokers 1,3")).contains(" --lost-brokers 3 ");
+  }
 }

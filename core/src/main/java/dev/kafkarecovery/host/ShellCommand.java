@@ -21,7 +21,12 @@ public record ShellCommand(List<String> words, List<String> typed) {
   /** Anything else in a program's place may be a whole command with one pair of quotes too many. */
   private static final Pattern PROGRAM = Pattern.compile("[\\w./~+{}-]+");
 
-  private static final Pattern DESTINATION = Pattern.compile("(?:[\\w.-]+@)?[\\w{][\\w.{}-]*");
+  /** An ssh command, with line feeds between its words, whose options take only names and paths. */
+  private static final Pattern PLAIN_SSH =
+      Pattern.compile(
+          "ssh(?:\n-[46qT]|\n-p\n\\d{1,5}|\n-[FilJ]\n[\\w./~@{}-]+)*"
+              + "\n(?:[\\w.-]+@)?[\\w{][\\w.{}-]*"
+              + "(?:\nsudo(?:\n-n|\n-u\n[\\w.-]+)*)?");
 
   /** Hiding shorter text would garble messages. */
   private static final int SHORTEST_SECRET = 4;
@@ -121,14 +126,10 @@ public record ShellCommand(List<String> words, List<String> typed) {
         : Stream.concat(Stream.of("env"), words.stream()).toList();
   }
 
-  /** Whether it has no place for a secret: a program with placeholders, or {@code ssh HOST}. */
+  /** Whether it has no place for a secret: a program with placeholders, or a plain ssh. */
   public boolean printable() {
     List<String> arguments = typed.subList(1, typed.size());
-    boolean plainSsh =
-        typed.get(0).equals("ssh")
-            && arguments.size() == 1
-            && DESTINATION.matcher(arguments.get(0)).matches();
-    return plainSsh
+    return PLAIN_SSH.matcher(String.join("\n", typed)).matches()
         || (PROGRAM.matcher(typed.get(0)).matches()
             && Set.of("{host}", "{id}").containsAll(arguments));
   }

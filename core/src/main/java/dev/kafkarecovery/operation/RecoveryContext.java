@@ -209,6 +209,15 @@ public final class RecoveryContext {
     return brokers;
   }
 
+  /** Journals that no broker is declared lost any more, unless the context is read-only. */
+  public void takeBackDeclarations(ClusterSnapshot now) {
+    remember(
+        history().declarations(now).holding(now).stream()
+            .map(lost -> new IncidentEvent.Declared(lost.broker(), /* lost= */ false))
+            .toList(),
+        List.of());
+  }
+
   /** The history after journalling the outages that began or ended since, unless read-only. */
   public IncidentHistory withOutages(
       IncidentHistory known, ClusterHealth health, Consumer<FileException> notJournalled)

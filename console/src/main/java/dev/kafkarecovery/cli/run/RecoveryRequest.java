@@ -13,6 +13,7 @@ import java.util.Set;
  * @param target empty if no partitions were named
  * @param timeLimit for reading the replicas' logs
  * @param logRecoveryTable also print each broker's log recovery
+ * @param noneLost takes the earlier declarations back
  */
 public record RecoveryRequest(
     Mode mode,
@@ -22,6 +23,7 @@ public record RecoveryRequest(
     boolean logRecoveryTable,
     Duration timeLimit,
     Set<Integer> lostBrokers,
+    boolean noneLost,
     Optional<WaitLimit> waitLimit,
     RecoveryFiles files) {
   /** The action. */

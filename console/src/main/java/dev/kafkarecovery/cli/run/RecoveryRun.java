@@ -187,7 +187,7 @@ public final class RecoveryRun {
    * brokers have to be named each time.
    */
   private boolean namesAllLost() {
-    return environment.released() || mode.recreates();
+    return environment.released() || mode.recreates() || request.noneLost();
   }
 
   private CommandAdvice sources(BrokerDisks disks) {
@@ -219,6 +219,9 @@ public final class RecoveryRun {
     RecoveryContext opened = options.context(environment, cluster, first);
     RecoveryContext context =
         sources.connect(mode.changesLeaders() ? elections.admit(opened) : opened);
+    if (request.noneLost()) {
+      context.takeBackDeclarations(first);
+    }
     ClusterSnapshot seen =
         sources.remembersDisks() ? cluster.snapshot(targets, request.timeLimit()) : first;
     try (@Nullable RecoveryWatch watch = sources.watch(warnings)) {

@@ -6,6 +6,7 @@ import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
+import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.journal.repairs.FindingSummary;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.partitions.ExternalElectionText;
@@ -119,7 +120,9 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
       return Optional.empty();
     }
     String options =
-        "add a running node's --metadata-log, or --broker-shell (with ZooKeeper, the controller's --broker-log).";
+        all.health().cluster().controllers().filter(Controllers::zooKeeper).isPresent()
+            ? "the controller's state-change.log is needed, beside the server.log of its --broker-log or --broker-shell. Before Kafka 3.2, only the old leaders' disks show them."
+            : "add a running node's --metadata-log, or --broker-shell (with ZooKeeper, the controller's --broker-log).";
     return Optional.of(
         all.history().anyElection()
             ? "OTHER PARTITIONS MAY HAVE BEEN ELECTED TOO, and their groups would skip records: "
@@ -133,6 +136,6 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
       return Optional.empty();
     }
     return Optional.of(
-        "Doubtful records were left out of the restore, because they could be repeats or unwanted. kafka-recovery restore DIR --dry-run names the option that includes each kind.");
+        "A restore leaves out doubtful records, because they could be repeats or unwanted. Its review, also with --dry-run, names the option that includes each kind.");
   }
 }

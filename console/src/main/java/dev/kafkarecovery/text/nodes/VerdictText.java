@@ -276,9 +276,10 @@ public final class VerdictText {
   private static String truncation(int node, StartVerdict verdict) {
     List<LogTail> tails = verdict.unsaved();
     long offsets = LogTail.offsets(tails);
+    boolean onlyOwn = tails.stream().allMatch(tail -> tail.broker() == node);
     Set<String> logs = new LinkedHashSet<>();
     for (LogTail tail : tails) {
-      logs.add(tail.id() + (tail.broker() == node ? "" : " on broker " + tail.broker()));
+      logs.add(tail.id() + (onlyOwn ? "" : " on broker " + tail.broker()));
     }
     boolean leaderless = tails.stream().anyMatch(tail -> verdict.offline().contains(tail.id()));
     return (leaderless

@@ -52,7 +52,7 @@ public final class JournalText {
 
   public static String stillLost(List<Declarations.Lost> lost) {
     return declared(lost)
-        + " That holds until a broker starts again, or b in the console takes it back.";
+        + " That holds until a broker starts again, or partitions --lost-brokers none takes it back.";
   }
 
   public static String lostOption(Collection<Integer> brokers) {

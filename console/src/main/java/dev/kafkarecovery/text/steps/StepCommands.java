@@ -6,6 +6,7 @@ import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.groups.GroupCheck;
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.NodePod;
@@ -146,8 +147,11 @@ public record StepCommands(Advice advice, Step step, String connection) {
       case SETTLE_VERDICT -> settle();
       case START_AT_RISK, START_UNCOMPARED, CHECK_PROCESS, KEEP_DOWN ->
           run("A check shows the verdict on its start. Repeat it afterwards", checkAgain());
-      case INSPECT, FIX_LOG, REPAIR_DIRS ->
-          run("For the reasons", partitions(List.of()) + " --details");
+      case INSPECT, FIX_LOG -> reasons();
+      case REPAIR_DIRS ->
+          advice.nodes().keySet().containsAll(step.nodes()) && !hasDisks()
+              ? List.of(withDisks(checkAgain()))
+              : reasons();
       case COPY_SEGMENTS ->
           List.of(
               line("To list them", Verb.SEGMENTS.command()),
@@ -182,10 +186,14 @@ public record StepCommands(Advice advice, Step step, String connection) {
       return run(
           "To declare it, and see the cost and the steps after it", partitions(step.nodes()));
     }
-    String separator = advice.lost().isEmpty() ? " --lost-brokers " : ",";
+    String separator = lostOption(List.of()).isEmpty() ? " --lost-brokers " : ",";
     return run(
         "To declare it, and see the cost and the steps after it, with LOST set to the lost IDs",
         partitions(List.of()) + separator + "\"${LOST:?}\"");
+  }
+
+  private List<Instruction> reasons() {
+    return run("For the reasons", partitions(List.of()) + " --details");
   }
 
   private List<Instruction> readSources() {
@@ -195,7 +203,8 @@ public record StepCommands(Advice advice, Step step, String connection) {
     if (advice.needsReaders(step)) {
       lines.add(line("Run", Verb.READERS.command()));
     }
-    return thenCheck(lines);
+    lines.add(line(advice.needsReaders(step) ? "Afterwards" : "With that corrected", checkAgain()));
+    return lines;
   }
 
   private List<Instruction> fix() {
@@ -338,6 +347,11 @@ public record StepCommands(Advice advice, Step step, String connection) {
   private String lostOption(List<Integer> alsoLost) {
     Set<Integer> lost = new TreeSet<>(advice.lost());
     lost.addAll(alsoLost);
+    // A mistyped ID is not passed on.
+    advice
+        .cluster()
+        .ifPresent(
+            seen -> lost.removeIf(id -> seen.broker(id).filter(Broker::serving).isPresent()));
     return lost.isEmpty() ? "" : " " + JournalText.lostOption(lost);
   }
 

@@ -79,7 +79,7 @@ class CrashedDiskTest {
             topicId,
             OptionalInt.empty(),
             false,
-            3,
+            2,
             List.of(new Replica(3, Replica.State.FENCED, Observed.unknown(Reason.NOT_LIVE, ""))),
             List.of(3),
             Observed.known(List.of()),
