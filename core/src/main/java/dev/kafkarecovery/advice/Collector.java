@@ -398,6 +398,8 @@ public final class Collector {
       // A declaration holds for the outages that are journalled with it.
       news.addAll(0, context().log().sightings(now.partitions()));
       context().remember(news, List.of());
+    } else if (disks.proofs().metadataGaps().hasNews()) {
+      context().remember(List.of(), List.of());
     }
   }
 }

@@ -28,7 +28,8 @@ record OutageSteps(Evidence evidence, Map<Integer, StartAdvice> nodes, Set<Integ
   }
 
   List<Step> steps() {
-    if (!failedBy(fault -> fault.cause().equals(Causes.QUORUM_REPLACED.code())).isEmpty()) {
+    if (!failedBy(fault -> fault.cause().equals(Causes.QUORUM_REPLACED.code())).isEmpty()
+        || nodes.values().stream().anyMatch(node -> node.outcome().hasMetadataGap())) {
       return List.of(Step.of(Stage.CONTROLLER, Action.KEEP_ALL_DOWN, List.of()));
     }
     StoppedCluster disks = evidence.stopped().asOptional().orElse(StoppedCluster.NONE).named();

@@ -14,6 +14,7 @@ public final class DiskProofs {
   private volatile Journals journals =
       new Journals(clusterId -> List.of(), new ConcurrentHashMap<>());
   private final List<DiskProof> news = new ArrayList<>();
+  private final MetadataGaps metadataGaps = new MetadataGaps();
 
   /**
    * Sets what reads the journalled proofs of a cluster ID. It is asked once, when they are needed.
@@ -39,5 +40,10 @@ public final class DiskProofs {
     List<DiskProof> taken = List.copyOf(news);
     news.clear();
     return taken;
+  }
+
+  /** What the disks' metadata logs have shown. */
+  public MetadataGaps metadataGaps() {
+    return metadataGaps;
   }
 }

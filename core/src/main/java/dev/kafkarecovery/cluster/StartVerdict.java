@@ -163,4 +163,11 @@ public record StartVerdict(
   public boolean onlyUncompared() {
     return has(StartRisk.Kind.NO_CLUSTER) && without(StartRisk.Kind.NO_CLUSTER).startable();
   }
+
+  /** Whether the controllers were seen to lack a part of the node's metadata log. */
+  public boolean hasMetadataGap() {
+    return risks.stream()
+        .anyMatch(
+            risk -> risk.kind() == StartRisk.Kind.METADATA_OLDER && risk.partitions().isEmpty());
+  }
 }

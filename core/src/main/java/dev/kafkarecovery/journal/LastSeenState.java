@@ -3,6 +3,7 @@ package dev.kafkarecovery.journal;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.DiskProof;
 import dev.kafkarecovery.cluster.DiskProofs;
+import dev.kafkarecovery.cluster.MetadataGap;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.SeenLogs;
@@ -78,6 +79,12 @@ public final class LastSeenState {
   public synchronized void share(DiskProofs ofDisks) {
     proofs = ofDisks;
     ofDisks.recallFrom(clusterId -> diskProofs());
+    ofDisks.metadataGaps().recallFrom(clusterId -> metadataGaps());
+  }
+
+  /** What earlier runs have shown about metadata logs, oldest first. */
+  public synchronized List<MetadataGap> metadataGaps() {
+    return past().metadataGaps();
   }
 
   /** What earlier runs have shown about log directories, oldest first. */
@@ -170,6 +177,7 @@ public final class LastSeenState {
         logs.add(new ResumeEvent.Proved(proof));
       }
     }
+    proofs.metadataGaps().takeNews().forEach(gap -> logs.add(new ResumeEvent.Gap(gap)));
     News news = new News(eventful ? List.copyOf(brokers) : List.of(), List.copyOf(logs));
     if (eventful) {
       brokers.clear();

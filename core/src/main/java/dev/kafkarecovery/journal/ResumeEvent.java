@@ -3,6 +3,7 @@ package dev.kafkarecovery.journal;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.kafkarecovery.cluster.DiskProof;
+import dev.kafkarecovery.cluster.MetadataGap;
 import dev.kafkarecovery.cluster.SeenLogs;
 import dev.kafkarecovery.common.Chunks;
 import dev.kafkarecovery.journal.file.Journal;
@@ -23,6 +24,7 @@ import java.util.TreeMap;
   @JsonSubTypes.Type(name = "logs", value = ResumeEvent.Logs.class),
   @JsonSubTypes.Type(name = "unchanged", value = ResumeEvent.Unchanged.class),
   @JsonSubTypes.Type(name = "disk-proof", value = ResumeEvent.Proved.class),
+  @JsonSubTypes.Type(name = "metadata-gap", value = ResumeEvent.Gap.class),
   @JsonSubTypes.Type(name = "chose", value = ResumeEvent.Chose.class)
 })
 public sealed interface ResumeEvent {
@@ -34,6 +36,9 @@ public sealed interface ResumeEvent {
 
   /** A log directory was shown to be current, or an old copy. */
   record Proved(DiskProof proof) implements ResumeEvent {}
+
+  /** Replaces what was journalled about the same metadata log. */
+  record Gap(MetadataGap gap) implements ResumeEvent {}
 
   /** Replaces the earlier choice for its partition. */
   record Chose(LeaderChoice choice) implements ResumeEvent {}

@@ -2,6 +2,7 @@ package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.cluster.DiskProof;
 import dev.kafkarecovery.cluster.LastSeenLogs;
+import dev.kafkarecovery.cluster.MetadataGap;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.file.JournalReader;
 import dev.kafkarecovery.journal.file.JournalSeal;
@@ -12,6 +13,7 @@ import dev.kafkarecovery.store.FileKind;
 import dev.kafkarecovery.store.Json;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -31,6 +33,7 @@ public final class ResumedState {
   private final Map<Integer, Instant> readAt = new HashMap<>();
   private final Map<TopicPartition, Chosen> choices = new HashMap<>();
   private final Map<DiskProof, Instant> proofs = new LinkedHashMap<>();
+  private final List<Map.Entry<Instant, MetadataGap>> gaps = new ArrayList<>();
   private final Set<String> unread = new LinkedHashSet<>();
 
   private ResumedState() {}
@@ -78,6 +81,8 @@ public final class ResumedState {
       readAt.merge(same.broker(), same.at(), BinaryOperator.maxBy(Comparator.naturalOrder()));
     } else if (event instanceof ResumeEvent.Proved proved) {
       proofs.merge(proved.proof(), at, BinaryOperator.maxBy(Comparator.naturalOrder()));
+    } else if (event instanceof ResumeEvent.Gap seen) {
+      gaps.add(Map.entry(at, seen.gap()));
     } else if (event instanceof ResumeEvent.Chose chose) {
       choices.merge(
           chose.choice().id(),
@@ -109,5 +114,10 @@ public final class ResumedState {
         .sorted(Map.Entry.comparingByValue())
         .map(Map.Entry::getKey)
         .toList();
+  }
+
+  /** What was shown about metadata logs, oldest first. */
+  List<MetadataGap> metadataGaps() {
+    return gaps.stream().sorted(Map.Entry.comparingByKey()).map(Map.Entry::getValue).toList();
   }
 }

@@ -89,11 +89,15 @@ final class BrokerInspection implements AutoCloseable {
   private OptionalLong logOwner = OptionalLong.empty();
 
   BrokerInspection(
-      Broker broker, ServerLogSources logs, BrokerDisks disks, StartInspector.Clusters clusters) {
+      Broker broker,
+      ServerLogSources logs,
+      BrokerDisks disks,
+      StartInspector.Clusters clusters,
+      LiveMetadata live) {
     this.broker = broker;
     this.logs = logs;
     this.disks = disks;
-    inspection = new DiskInspection(broker.id(), disks, clusters);
+    inspection = new DiskInspection(broker.id(), disks, clusters, live);
   }
 
   BrokerInspection start() {

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.node;
 
+import dev.kafkarecovery.cluster.MetadataGap;
 import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * The faults of a stopped node by its log and its disk together, with the verdict and the remedy.
@@ -101,9 +103,17 @@ public record Diagnosis(
 
   /** The verdict on a disk without its node's log; unknown if the disk cannot be read. */
   public static StartVerdict verdictOn(NodeDisk disk, Optional<ClusterView> cluster) {
+    return verdictOn(disk, cluster, Optional::empty);
+  }
+
+  /** The verdict on a disk, with a search for what the controllers lack of its metadata log. */
+  public static StartVerdict verdictOn(
+      NodeDisk disk, Optional<ClusterView> cluster, Supplier<Optional<MetadataGap>> gap) {
     try {
       String suffix = ProbeInput.suffix(disk.host().now());
-      return Rehearsal.of(new ProbeInput(disk, cluster, Set.of(), OptionalLong.empty(), suffix))
+      return Rehearsal.of(
+              new ProbeInput(disk, cluster, Set.of(), OptionalLong.empty(), suffix)
+                  .withGap(gap.get()))
           .verdict();
     } catch (IOException | UncheckedIOException | HostException e) {
       return StartVerdict.of(StartRisk.Kind.DISK_NOT_READ, String.valueOf(e.getMessage()));

@@ -3,6 +3,7 @@ package dev.kafkarecovery.node;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.MetadataGap;
 import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
@@ -15,6 +16,7 @@ import dev.kafkarecovery.node.causes.ProbeInput;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.BrokerSite;
 import dev.kafkarecovery.node.disk.DiskCheck;
+import dev.kafkarecovery.node.disk.MetadataEpochs;
 import dev.kafkarecovery.node.disk.NodeConfig;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import dev.kafkarecovery.node.disk.NodeLayout;
@@ -39,6 +41,7 @@ final class DiskInspection {
   private final int node;
   private final BrokerDisks disks;
   private final StartInspector.Clusters clusters;
+  private final LiveMetadata live;
   private Optional<NodeDisk> last = Optional.empty();
 
   /** What spoke against a start when the disk was last judged. */
@@ -64,10 +67,11 @@ final class DiskInspection {
         new FromLog(List.of(), Set.of(), List.of(), OptionalLong.empty(), DiskTrouble.NONE);
   }
 
-  DiskInspection(int node, BrokerDisks disks, StartInspector.Clusters clusters) {
+  DiskInspection(int node, BrokerDisks disks, StartInspector.Clusters clusters, LiveMetadata live) {
     this.node = node;
     this.disks = disks;
     this.clusters = clusters;
+    this.live = live;
   }
 
   /** Lists the directories and reads their small files. */
@@ -229,7 +233,9 @@ final class DiskInspection {
       }
       Diagnosis found =
           Diagnosis.of(
-              new ProbeInput(disk, view, logged, ownerOnHost(disk, log), suffix), log.faults());
+              new ProbeInput(disk, view, logged, ownerOnHost(disk, log), suffix)
+                  .withGap(metadataGap(disk, view)),
+              log.faults());
       found
           .remedy()
           .map(Remedy::after)
@@ -239,6 +245,15 @@ final class DiskInspection {
     } finally {
       cluster.ifPresent(Cluster::close);
     }
+  }
+
+  private Optional<MetadataGap> metadataGap(NodeDisk disk, Optional<ClusterView> view)
+      throws InterruptedException {
+    MetadataEpochs epochs =
+        view.isPresent() && !disk.running() && MetadataAge.intactLog(disk).isPresent()
+            ? live.epochs(view.get().snapshot())
+            : MetadataEpochs.UNKNOWN;
+    return MetadataComparison.gap(disk, view, epochs, disks.proofs().metadataGaps());
   }
 
   /** A log on this machine may be a copy, unless the directories that it names are here too. */

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.node;
 
-import dev.kafkarecovery.cluster.Controllers;
+import dev.kafkarecovery.cluster.MetadataGap;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.StartRisk;
@@ -21,8 +21,7 @@ import java.util.TreeSet;
 
 /**
  * Finds the signs that a node would run with metadata that are older than its disk, as under
- * controllers from a backup. It uses only what a verdict has read anyway, so it searches no batches
- * for producer IDs.
+ * controllers from a backup. {@link MetadataComparison} supplies those in its metadata log.
  */
 final class MetadataAge {
 
@@ -33,8 +32,9 @@ final class MetadataAge {
    */
   static Optional<StartRisk> risk(ProbeInput evidence) {
     NodeDisk disk = evidence.disk();
-    Optional<MetadataRecords> own =
-        disk.metadata().filter(log -> log.damage().isEmpty()).flatMap(MetadataFolder::records);
+    Optional<MetadataRecords> own = intactLog(disk);
+    // A rehearsed remedy may have set the log aside.
+    Optional<StartRisk> gap = own.flatMap(any -> evidence.metadataGap()).map(MetadataAge::ofGap);
     Optional<ClusterView> active =
         evidence.cluster().filter(view -> !view.snapshot().has(MissingEvidence.Kind.CONTROLLER));
     if (active.isEmpty()) {
@@ -42,16 +42,24 @@ final class MetadataAge {
           .flatMap(
               log ->
                   newerLogs(
-                      disk, log.existingTopicIds(), log.leaderEpochs(), "its own metadata log"));
+                      disk, log.existingTopicIds(), log.leaderEpochs(), "its own metadata log"))
+          .or(() -> gap);
     }
+    return newerLogs(disk, active.get()).or(() -> gap);
+  }
+
+  static Optional<MetadataRecords> intactLog(NodeDisk disk) {
+    return disk.metadata().filter(log -> log.damage().isEmpty()).flatMap(MetadataFolder::records);
+  }
+
+  static Optional<StartRisk> newerLogs(NodeDisk disk, ClusterView cluster) {
     Set<String> topicIds = new HashSet<>();
     Map<TopicPartition, Integer> epochs = new HashMap<>();
-    for (PartitionState partition : active.get().snapshot().partitions()) {
+    for (PartitionState partition : cluster.snapshot().partitions()) {
       topicIds.add(partition.topicId());
       epochs.put(partition.id(), partition.leaderEpoch());
     }
-    return newerLogs(disk, topicIds, epochs, "the cluster's metadata")
-        .or(() -> own.flatMap(log -> aheadOfLeader(evidence, log)));
+    return newerLogs(disk, topicIds, epochs, "the cluster's metadata");
   }
 
   /** While a topic exists, it loses no partition, and no leader epoch goes back. */
@@ -77,28 +85,15 @@ final class MetadataAge {
             new StartRisk(StartRisk.Kind.METADATA_OLDER, List.copyOf(newer), List.of(), metadata));
   }
 
-  private static Optional<StartRisk> aheadOfLeader(ProbeInput evidence, MetadataRecords own) {
-    Controllers quorum = evidence.controllers().orElse(null);
-    if (quorum == null || evidence.disk().running()) {
-      return Optional.empty();
-    }
-    // A voter may have led without a majority, so only its snapshot is known to be committed.
-    long reached =
-        quorum.voters().containsKey(evidence.disk().node())
-            ? own.snapshotOffset()
-            : own.endOffset();
-    return quorum.members().stream()
-        .filter(
-            voter ->
-                voter.id() == quorum.leader()
-                    && voter.endOffset() > 0
-                    && voter.endOffset() < reached)
-        .findFirst()
-        .map(
-            leader ->
-                StartRisk.of(
-                    StartRisk.Kind.METADATA_OLDER,
-                    "its metadata log reaches offset %d, and the active controller's ends at %d"
-                        .formatted(reached, leader.endOffset())));
+  private static StartRisk ofGap(MetadataGap gap) {
+    String seen =
+        "the controllers were seen to lack offset %d of its metadata log (epoch %d)"
+            .formatted(gap.missing().offset(), gap.missing().epoch());
+    return StartRisk.of(
+        StartRisk.Kind.METADATA_OLDER,
+        seen
+            + (gap.state() == MetadataGap.State.PROVEN
+                ? ", which no failover explains"
+                : ", and no running node's metadata log was read that shows whether a failover explains it"));
   }
 }

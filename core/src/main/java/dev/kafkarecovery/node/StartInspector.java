@@ -32,6 +32,7 @@ public final class StartInspector implements BrokerDetailsSource {
   private final ServerLogSources logs;
   private final BrokerDisks disks;
   private final Clusters clusters;
+  private final LiveMetadata live;
   private final Map<Integer, BrokerInspection> inspections = new HashMap<>();
   private final Map<Integer, String> hosts = new HashMap<>();
   private boolean closed;
@@ -40,6 +41,7 @@ public final class StartInspector implements BrokerDetailsSource {
     this.logs = logs;
     this.disks = disks;
     this.clusters = clusters;
+    live = new LiveMetadata(disks);
   }
 
   @Override
@@ -61,7 +63,8 @@ public final class StartInspector implements BrokerDetailsSource {
     Optional<BrokerRecovery> known =
         inspections
             .computeIfAbsent(
-                broker.id(), any -> new BrokerInspection(broker, logs, disks, clusters).start())
+                broker.id(),
+                any -> new BrokerInspection(broker, logs, disks, clusters, live).start())
             .latest();
     if (known.isEmpty()) {
       return byGauges.with(

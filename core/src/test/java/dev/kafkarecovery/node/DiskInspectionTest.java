@@ -38,7 +38,8 @@ final class DiskInspectionTest {
                     .isr(2));
     BrokerDisks disks = BrokerDisks.none();
     disks.check(FakeCluster.ID);
-    DiskInspection inspection = new DiskInspection(3, disks, supplied -> Optional.of(cluster));
+    DiskInspection inspection =
+        new DiskInspection(3, disks, supplied -> Optional.of(cluster), new LiveMetadata(disks));
     NodeDisk disk =
         LocalDisks.read(
             3, List.of(new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID).directory));
@@ -73,7 +74,11 @@ final class DiskInspectionTest {
             OptionalLong.empty(),
             DiskTrouble.NONE);
     DiskInspection inspection =
-        new DiskInspection(3, BrokerDisks.none(), StartInspector.Clusters.NONE);
+        new DiskInspection(
+            3,
+            BrokerDisks.none(),
+            StartInspector.Clusters.NONE,
+            new LiveMetadata(BrokerDisks.none()));
 
     Diagnosis broken =
         inspection.diagnoseCrashLoop(

@@ -88,6 +88,10 @@ public final class Journals {
     disks
         .proofs()
         .recallFrom(id -> new IncidentLog(store(asked, environment), id).lastSeen().diskProofs());
+    disks
+        .proofs()
+        .metadataGaps()
+        .recallFrom(id -> new IncidentLog(store(asked, environment), id).lastSeen().metadataGaps());
   }
 
   /** What could not be read of the journals, and a chosen one that does not exist. */

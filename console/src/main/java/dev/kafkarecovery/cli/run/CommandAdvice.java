@@ -15,6 +15,7 @@ import dev.kafkarecovery.cli.output.UsageException;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.journal.Declarations;
 import dev.kafkarecovery.node.disk.BrokerDisks;
@@ -192,7 +193,10 @@ public final class CommandAdvice {
   private Advice advise(Set<Integer> declared) {
     last = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(declared), last);
     // The quorum's steps read running nodes too.
-    boolean needsQuorum = last.steps().stream().anyMatch(step -> step.stage() == Stage.CONTROLLER);
+    boolean needsQuorum =
+        last.steps().stream().anyMatch(step -> step.stage() == Stage.CONTROLLER)
+            || last.nodes().values().stream()
+                .anyMatch(node -> node.outcome().has(StartRisk.Kind.METADATA_OLDER));
     Map<String, Integer> leftOut = new HashMap<>(disks.directories());
     leftOut
         .values()

@@ -86,7 +86,7 @@ public final class StartRiskText {
           "%s. Name its metadata.log.dir in --log-dirs, and check that the right volume is mounted. If the log is lost, %s gives the steps."
               .formatted(risk.detail(), Verb.QUORUM.command());
       case METADATA_OLDER ->
-          "%s. The metadata may be from a backup: Kafka would then set logs aside, and drop acknowledged writes as duplicates. Bring back the newest metadata; with KRaft, %s compares the nodes. If it is lost, %s saves the records."
+          "%s. The metadata may be from a backup: Kafka would then set logs aside, and drop acknowledged writes as duplicates. Bring back the newest metadata; with KRaft, %s gives the steps, and needs a running node's metadata log to see that it is back. If it is lost, %s saves the records."
               .formatted(
                   risk.partitions().isEmpty()
                       ? risk.detail()

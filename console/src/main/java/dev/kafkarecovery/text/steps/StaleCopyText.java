@@ -78,7 +78,7 @@ record StaleCopyText(QuorumAdvice advice, QuorumCommands printed) {
     if (sign.partition().isPresent()) {
       return "%s on node %d".formatted(sign.partition().get(), sign.node());
     }
-    if (sign.kind() == StaleCopy.Kind.LONGER_LOG) {
+    if (sign.kind() == StaleCopy.Kind.LONGER_LOG || sign.kind() == StaleCopy.Kind.LOST_RECORDS) {
       return "node %d (end offset %s)"
           .formatted(
               sign.node(),
@@ -104,6 +104,9 @@ record StaleCopyText(QuorumAdvice advice, QuorumCommands printed) {
               .formatted(where);
       case LONGER_LOG ->
           "It ends before the metadata log of %s. Unless the controllers were restored or rebuilt, those records were never committed, and this passes as they write on."
+              .formatted(where);
+      case LOST_RECORDS ->
+          "It lacks a part of the metadata log of %s. Waiting does not change that."
               .formatted(where);
       case MAJORITY_RAN_ON ->
           "A majority of the voters wrote data after it ends: %s. That is so if their metadata was restored from a backup. If it was not, because they only could not reach each other or you copied their disks without the file times, save what differs with kafka-recovery save --differences, and start them as they are."

@@ -145,8 +145,7 @@ public record StepCommands(Advice advice, Step step, String connection) {
           run("Afterwards", checkAgain());
       case FIX -> fix();
       case SETTLE_VERDICT -> settle();
-      case START_AT_RISK, START_UNCOMPARED, CHECK_PROCESS, KEEP_DOWN ->
-          run("A check shows the verdict on its start. Repeat it afterwards", checkAgain());
+      case START_AT_RISK, START_UNCOMPARED, CHECK_PROCESS, KEEP_DOWN -> byVerdict();
       case INSPECT, FIX_LOG -> reasons();
       case REPAIR_DIRS ->
           advice.nodes().keySet().containsAll(step.nodes()) && !hasDisks()
@@ -194,6 +193,24 @@ public record StepCommands(Advice advice, Step step, String connection) {
 
   private List<Instruction> reasons() {
     return run("For the reasons", partitions(List.of()) + " --details");
+  }
+
+  /** Metadata that are older than a disk stay so, however often the check is repeated. */
+  private List<Instruction> byVerdict() {
+    if (step.nodes().stream()
+        .map(advice.nodes()::get)
+        .noneMatch(node -> node != null && node.outcome().has(StartRisk.Kind.METADATA_OLDER))) {
+      return run("A check shows the verdict on its start. Repeat it afterwards", checkAgain());
+    }
+    return advice
+            .cluster()
+            .flatMap(ClusterSnapshot::controllers)
+            .filter(Controllers::zooKeeper)
+            .isPresent()
+        ? run("Once ZooKeeper has its newest data back", checkAgain())
+        : run(
+            "For the steps that bring back the newest metadata, or save the records",
+            Verb.QUORUM.command());
   }
 
   private List<Instruction> readSources() {

@@ -114,6 +114,8 @@ public record QuorumEvidence(
       case TRUNCATES_STOPPED ->
           risk.brokers().stream().allMatch(other -> lost.contains(other) || of(other).isPresent());
       case REPAIR_NOT_VISIBLE -> lost.contains(node);
+      // Without a leader the advisor only remembers it, and a rebuild has to start some broker.
+      case METADATA_OLDER -> controllers().isEmpty();
       default -> risk.kind().verdict() == StartVerdict.Kind.SAFE;
     };
   }

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
+import dev.kafkarecovery.cluster.MetadataGaps;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
@@ -199,9 +200,12 @@ public record QuorumGuide(
             cluster, served, files, running, Map.of(), Map.of(), DiskDifferences.NONE);
     String clusterId = clusterId(seen, choices);
     Path folder = folders.apply(clusterId);
+    MetadataGaps gaps = disks.proofs().metadataGaps();
+    gaps.recallFrom(id -> logs.apply(id).lastSeen().metadataGaps());
     Map<Integer, StartVerdict> verdicts =
-        new QuorumVerdicts(clusters).of(seen, read, choices.lost());
+        new QuorumVerdicts(clusters, gaps).of(seen, read, choices.lost());
     QuorumJournal journal = new QuorumJournal(logs, journalled, notJournalled);
+    journal.recordGaps(clusterId, gaps);
     UnsavedRecords unsaved = journal.unsaved(clusterId, verdicts);
     verdicts.replaceAll(unsaved::apply);
     QuorumEvidence evidence =

@@ -1,10 +1,12 @@
 package dev.kafkarecovery.check.quorum;
 
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.MetadataGaps;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.QuorumLedger;
+import dev.kafkarecovery.journal.ResumeEvent;
 import dev.kafkarecovery.operation.UnsavedCheck;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.store.FileException;
@@ -38,6 +40,19 @@ record QuorumJournal(
     IncidentLog log = logs.apply(clusterId);
     return new UnsavedCheck(log, journalled.test(clusterId), Optional.empty(), Optional.empty())
         .compare(log.history(), removed, notJournalled);
+  }
+
+  void recordGaps(String clusterId, MetadataGaps gaps) {
+    if (!gaps.hasNews() || clusterId.isEmpty() || !journalled.test(clusterId)) {
+      return;
+    }
+    try {
+      logs.apply(clusterId)
+          .record(
+              List.of(), gaps.takeNews().stream().<ResumeEvent>map(ResumeEvent.Gap::new).toList());
+    } catch (FileException e) {
+      notJournalled.accept(e);
+    }
   }
 
   void record(QuorumStep step, QuorumState state) {

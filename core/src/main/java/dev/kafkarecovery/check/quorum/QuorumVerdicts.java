@@ -2,12 +2,18 @@ package dev.kafkarecovery.check.quorum;
 
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.Controllers;
+import dev.kafkarecovery.cluster.MetadataGap;
+import dev.kafkarecovery.cluster.MetadataGaps;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.node.ClusterLookup;
 import dev.kafkarecovery.node.Diagnosis;
+import dev.kafkarecovery.node.MetadataComparison;
 import dev.kafkarecovery.node.StartInspector;
 import dev.kafkarecovery.node.causes.ClusterView;
 import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.MetadataEpochs;
+import dev.kafkarecovery.node.disk.MetadataFolder;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -16,6 +22,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /**
  * Applies the advisor's start rules to the disks that the {@link QuorumGuide} has read. It has no
@@ -23,7 +31,7 @@ import java.util.TreeMap;
  * the logs of a controller that will be a broker again. {@link QuorumEvidence#heeding} adds what
  * only the advisor has read.
  */
-record QuorumVerdicts(StartInspector.Clusters clusters) {
+record QuorumVerdicts(StartInspector.Clusters clusters, MetadataGaps gaps) {
   /** For the nodes that have a metadata log, and are stopped or have lost their broker role. */
   Map<Integer, StartVerdict> of(QuorumEvidence seen, Map<Integer, NodeDisk> read, Set<Integer> lost)
       throws InterruptedException {
@@ -47,11 +55,37 @@ record QuorumVerdicts(StartInspector.Clusters clusters) {
       if (seen.log(node).isPresent()) {
         Optional<ClusterView> view =
             Optional.ofNullable(views.get(node)).map(all -> all.among(stopped, node, lost));
-        StartVerdict verdict = Diagnosis.verdictOn(disk, view);
+        StartVerdict verdict = Diagnosis.verdictOn(disk, view, () -> gap(disk, view, seen, read));
         verdicts.put(node, brokers.contains(node) ? verdict : verdict.ofController());
       }
     }
     return verdicts;
+  }
+
+  /** While no broker shows a leader, an earlier gap stands only against a log that is in use. */
+  private Optional<MetadataGap> gap(
+      NodeDisk disk, Optional<ClusterView> view, QuorumEvidence seen, Map<Integer, NodeDisk> read) {
+    Controllers quorum = seen.controllers().orElse(null);
+    if (quorum == null) {
+      return MetadataComparison.gap(disk, view, MetadataEpochs.UNKNOWN, gaps)
+          .filter(
+              gap ->
+                  epochs(read, seen.running()::contains)
+                      .anyMatch(log -> log.wentOnWithout(gap.missing())));
+    }
+    MetadataEpochs live =
+        epochs(read, node -> node == quorum.leader() || seen.serves(node))
+            .filter(log -> log.follows(quorum))
+            .findFirst()
+            .orElse(MetadataEpochs.UNKNOWN);
+    return MetadataComparison.gap(disk, view, live, gaps);
+  }
+
+  private static Stream<MetadataEpochs> epochs(Map<Integer, NodeDisk> read, IntPredicate nodes) {
+    return read.values().stream()
+        .filter(disk -> nodes.test(disk.node()))
+        .flatMap(disk -> disk.metadata().stream())
+        .map(MetadataFolder::epochs);
   }
 
   /** The cluster with these disks in place of their brokers; none if no broker answers. */

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.check.quorum;
 
 import dev.kafkarecovery.cluster.Controllers;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.node.disk.MetadataTraces;
 import java.time.Duration;
@@ -29,6 +30,8 @@ public final class StaleCopy {
     PRODUCER_ID,
     /** The end of a stopped broker's own metadata log. */
     LONGER_LOG,
+    /** Records of a stopped node's own metadata log, by the verdict on its start. */
+    LOST_RECORDS,
     /** The time in which a node ran that has lost its own metadata log. */
     LATER_RUN,
     /** The time in which a majority of the voters ran, whose own logs may be from a backup. */
@@ -87,6 +90,10 @@ public final class StaleCopy {
     List<Sign> signs = new ArrayList<>();
     for (int node : QuorumState.where(state.evidence().read(), id -> !state.running(id))) {
       signs.addAll(check.inLogsOf(node));
+      if (check.hasOwnLog(node) && hasGap(state, node)) {
+        signs.add(new Sign(Kind.LOST_RECORDS, node, Optional.empty()));
+        continue;
+      }
       // A voter may have led without a majority, and so have a long tail that was never committed.
       if (!state.voters().containsKey(node)
           && check.hasOwnLog(node)
@@ -96,6 +103,11 @@ public final class StaleCopy {
     }
     signs.removeIf(sign -> sign.kind() == Kind.TOPIC);
     return signs;
+  }
+
+  private static boolean hasGap(QuorumState state, int node) {
+    StartVerdict verdict = state.evidence().verdicts().get(node);
+    return verdict != null && verdict.hasMetadataGap();
   }
 
   private static List<Sign> againstStoppedQuorum(QuorumState state) {

@@ -5,6 +5,7 @@ import static dev.kafkarecovery.check.quorum.QuorumState.where;
 import dev.kafkarecovery.check.quorum.QuorumStep.Kind;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Controllers;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.node.disk.NodeConfig;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,23 @@ final class StepsWithLeader {
   }
 
   QuorumStep next() {
-    return StaleCopy.refusal(state).orElseGet(this::towardsAllNodes);
+    return StaleCopy.refusal(state).or(this::readLeader).orElseGet(this::towardsAllNodes);
+  }
+
+  /** The steps for metadata that are older than a disk rest on the log that is in use. */
+  private Optional<QuorumStep> readLeader() {
+    int leader = evidence.controllers().orElseThrow().leader();
+    boolean unread = evidence.running().stream().allMatch(node -> evidence.log(node).isEmpty());
+    return evidence.verdicts().keySet().stream()
+        .filter(node -> unread && evidence.verdict(node).has(StartRisk.Kind.METADATA_OLDER))
+        .findFirst()
+        .map(
+            node ->
+                QuorumStep.of(
+                    Kind.READ,
+                    leader,
+                    "its metadata may be older than the disk of node %d, which has to stay down"
+                        .formatted(node)));
   }
 
   private QuorumStep towardsAllNodes() {

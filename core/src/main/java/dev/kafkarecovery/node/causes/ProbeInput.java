@@ -2,6 +2,7 @@ package dev.kafkarecovery.node.causes;
 
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.FileOperation;
+import dev.kafkarecovery.cluster.MetadataGap;
 import dev.kafkarecovery.node.disk.MetadataFolder;
 import dev.kafkarecovery.node.disk.MetadataRecords;
 import dev.kafkarecovery.node.disk.NodeConfig;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
  * @param logged the causes that the node's log gives for its last start
  * @param logOwner the user who owns that log on the node's host, if it was read there
  * @param records of the node's metadata log, also if a remedy sets that aside
+ * @param metadataGap what the controllers lack of that log
  * @param suffix for what is set aside, such as {@code set-aside-20261226T015000}
  */
 public record ProbeInput(
@@ -38,6 +40,7 @@ public record ProbeInput(
     Set<Cause> logged,
     OptionalLong logOwner,
     Optional<MetadataRecords> records,
+    Optional<MetadataGap> metadataGap,
     String suffix) {
   public ProbeInput(
       NodeDisk disk,
@@ -45,7 +48,14 @@ public record ProbeInput(
       Set<Cause> logged,
       OptionalLong logOwner,
       String suffix) {
-    this(disk, cluster, logged, logOwner, disk.metadata().flatMap(MetadataFolder::records), suffix);
+    this(
+        disk,
+        cluster,
+        logged,
+        logOwner,
+        disk.metadata().flatMap(MetadataFolder::records),
+        Optional.empty(),
+        suffix);
   }
 
   /** The suffix for what is set aside at this time. */
@@ -57,7 +67,11 @@ public record ProbeInput(
   }
 
   public ProbeInput with(NodeDisk changed) {
-    return new ProbeInput(changed, cluster, logged, logOwner, records, suffix);
+    return new ProbeInput(changed, cluster, logged, logOwner, records, metadataGap, suffix);
+  }
+
+  public ProbeInput withGap(Optional<MetadataGap> gap) {
+    return new ProbeInput(disk, cluster, logged, logOwner, records, gap, suffix);
   }
 
   int node() {

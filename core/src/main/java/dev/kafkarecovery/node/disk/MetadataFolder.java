@@ -24,7 +24,8 @@ public record MetadataFolder(
     Optional<MetadataRecords> records,
     Map<Integer, String> voters,
     Map<Integer, String> addresses,
-    Optional<Election> election) {
+    Optional<Election> election,
+    MetadataEpochs epochs) {
   /** The latest epoch that the node knows of, and whether it knows that epoch's leader. */
   public record Election(int epoch, boolean hasLeader) {}
 
@@ -69,6 +70,7 @@ public record MetadataFolder(
         content.map(any -> records),
         voters,
         scan.addresses(),
-        election);
+        election,
+        MetadataEpochs.read(folder));
   }
 }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.node.disk;
 
+import dev.kafkarecovery.cluster.MetadataGap;
 import dev.kafkarecovery.cluster.MetadataLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
@@ -50,6 +51,12 @@ final class MetadataLogScan {
      * @param timestamp when it was appended; {@link RecordBatch#NO_TIMESTAMP} in a snapshot
      */
     void take(MetadataDecoder record, long timestamp);
+
+    /** Follows the records of the snapshot. The offset is negative without one. */
+    default void snapshotEnds(MetadataGap.Position last) {}
+
+    /** Follows the records of each batch in a segment. */
+    default void batchEnds(MetadataGap.Position last, long timestamp) {}
   }
 
   private final Receiver records;
@@ -77,7 +84,24 @@ final class MetadataLogScan {
 
   /** The same, and it passes the records on. */
   static Result read(DiskFile folder, MetadataRecords records) {
-    return new MetadataLogScan(records::take, 0).scan(folder);
+    Receiver receiver =
+        new Receiver() {
+          @Override
+          public void take(MetadataDecoder record, long timestamp) {
+            records.take(record, timestamp);
+          }
+
+          @Override
+          public void snapshotEnds(MetadataGap.Position last) {
+            records.tail().snapshotEnds(last, records.nextProducerId());
+          }
+
+          @Override
+          public void batchEnds(MetadataGap.Position last, long timestamp) {
+            records.tail().batchEnds(last, timestamp, records.nextProducerId());
+          }
+        };
+    return new MetadataLogScan(receiver, 0).scan(folder);
   }
 
   /** The same from an older snapshot on, at most so many offsets before the latest one. */
@@ -91,6 +115,7 @@ final class MetadataLogScan {
       Optional<String> damage = readSnapshot(folder);
       fatal = damage;
       start = end;
+      records.snapshotEnds(new MetadataGap.Position(epoch, end - 1));
       if (damage.isEmpty()) {
         long first = SegmentFiles.list(folder).present().keySet().stream().findFirst().orElse(0L);
         if (first > end) {
@@ -176,6 +201,7 @@ final class MetadataLogScan {
             apply(batch, end, batch.maxTimestamp());
             end = batch.nextOffset();
             epoch = batch.partitionLeaderEpoch();
+            records.batchEnds(new MetadataGap.Position(epoch, end - 1), batch.maxTimestamp());
             next = new ValidBatch(position, batch);
             position = next.end();
           }

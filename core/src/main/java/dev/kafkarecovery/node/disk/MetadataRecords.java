@@ -32,6 +32,7 @@ public final class MetadataRecords {
   private int epoch;
   private long endOffset;
   private long snapshotOffset;
+  private final MetadataTail tail = new MetadataTail();
 
   MetadataRecords(int node) {
     this.node = node;
@@ -176,5 +177,9 @@ public final class MetadataRecords {
   /** The brokers that are registered at the end of the log, also those without replicas. */
   public Set<Integer> brokers() {
     return Collections.unmodifiableSet(brokers);
+  }
+
+  public MetadataTail tail() {
+    return tail;
   }
 }

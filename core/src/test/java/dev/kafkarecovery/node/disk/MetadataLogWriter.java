@@ -87,6 +87,22 @@ public final class MetadataLogWriter implements AutoCloseable {
     append(tags(uuid(record(5, 2).putInt(partition), topic), tags));
   }
 
+  /** Gives broker 3 the producer IDs before this one. */
+  public void producerIds(long next) throws IOException {
+    append(record(15, 0).putInt(3).putLong(0).putLong(next).put((byte) 0));
+  }
+
+  /** Sets the feature level of {@code metadata.version}. */
+  public void version(int level) throws IOException {
+    byte[] name = Utils.utf8("metadata.version");
+    append(
+        record(12, 0)
+            .put((byte) (name.length + 1))
+            .put(name)
+            .putShort((short) level)
+            .put((byte) 0));
+  }
+
   /** What an idle controller writes. */
   public void idle() throws IOException {
     append(record(20, 0).put((byte) 0));

@@ -1,0 +1,90 @@
+package dev.kafkarecovery.node;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Controllers;
+import dev.kafkarecovery.common.BackgroundTask;
+import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.common.DebugLog;
+import dev.kafkarecovery.host.HostException;
+import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.MetadataEpochs;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the epochs of a running node's metadata log, once for the verdicts on all nodes. */
+final class LiveMetadata {
+
+  private static final Duration SILENCE = Duration.ofSeconds(10);
+  private static final int NODES_TRIED = 2;
+
+  /** A console outlasts a rebuild of the quorum, which may arrive at the same epoch. */
+  private static final Duration KEPT = Duration.ofMinutes(1);
+
+  private record Reading(int epoch, List<Broker> nodes, MetadataEpochs epochs, Deadline expiry) {}
+
+  private final BrokerDisks disks;
+  private @Nullable Reading last;
+
+  LiveMetadata(BrokerDisks disks) {
+    this.disks = disks;
+  }
+
+  /** Unknown unless a node that follows the active controller can be read. Blocks. */
+  synchronized MetadataEpochs epochs(ClusterSnapshot seen) throws InterruptedException {
+    Controllers quorum = seen.controllers().orElse(null);
+    if (quorum == null || quorum.zooKeeper()) {
+      return MetadataEpochs.UNKNOWN;
+    }
+    List<Broker> nodes = readable(seen, quorum);
+    if (last == null
+        || last.epoch() != quorum.epoch()
+        || !last.nodes().equals(nodes)
+        || last.expiry().passed()) {
+      last = new Reading(quorum.epoch(), nodes, read(nodes, quorum), Deadline.after(KEPT));
+    }
+    return last.epochs();
+  }
+
+  /** The running nodes to try, first those that the operator has named. */
+  private List<Broker> readable(ClusterSnapshot seen, Controllers quorum) {
+    Set<Integer> named = disks.nodes();
+    Stream<Broker> controllers =
+        quorum.members().stream()
+            .filter(voter -> voter.following() && named.contains(voter.id()))
+            .map(voter -> seen.broker(voter.id()).orElse(Broker.unknown(voter.id())));
+    return Stream.concat(seen.brokers().stream().filter(Broker::serving), controllers)
+        .filter(node -> named.contains(node.id()) || disks.hasShell(node.id()))
+        .distinct()
+        .sorted(Comparator.comparing(node -> !named.contains(node.id())))
+        .limit(NODES_TRIED)
+        .toList();
+  }
+
+  private MetadataEpochs read(List<Broker> nodes, Controllers quorum) throws InterruptedException {
+    for (Broker node : nodes) {
+      MetadataEpochs found =
+          new BackgroundTask<>("metadata-epochs", () -> read(node))
+              .get(SILENCE)
+              .orElse(MetadataEpochs.UNKNOWN);
+      if (found.follows(quorum)) {
+        return found;
+      }
+    }
+    return MetadataEpochs.UNKNOWN;
+  }
+
+  private MetadataEpochs read(Broker node) throws InterruptedException {
+    try {
+      return MetadataEpochs.read(disks.awaitSite(node));
+    } catch (ExecutionException | HostException e) {
+      DebugLog.failure("reading the epochs of a running node's metadata log", e);
+      return MetadataEpochs.UNKNOWN;
+    }
+  }
+}
