@@ -13,6 +13,7 @@ import dev.kafkarecovery.node.disk.MetadataLogWriter;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -137,6 +138,39 @@ final class OldMetadataTest {
     writeMetadata(15, 700);
     lead(1, 660);
     assertThat(node.verdict()).isEqualTo("KEEP_DOWN");
+    stopAllBrokers();
+    assertThat(node.repair("check", "--log-dirs=3=" + node.disk.directory).toString())
+        .contains("Next: keep all brokers down");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1 0;2 650, KEEP_ALL_DOWN", "1 0;2 698, START_UNCOMPARED"})
+  void a_running_controller_is_compared_while_no_broker_answers(String epochs, String step)
+      throws IOException {
+    writeMetadata(15, 700);
+    String controller = running(epochs);
+    Path directory = node.disk.directory.resolveSibling("leader");
+    Files.writeString(
+        Files.createDirectories(directory.resolveSibling("config")).resolve("server.properties"),
+        "node.id=100\nprocess.roles=controller\nlog.dirs=" + directory);
+    try (MetadataLogWriter metadata = new MetadataLogWriter(directory)) {
+      metadata.version(15);
+    }
+    stopAllBrokers();
+    try (FileChannel lock =
+        FileChannel.open(
+            directory.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      assertThat(lock.lock().isValid()).isTrue();
+      Rig.Run check =
+          node.rig.verb("check --output json", "--log-dirs=3=" + node.disk.directory, controller);
+
+      assertThat(check.tree().get("steps").findValuesAsText("action"))
+          .as("%s", check)
+          .containsExactly(step);
+    }
+  }
+
+  private void stopAllBrokers() {
     InvocationHandler unreachable =
         (proxy, method, arguments) -> {
           if (method.getName().equals("close")) {
@@ -149,8 +183,6 @@ final class OldMetadataTest {
             (Cluster)
                 Proxy.newProxyInstance(
                     Cluster.class.getClassLoader(), new Class<?>[] {Cluster.class}, unreachable);
-    assertThat(node.repair("check", "--log-dirs=3=" + node.disk.directory).toString())
-        .contains("Next: keep all brokers down");
   }
 
   /** Writes broker 3's metadata log in epoch 1. Its last record gives out producer IDs. */

@@ -238,4 +238,12 @@ final class RememberedChoicesTest {
   void a_printed_command_declares_no_broker_lost_that_serves() {
     assertThat(firstCommand("partitions --lost-brokers 1,3")).contains(" --lost-brokers 3 ");
   }
+
+  @Test
+  void a_directory_that_got_no_record_is_still_the_last_one_used() {
+    rig.cluster.put(partition("other", 0).alive(1, "0:10").onDisk(3, "0:10").isr(3));
+    ask("elect --topic other --partition 0 --lost-brokers 3 --salvage-dir @mine --yes");
+
+    assertThat(firstCommand("check")).contains("--salvage-dir mine/20261129T120431Z-0 ");
+  }
 }

@@ -219,12 +219,16 @@ public final class Collector {
     var unused =
         watch.await(
             node ->
-                patience == Patience.FIRST_ANSWER
+                (patience == Patience.FIRST_ANSWER && hasFiles(node.broker()))
                     || (!node.start().pending() && !(askAgain && silent(node))),
             READ_LIMIT);
     nodes =
         watch.awaitAll(node -> patience != Patience.ESTIMATES || estimated(node), ESTIMATE_LIMIT);
     verdictsAwaited = patience != Patience.FIRST_ANSWER;
+  }
+
+  private boolean hasFiles(int node) {
+    return disks.hasShell(node) || disks.nodes().contains(node) || named.logs().get().covers(node);
   }
 
   private static boolean silent(BrokerRecovery node) {

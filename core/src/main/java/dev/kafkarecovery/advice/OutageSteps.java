@@ -4,6 +4,7 @@ import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.causes.Causes;
 import dev.kafkarecovery.plan.StartAdvice;
@@ -54,7 +55,7 @@ record OutageSteps(Evidence evidence, Map<Integer, StartAdvice> nodes, Set<Integ
         steps.add(Step.of(Stage.CONTROLLER, Action.START_CONTROLLERS, gaveUp));
       }
     }
-    addWaits(running, steps);
+    addWaits(running.stream().filter(id -> !runsNoBroker(id)).toList(), steps);
     steps.addAll(reading);
     order.forEach(id -> steps.add(Step.of(Stage.AWAITED_BROKERS, action(id), List.of(id))));
     return steps;
@@ -137,6 +138,12 @@ record OutageSteps(Evidence evidence, Map<Integer, StartAdvice> nodes, Set<Integ
   private boolean warns(int id) {
     StartAdvice node = nodes.get(id);
     return node != null && node.warns();
+  }
+
+  /** Such a node never answers a client, so it is not waited for. */
+  private boolean runsNoBroker(int id) {
+    StartAdvice node = nodes.get(id);
+    return node != null && node.verdict().has(StartRisk.Kind.CONTROLLER_ONLY);
   }
 
   private boolean runs(int id) {

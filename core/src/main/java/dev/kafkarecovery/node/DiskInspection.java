@@ -17,6 +17,7 @@ import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.BrokerSite;
 import dev.kafkarecovery.node.disk.DiskCheck;
 import dev.kafkarecovery.node.disk.MetadataEpochs;
+import dev.kafkarecovery.node.disk.MetadataRecords;
 import dev.kafkarecovery.node.disk.NodeConfig;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import dev.kafkarecovery.node.disk.NodeLayout;
@@ -249,11 +250,17 @@ final class DiskInspection {
 
   private Optional<MetadataGap> metadataGap(NodeDisk disk, Optional<ClusterView> view)
       throws InterruptedException {
+    Optional<MetadataRecords> own = MetadataAge.intactLog(disk).filter(any -> !disk.running());
     MetadataEpochs epochs =
-        view.isPresent() && !disk.running() && MetadataAge.intactLog(disk).isPresent()
+        view.isPresent() && own.isPresent()
             ? live.epochs(view.get().snapshot())
             : MetadataEpochs.UNKNOWN;
-    return MetadataComparison.gap(disk, view, epochs, disks.proofs().metadataGaps());
+    Optional<MetadataGap> gap =
+        MetadataComparison.gap(disk, view, epochs, disks.proofs().metadataGaps());
+    if (gap.isEmpty() && view.isEmpty() && own.isPresent()) {
+      return MetadataComparison.withoutCluster(disk, own.get(), live.ofControllers());
+    }
+    return gap;
   }
 
   /** A log on this machine may be a copy, unless the directories that it names are here too. */

@@ -10,6 +10,7 @@ import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.MetadataEpochs;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -49,6 +50,34 @@ final class LiveMetadata {
       last = new Reading(quorum.epoch(), nodes, read(nodes, quorum), Deadline.after(KEPT));
     }
     return last.epochs();
+  }
+
+  /**
+   * While no broker answers: the epochs on those known nodes that show no partition's log. Blocks.
+   */
+  List<MetadataEpochs> ofControllers() throws InterruptedException {
+    Set<Integer> nodes = disks.nodes();
+    nodes.addAll(disks.controllers());
+    nodes.removeAll(disks.listing().withLogs());
+    List<BackgroundTask<MetadataEpochs>> readings = new ArrayList<>();
+    for (int node : nodes) {
+      disks
+          .layouts()
+          .site(node)
+          .ifPresent(
+              site ->
+                  readings.add(
+                      new BackgroundTask<>("metadata-epochs", () -> MetadataEpochs.read(site))));
+    }
+    List<MetadataEpochs> found = new ArrayList<>();
+    for (BackgroundTask<MetadataEpochs> reading : readings) {
+      try {
+        reading.get(SILENCE).ifPresent(found::add);
+      } catch (HostException e) {
+        DebugLog.failure("reading the epochs of a controller's metadata log", e);
+      }
+    }
+    return found;
   }
 
   /** The running nodes to try, first those that the operator has named. */

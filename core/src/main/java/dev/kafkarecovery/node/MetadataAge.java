@@ -94,6 +94,6 @@ final class MetadataAge {
         seen
             + (gap.state() == MetadataGap.State.PROVEN
                 ? ", which no failover explains"
-                : ", and no running node's metadata log was read that shows whether a failover explains it"));
+                : ", and it is not shown that a failover explains that"));
   }
 }

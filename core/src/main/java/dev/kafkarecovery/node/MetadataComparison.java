@@ -81,6 +81,19 @@ public final class MetadataComparison {
     return now;
   }
 
+  /**
+   * Returns what one of these logs has gone on without, while no broker tells who leads. The quorum
+   * guide then decides which history is kept.
+   */
+  static Optional<MetadataGap> withoutCluster(
+      NodeDisk disk, MetadataRecords own, List<MetadataEpochs> controllers) {
+    boolean voter = disk.metadata().orElseThrow().voters().containsKey(disk.node());
+    return own.tail()
+        .followedFor(USUAL_TAIL)
+        .filter(record -> !voter && controllers.stream().anyMatch(log -> log.wentOnWithout(record)))
+        .map(record -> new MetadataGap(disk.node(), last(own), record, State.SUSPECTED));
+  }
+
   private static Position last(MetadataRecords log) {
     return new Position(log.epoch(), log.endOffset() - 1);
   }

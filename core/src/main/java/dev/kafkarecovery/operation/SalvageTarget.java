@@ -31,7 +31,10 @@ public record SalvageTarget(Path directory, boolean folderPerRun, boolean bestEf
    * @param named by the options or the settings
    */
   public static Path next(IncidentLog log, IncidentHistory history, Optional<Path> named) {
-    Path root = log.journals().folder().resolve("salvage").resolve(log.clusterId());
+    Path root =
+        UnfinishedSave.recent(log.journals().folder(), log.clusterId())
+            .filter(begun -> Files.isDirectory(begun.resolveSibling("")))
+            .orElse(log.journals().folder().resolve("salvage").resolve(log.clusterId()));
     for (Path used : history.salvage().directories()) {
       if (Files.isDirectory(used)) {
         root = used;

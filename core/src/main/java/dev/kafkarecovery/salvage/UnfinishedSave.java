@@ -49,8 +49,20 @@ public final class UnfinishedSave {
 
   /** The directory in which the cluster's last save began, if it is still marked. */
   public static Optional<Path> last(Path stateFolder, String clusterId) {
+    return begunLast(stateFolder, clusterId, Instant.MIN).filter(UnfinishedSave::canContinue);
+  }
+
+  /** The directory in which a save has begun within the last day, even if it found nothing. */
+  public static Optional<Path> recent(Path stateFolder, String clusterId) {
+    return begunLast(stateFolder, clusterId, Instant.now().minus(Duration.ofDays(1)));
+  }
+
+  private static Optional<Path> begunLast(Path stateFolder, String clusterId, Instant since) {
     try {
-      return among(List.of(Path.of(Files.readString(stateFolder.resolve(LAST + clusterId)))));
+      Path note = stateFolder.resolve(LAST + clusterId);
+      return Files.getLastModifiedTime(note).toInstant().isAfter(since)
+          ? Optional.of(Path.of(Files.readString(note)))
+          : Optional.empty();
     } catch (IOException | InvalidPathException e) {
       return Optional.empty();
     }

@@ -9,9 +9,11 @@ import dev.kafkarecovery.text.ComputedList;
 import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.Words;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /** The words for {@link DiskDifferences}, for a lost quorum and for a total outage. */
 public final class DifferencesText {
@@ -22,16 +24,19 @@ public final class DifferencesText {
   /**
    * Returns the lines that ask to save what differs between the disks.
    *
+   * @param directory the advisor's choice, which knows the settings
    * @param disks the options that lead to all the disks
    * @param start the step that would follow, as a clause
    */
-  public static List<AdviceLine> saveFirst(DiskDifferences unsaved, String disks, String start) {
+  public static List<AdviceLine> saveFirst(
+      DiskDifferences unsaved, Optional<Path> directory, String disks, String start) {
     return List.of(
         AdviceLine.warning("Save first: " + risk(unsaved.tails())),
         AdviceLine.command(
             Verb.SAVE.command(
                 "%s --differences %s"
-                    .formatted(unsaved.directory().map(Words::path).orElse("DIR"), disks))),
+                    .formatted(
+                        directory.or(unsaved::directory).map(Words::path).orElse("DIR"), disks))),
         AdviceLine.detail(
             "Any directory with room will do. If you cannot save them or cannot wait, %s, at the risk of losing them."
                 .formatted(start)));

@@ -51,7 +51,8 @@ public final class OutageText {
   /** What has to be saved before any start, with its command; may be empty. */
   List<AdviceLine> saveFirst(String connection) {
     return savesFirst()
-        ? DifferencesText.saveFirst(stopped.differences(), connection, "go on below")
+        ? DifferencesText.saveFirst(
+            stopped.differences(), all.newSalvageDirectory(), connection, "go on below")
         : List.of();
   }
 

@@ -192,6 +192,7 @@ public final class QuorumStepText {
             : "start " + nodes;
     return DifferencesText.saveFirst(
         advice.evidence().differences(),
+        general.flatMap(Advice::newSalvageDirectory),
         printed.withAllDirectories(advice.evidence().brokersRead()),
         start);
   }

@@ -18,6 +18,11 @@ public final class NodeLayouts {
     this.sites = sites;
   }
 
+  /** Where a node's files are, as far as that is known without another search. */
+  public Optional<BrokerSite> site(int node) {
+    return sites.apply(node);
+  }
+
   void saw(int node, NodeLayout layout) {
     known.put(node, layout);
   }
