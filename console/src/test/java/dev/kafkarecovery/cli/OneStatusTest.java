@@ -7,13 +7,19 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.cli.options.Journals;
+import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.ReplacedLeader;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -99,5 +105,32 @@ final class OneStatusTest {
     rig.cluster.change(id, state -> state.withReplicas(state.replicas().subList(0, 1)));
 
     assertThat(actions(ask("check"))).contains("READ_DISK");
+  }
+
+  @Test
+  void a_new_volume_does_not_settle_an_unread_replica() throws IOException {
+    TopicPartition id = new TopicPartition("orders", 0);
+    rig.cluster.put(partition("orders", 0).alive(1, "0:10").dead(3).isr(3));
+    assertThat(rig.recover().status()).isZero();
+    rig.cluster.change(id, state -> state.withReplicas(state.replicas().subList(0, 1)));
+    var unused = new DiskFolder(folder.resolve("host/disk"), 3, FakeCluster.ID);
+    rig.tools.file(
+        "host/server.properties", "node.id=3\nprocess.roles=broker\nlog.dirs=@host/disk\n");
+
+    assertThat(actions(ask("check --log-dirs @host/disk")))
+        .containsExactly("READ_DISK", "DECLARE_LOST");
+  }
+
+  @Test
+  void an_election_journals_the_leader_that_it_replaces_unread() throws InterruptedException {
+    TopicPartition id = new TopicPartition("orders", 0);
+    rig.cluster.put(partition("orders", 0).alive(1, "4:10").dead(3).isr(3));
+    assertThat(rig.recover().status()).isZero();
+
+    IncidentLog log =
+        new IncidentLog(Journals.store(null, rig.tools.environment()), FakeCluster.ID);
+    PartitionHealth now = rig.cluster.repairs().health(Duration.ZERO).partition(id).orElseThrow();
+    assertThat(log.history().replacedUnread(now).map(ReplacedLeader::led))
+        .hasValue(new ElectionTraces.Leadership(3, 4));
   }
 }

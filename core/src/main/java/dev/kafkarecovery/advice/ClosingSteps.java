@@ -93,9 +93,9 @@ record ClosingSteps(Evidence evidence, Set<Integer> lost) {
       nodes.removeAll(lost);
       nodes.removeIf(
           node ->
-              (evidence.start(node).diskChecked()
-                      && !evidence.unsaved().doubted().containsKey(node))
-                  || incident.get().salvage().collectedSinceElection(node));
+              !evidence.unsaved().doubted().containsKey(node)
+                  && (evidence.start(node).diskChecked()
+                      || incident.get().salvage().collectedSinceElection(node)));
     }
     return nodes;
   }

@@ -33,7 +33,7 @@ public interface ElectionSources {
         }
 
         @Override
-        public void testDisks(List<ElectionTraces.Elected> elections) {}
+        public void testDisks(List<ReplacedLeader> leaders) {}
 
         @Override
         public Optional<String> oldCopy(int broker) {
@@ -58,8 +58,8 @@ public interface ElectionSources {
   /** Empty if the disk has no checkpoint for it. A snapshot then shows a guess. */
   OptionalLong checkpointedHighWatermark(int broker, TopicPartition id);
 
-  /** Lets {@link #oldCopy} go by these elections too, once a snapshot has read their logs. */
-  void testDisks(List<ElectionTraces.Elected> elections);
+  /** Lets {@link #oldCopy} go by these leaders too, once a snapshot has read their logs. */
+  void testDisks(List<ReplacedLeader> leaders);
 
   /** Why a broker's disk is taken for an old copy; empty if it is not. */
   Optional<String> oldCopy(int broker);

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.kafkarecovery.cluster.AffectedClients;
+import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
@@ -88,6 +89,7 @@ public sealed interface IncidentEvent {
    *
    * @param overrides the recommended leader, if another was chosen
    * @param empty whether the leader is a new, empty replica
+   * @param lastLeader present if the election goes without the log of that broker
    */
   record Decided(
       TopicPartition id,
@@ -95,7 +97,8 @@ public sealed interface IncidentEvent {
       OptionalInt overrides,
       String note,
       boolean empty,
-      Impact impact)
+      Impact impact,
+      Optional<ElectionTraces.Leadership> lastLeader)
       implements IncidentEvent {}
 
   /**

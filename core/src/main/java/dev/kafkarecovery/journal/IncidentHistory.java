@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.LastSeenLogs;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.ReplacedLeader;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.journal.IncidentEvent.Decided;
@@ -447,6 +448,11 @@ public final class IncidentHistory {
       }
     }
     return own;
+  }
+
+  /** The leader that a run's election has replaced unread, in the partition's last outage. */
+  public Optional<ReplacedLeader> replacedUnread(PartitionHealth partition) {
+    return current(partition.id()).flatMap(outage -> outage.replacedUnread(partition));
   }
 
   /** The sources that were searched when this incident's elections by others were found. */

@@ -114,7 +114,8 @@ final class LegacyRunEvents {
     return new ArrayList<>(
         List.of(
             new IncidentEvent.Offline(id, epoch, at),
-            new IncidentEvent.Decided(id, leader, OptionalInt.empty(), note, emptyReplicas, impact),
+            new IncidentEvent.Decided(
+                id, leader, OptionalInt.empty(), note, emptyReplicas, impact, Optional.empty()),
             new IncidentEvent.Untracked(
                 id, saved.isPresent() ? directory : Optional.empty(), saved)));
   }

@@ -1,6 +1,8 @@
 package dev.kafkarecovery.journal;
 
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.ReplacedLeader;
 import dev.kafkarecovery.journal.IncidentEvent.Decided;
 import dev.kafkarecovery.journal.IncidentEvent.Offline;
 import dev.kafkarecovery.journal.IncidentEvent.Settled;
@@ -96,6 +98,13 @@ final class OutageTracker {
       result = Optional.empty();
       impact = sent.map(Decided::impact);
     }
+  }
+
+  /** The leader that an election from here has replaced without reading its log. */
+  Optional<ReplacedLeader> replacedUnread(PartitionHealth now) {
+    return sent.flatMap(Decided::lastLeader)
+        .map(
+            led -> new ReplacedLeader(now.id(), now.topicId(), led, leaderEpoch, since, decidedAt));
   }
 
   void accepted() {

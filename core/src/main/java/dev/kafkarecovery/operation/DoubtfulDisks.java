@@ -3,6 +3,7 @@ package dev.kafkarecovery.operation;
 import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentHistory;
+import dev.kafkarecovery.plan.UnsavedRecords;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
@@ -38,13 +39,17 @@ public record DoubtfulDisks(ElectionSources sources, Map<Integer, Set<TopicParti
     return reasons;
   }
 
-  /** Returns why a start may truncate such a log. One that the broker no longer has is no risk. */
-  Map<Integer, String> forStart() {
-    Map<Integer, String> reasons = forSave(expected.keySet());
-    reasons
-        .keySet()
-        .removeIf(broker -> sources.oldCopy(broker).isEmpty() && sources.hasAllDirectories(broker));
-    return reasons;
+  /** Returns the doubt about each broker of which a log is expected. */
+  Map<Integer, UnsavedRecords.Doubt> all() {
+    Map<Integer, UnsavedRecords.Doubt> doubts = new TreeMap<>();
+    forSave(expected.keySet())
+        .forEach(
+            (broker, why) -> {
+              boolean endangered =
+                  sources.oldCopy(broker).isPresent() || !sources.hasAllDirectories(broker);
+              doubts.put(broker, new UnsavedRecords.Doubt(why, endangered));
+            });
+    return doubts;
   }
 
   private Optional<String> missingLog(int broker, Set<TopicPartition> found) {

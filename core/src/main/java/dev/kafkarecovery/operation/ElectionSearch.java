@@ -12,6 +12,7 @@ import dev.kafkarecovery.cluster.ElectionTraces.Truncated;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.ReplacedLeader;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentHistory;
@@ -123,8 +124,11 @@ public final class ElectionSearch {
     Set<TopicPartition> recorded = takeRecords(traced, traces.elections(), now);
 
     List<Searched> searched = new ArrayList<>(traces.searched());
-    searched.addAll(tails.compareDisks(health, recorded, differing));
-    sources.testDisks(recorded.stream().flatMap(id -> traced.of(id).recorded().stream()).toList());
+    List<ReplacedLeader> replaced = replacedLeaders(traced);
+    Set<TopicPartition> elected = new HashSet<>(recorded);
+    replaced.forEach(leader -> elected.add(leader.id()));
+    searched.addAll(tails.compareDisks(health, elected, differing));
+    sources.testDisks(replaced);
     Map<TopicPartition, List<Compared>> disks = tails.disks(health, recorded);
     List<Truncated> truncations =
         traces.truncations().stream().filter(truncation -> recent(truncation.at(), now)).toList();
@@ -183,6 +187,17 @@ public final class ElectionSearch {
     Set<TopicPartition> recorded = new HashSet<>(traced.partitions().keySet());
     recorded.removeIf(id -> traced.of(id).recorded().isEmpty());
     return recorded;
+  }
+
+  private static List<ReplacedLeader> replacedLeaders(Traced traced) {
+    List<ReplacedLeader> leaders = new ArrayList<>();
+    for (ExternalElections elections : traced.partitions().values()) {
+      elections.recorded().forEach(election -> ReplacedLeader.of(election).ifPresent(leaders::add));
+    }
+    for (PartitionHealth partition : traced.health().partitions().values()) {
+      traced.history().replacedUnread(partition).ifPresent(leaders::add);
+    }
+    return leaders;
   }
 
   /** The epochs whose ends the leaders have to tell. An offline partition has to wait. */

@@ -115,10 +115,10 @@ public record UnsavedCheck(
       Consumer<FileException> notJournalled) {
     UnsavedLedger ledger = history.unsaved();
     Map<Integer, Set<TopicPartition>> unread = electedUnread(history);
-    Map<Integer, String> doubted =
+    Map<Integer, UnsavedRecords.Doubt> doubted =
         new DoubtfulDisks(
                 context.map(RecoveryContext::sources).orElse(ElectionSources.NONE), unread)
-            .forStart();
+            .all();
     if (ledger.open().isEmpty() && removed.values().stream().allMatch(List::isEmpty)) {
       return UnsavedRecords.NONE.withUnread(unread.keySet(), doubted);
     }

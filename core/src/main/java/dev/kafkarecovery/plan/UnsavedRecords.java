@@ -31,8 +31,15 @@ public record UnsavedRecords(
     Set<LogTail> dismissed,
     Optional<Path> directory,
     Set<Integer> unread,
-    Map<Integer, String> doubted,
+    Map<Integer, Doubt> doubted,
     Optional<String> cannotSave) {
+  /**
+   * Why a supplied disk does not have a log that an election went without.
+   *
+   * @param endangered false if the broker is shown to run without that log, as on a new volume
+   */
+  public record Doubt(String why, boolean endangered) {}
+
   public static final UnsavedRecords NONE =
       new UnsavedRecords(
           List.of(), Set.of(), Set.of(), Optional.empty(), Set.of(), Map.of(), Optional.empty());
@@ -44,7 +51,7 @@ public record UnsavedRecords(
     unread = Set.copyOf(unread);
   }
 
-  public UnsavedRecords withUnread(Set<Integer> brokers, Map<Integer, String> doubts) {
+  public UnsavedRecords withUnread(Set<Integer> brokers, Map<Integer, Doubt> doubts) {
     return new UnsavedRecords(open, settled, dismissed, directory, brokers, doubts, cannotSave);
   }
 
@@ -74,11 +81,12 @@ public record UnsavedRecords(
     if (!givenUp.isEmpty()) {
       risks.add(new StartRisk(StartRisk.Kind.TRUNCATES_DISMISSED, givenUp, List.of(), ""));
     }
-    String doubt = doubted.get(broker);
+    Doubt doubt = doubted.get(broker);
     if (doubt != null
+        && doubt.endangered()
         && !verdict.has(StartRisk.Kind.DIRECTORIES_UNCONFIRMED)
         && !verdict.has(StartRisk.Kind.LOGS_NOT_FOUND)) {
-      risks.add(StartRisk.of(StartRisk.Kind.DIRECTORIES_UNCONFIRMED, doubt));
+      risks.add(StartRisk.of(StartRisk.Kind.DIRECTORIES_UNCONFIRMED, doubt.why()));
     }
     return verdict.withUnsaved(tails).with(risks);
   }

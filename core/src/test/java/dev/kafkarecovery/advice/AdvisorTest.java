@@ -476,7 +476,8 @@ final class AdvisorTest {
     Impact unread = Impact.of(advise().partitions().decisions().get(id).loss());
     log.record(
         List.of(
-            new IncidentEvent.Decided(id, 1, OptionalInt.empty(), "", /* empty= */ false, unread)));
+            new IncidentEvent.Decided(
+                id, 1, OptionalInt.empty(), "", /* empty= */ false, unread, Optional.empty())));
     log.record(
         List.of(
             new IncidentEvent.Settled(

@@ -22,6 +22,7 @@ import dev.kafkarecovery.text.nodes.VerdictText;
 import dev.kafkarecovery.text.partitions.JournalText;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -270,9 +271,16 @@ public record StepCommands(Advice advice, Step step, String connection) {
           withDisks(checkAgain()),
           Instruction.remark("If a disk cannot be read, begin with the broker that stopped last."));
     }
-    return advice.returnWhole(step) > 0
-        ? List.of(withDisks(checkAgain()), Instruction.remark(StartRiskText.WITHOUT_DISKS))
-        : List.of(withDisks(checkAgain()));
+    List<Instruction> lines = new ArrayList<>(List.of(withDisks(checkAgain())));
+    if (advice.returnWhole(step) > 0) {
+      lines.add(Instruction.remark(StartRiskText.WITHOUT_DISKS));
+    }
+    if (!Collections.disjoint(step.nodes(), advice.unsaved().doubted().keySet())) {
+      lines.add(
+          Instruction.remark(
+              "The directories that were read lack the logs that an election went without. Name the volume from that time."));
+    }
+    return lines;
   }
 
   private Instruction withDisks(String command) {

@@ -19,9 +19,11 @@ import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.plan.ExternalElection;
+import dev.kafkarecovery.plan.UnsavedRecords;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -177,16 +179,18 @@ public final class ElectionCheck implements Check {
   private static List<OldLeader> oldLeaders(List<ExternalElection> elections, CheckInput evidence) {
     Set<Integer> settled = new HashSet<>(evidence.health().liveBrokers());
     settled.addAll(evidence.offline().lost());
-    Set<Integer> doubted = evidence.offline().unsaved().doubted().keySet();
+    Map<Integer, UnsavedRecords.Doubt> doubted =
+        new HashMap<>(evidence.offline().unsaved().doubted());
+    doubted.values().removeIf(doubt -> !doubt.endangered());
     evidence.searched().stream()
-        .filter(source -> source.source() == Source.DISK && !doubted.contains(source.node()))
+        .filter(source -> source.source() == Source.DISK && !doubted.containsKey(source.node()))
         .forEach(disk -> settled.add(disk.node()));
     Map<Integer, List<TopicPartition>> brokers = new TreeMap<>();
     for (ExternalElection election : elections) {
       List<Integer> unread = election.unread();
       election.elected().ifPresent(elected -> unread.removeAll(elected.rejoined()));
       for (ExternalElection.Tail tail : election.tails()) {
-        if (tail.truncated() || !doubted.contains(tail.broker())) {
+        if (tail.truncated() || !doubted.containsKey(tail.broker())) {
           unread.remove(Integer.valueOf(tail.broker()));
         }
       }

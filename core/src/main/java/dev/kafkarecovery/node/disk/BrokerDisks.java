@@ -3,7 +3,6 @@ package dev.kafkarecovery.node.disk;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.DiskProofs;
-import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.MetadataLog;
 import dev.kafkarecovery.cluster.MissingEvidence;
@@ -11,6 +10,7 @@ import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.ReplacedLeader;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.common.Deadline;
@@ -261,9 +261,9 @@ public final class BrokerDisks {
     return layouts;
   }
 
-  /** Tests the logs that were read against the leaders that these elections have replaced. */
-  public void testAgainst(List<ElectionTraces.Elected> elections) {
-    listing().disks().forEach(disk -> lastUses.update(disk, LastOutage.before(elections, disk)));
+  /** Tests the logs that were read against the leaders that elections have replaced. */
+  public void testAgainst(List<ReplacedLeader> leaders) {
+    listing().disks().forEach(disk -> lastUses.update(disk, LastOutage.before(leaders, disk)));
   }
 
   /** Why a directory of this broker is taken for an old copy; empty if none is. */

@@ -1,8 +1,8 @@
 package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.DiskProof;
-import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.ReplacedLeader;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,25 +37,18 @@ record LastOutage(List<DiskProof.Offline> offline, List<Led> led) {
    * Goes by the unclean elections that ended the broker's last outage. A directory that was written
    * after an election may have been truncated since, and so is not tested against it.
    */
-  static LastOutage before(List<ElectionTraces.Elected> elections, DirectoryLogs disk) {
-    List<ElectionTraces.Elected> own = new ArrayList<>();
+  static LastOutage before(List<ReplacedLeader> leaders, DirectoryLogs disk) {
+    List<ReplacedLeader> own =
+        leaders.stream().filter(leader -> leader.led().broker() == disk.broker()).toList();
     Instant since = Instant.ofEpochSecond(disk.servedAtSecond());
-    for (ElectionTraces.Elected election : elections) {
-      boolean led =
-          election.lastLeader().filter(last -> last.broker() == disk.broker()).isPresent();
-      if (led && election.at().isPresent() && !election.rejoined().contains(disk.broker())) {
-        own.add(election);
-        Instant stopped = election.offlineSince().orElse(election.at().get().instant());
-        since = stopped.isAfter(since) ? stopped : since;
-      }
+    for (ReplacedLeader leader : own) {
+      since = leader.offlineSince().isAfter(since) ? leader.offlineSince() : since;
     }
     LastOutage outage = new LastOutage(new ArrayList<>(), new ArrayList<>());
-    for (ElectionTraces.Elected election : own) {
-      if (!election.at().orElseThrow().instant().isBefore(since)) {
-        outage.offline.add(new DiskProof.Offline(election.id(), election.epoch()));
-        outage.led.add(
-            new Led(
-                election.id(), election.topicId(), election.lastLeader().orElseThrow().epoch()));
+    for (ReplacedLeader leader : own) {
+      if (!leader.electedAt().isBefore(since)) {
+        outage.offline.add(new DiskProof.Offline(leader.id(), leader.offlineEpoch()));
+        outage.led.add(new Led(leader.id(), leader.topicId(), leader.led().epoch()));
       }
     }
     return outage;

@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.ElectionTraces.Searched;
 import dev.kafkarecovery.cluster.ElectionTraces.Source;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.ReplacedLeader;
 import dev.kafkarecovery.cluster.StorageTraces;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Activity;
@@ -107,8 +108,8 @@ public final class ElectionTraceReader implements ElectionSources {
   }
 
   @Override
-  public void testDisks(List<ElectionTraces.Elected> elections) {
-    disks.testAgainst(elections);
+  public void testDisks(List<ReplacedLeader> leaders) {
+    disks.testAgainst(leaders);
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.kafkarecovery.operation.election;
 import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -245,8 +246,19 @@ public record ElectionProposal(
                     overrides(election),
                     election.note(),
                     !newReplicas.isEmpty(),
-                    impact(election)))
+                    impact(election),
+                    unreadLastLeader(state(election))))
         .toList();
+  }
+
+  private static Optional<ElectionTraces.Leadership> unreadLastLeader(PartitionState partition) {
+    for (Replica replica : partition.replicas()) {
+      if (!replica.online() && !replica.log().isKnown() && partition.ledLastBy(replica.broker())) {
+        return Optional.of(
+            new ElectionTraces.Leadership(replica.broker(), partition.leaderEpoch() - 1));
+      }
+    }
+    return Optional.empty();
   }
 
   public ElectionProposal with(AffectedClients known) {

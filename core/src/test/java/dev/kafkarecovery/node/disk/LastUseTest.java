@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.ReplacedLeader;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.host.Shells;
@@ -248,7 +249,7 @@ final class LastUseTest {
 
   @ParameterizedTest
   @CsvSource({"2, 0, true", "6, 0, false", "2, 300, false"})
-  void the_last_election_by_others_shows_an_old_copy(int epoch, long writtenAt, boolean old)
+  void the_last_election_shows_an_old_copy(int epoch, long writtenAt, boolean old)
       throws Exception {
     var unused = disks(epoch, /* clean= */ true);
     Path checkpoint =
@@ -262,17 +263,9 @@ final class LastUseTest {
     assertThat(disks.oldCopy(903).isPresent()).isEqualTo(old);
   }
 
-  private static ElectionTraces.Elected electedAfter(int ledIn, long second) {
-    return new ElectionTraces.Elected(
-        PAY.id(),
-        PAY.topicId(),
-        ledIn + 1,
-        902,
-        List.of(903),
-        List.of(),
-        Optional.empty(),
-        Optional.of(new ElectionTraces.Time(Instant.ofEpochSecond(second), /* zoned= */ true)),
-        ElectionTraces.Source.METADATA_LOG,
-        Optional.of(new ElectionTraces.Leadership(903, ledIn)));
+  private static ReplacedLeader electedAfter(int ledIn, long second) {
+    Instant at = Instant.ofEpochSecond(second);
+    return new ReplacedLeader(
+        PAY.id(), PAY.topicId(), new ElectionTraces.Leadership(903, ledIn), ledIn + 1, at, at);
   }
 }
