@@ -11,6 +11,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.journal.IncidentLog;
+import dev.kafkarecovery.lab.Await;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.store.PlanFile;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
@@ -19,6 +20,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -245,5 +247,22 @@ final class RememberedChoicesTest {
     ask("elect --topic other --partition 0 --lost-brokers 3 --salvage-dir @mine --yes");
 
     assertThat(firstCommand("check")).contains("--salvage-dir mine/20261129T120431Z-0 ");
+  }
+
+  @Test
+  void an_open_console_follows_the_verbs() {
+    HeadlessConsole console = rig.console();
+    assertThat(console.advice().lost()).isEmpty();
+
+    ask("partitions --lost-brokers 3 --log-dirs @host/disk");
+    Await.until(
+        "the console to read the disk",
+        Duration.ofSeconds(60),
+        () -> {
+          console.refresh();
+          return console.advice().start(3).diskChecked();
+        });
+    assertThat(console.advice().lost()).containsExactly(3);
+    console.stopWatching();
   }
 }

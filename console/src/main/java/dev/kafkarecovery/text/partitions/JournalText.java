@@ -119,8 +119,12 @@ public final class JournalText {
         .formatted(broker, directory);
   }
 
+  public static String declaredElsewhere(int broker) {
+    return "Another command has declared broker %d lost.".formatted(broker);
+  }
+
   public static String noLongerLost(int broker) {
-    return "Broker %d no longer counts as lost: it may have started since it was declared so."
+    return "Broker %d no longer counts as lost: it was started, or a command took that back."
         .formatted(broker);
   }
 

@@ -15,7 +15,6 @@ import dev.kafkarecovery.journal.IncidentReport;
 import dev.kafkarecovery.journal.RecordTotals;
 import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.text.findings.FindingText;
-import dev.kafkarecovery.text.partitions.JournalText;
 import dev.kafkarecovery.text.results.RecordTotalsText;
 import dev.kafkarecovery.text.results.ReportText;
 import dev.kafkarecovery.text.results.RunText;
@@ -27,7 +26,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Checks in the background whether applications work, and keeps the last result. */
@@ -147,12 +145,7 @@ public final class CheckPresenter {
                   earlier = checked.done();
                 }
                 last = Optional.of(checked);
-                Set<Integer> stillLost = checked.findings().offline().lost();
-                console
-                    .state()
-                    .choices()
-                    .endResumed(id -> !stillLost.contains(id))
-                    .forEach(id -> console.event(JournalText.noLongerLost(id)));
+
                 endedAt = console.app().clock().instant();
                 trouble = Optional.empty();
                 console.state().evidenceChanged();

@@ -2,7 +2,6 @@ package dev.kafkarecovery.tui.presenter;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.journal.Declarations;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.operation.ResumedIncident;
 import dev.kafkarecovery.plan.Decision;
@@ -36,8 +35,8 @@ public final class Choices {
   private final Map<TopicPartition, PlannedElection> planned = new HashMap<>();
   private final Set<Integer> lost = new TreeSet<>();
 
-  /** The lost brokers that only earlier runs have declared. */
-  private final Set<Integer> resumed = new HashSet<>();
+  /** The brokers that were declared lost, or not lost, in this console. */
+  private final Set<Integer> decidedHere = new HashSet<>();
 
   /** The lost brokers that were seen not to serve since they were declared lost. */
   private final Set<Integer> seenDown = new HashSet<>();
@@ -64,11 +63,7 @@ public final class Choices {
 
   /** Takes over what earlier runs decided. */
   void resume(ResumedIncident earlier) {
-    for (Declarations.Lost declared : earlier.lost()) {
-      if (lost.add(declared.broker())) {
-        resumed.add(declared.broker());
-      }
-    }
+    earlier.lost().forEach(declared -> lost.add(declared.broker()));
     leaders.resume(earlier.choices());
     changed();
   }
@@ -80,7 +75,7 @@ public final class Choices {
   /** A broker will not come back with its data; or it will, after all. */
   public void toggleLost(int broker) {
     boolean declared = !lost.remove(broker) && lost.add(broker);
-    resumed.remove(broker);
+    decidedHere.add(broker);
     seenDown.remove(broker);
     unrecorded.add(new IncidentEvent.Declared(broker, declared));
     changed();
@@ -98,21 +93,31 @@ public final class Choices {
     }
     if (!back.isEmpty()) {
       back.forEach(lost::remove);
-      back.forEach(resumed::remove);
+      back.forEach(decidedHere::remove);
       changed();
     }
     return back;
   }
 
-  /** Ends those of the resumed declarations that are overtaken, and returns their brokers. */
+  /** Ends those declarations of other runs that are overtaken, and returns their brokers. */
   public List<Integer> endResumed(Predicate<Integer> overtaken) {
-    List<Integer> ended = resumed.stream().filter(overtaken).toList();
+    List<Integer> ended =
+        lost.stream().filter(id -> !decidedHere.contains(id) && overtaken.test(id)).toList();
     if (!ended.isEmpty()) {
-      ended.forEach(resumed::remove);
       ended.forEach(lost::remove);
       changed();
     }
     return ended;
+  }
+
+  /** Takes over the brokers that other runs have declared lost, and returns the new ones. */
+  List<Integer> adopt(Set<Integer> journalled) {
+    List<Integer> added =
+        journalled.stream().filter(id -> !decidedHere.contains(id) && !lost.contains(id)).toList();
+    if (lost.addAll(added)) {
+      changed();
+    }
+    return added;
   }
 
   Optional<LeaderChoice.Named> designated(TopicPartition id) {

@@ -1,10 +1,12 @@
 package dev.kafkarecovery.tui.presenter;
 
+import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.Declarations;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
@@ -56,10 +58,11 @@ public final class ResumePresenter {
   private boolean connected;
   private boolean failed;
 
-  public ResumePresenter(ConsoleContext console, BrokerDisks disks) {
+  public ResumePresenter(ConsoleContext console, CheckPresenter checks, BrokerDisks disks) {
     this.console = console;
     this.disks = disks;
     console.state().choices().recordWith(this::record);
+    checks.onChecked(() -> checks.findings().ifPresent(this::follow));
   }
 
   /** Reads the journals, and opens the disks that they name. Blocks. */
@@ -125,10 +128,42 @@ public final class ResumePresenter {
   /** Takes in a look at the cluster. */
   public void see(ClusterSnapshot snapshot) {
     for (int broker : console.state().choices().endDeclarations(snapshot)) {
-      console.event(JournalText.servesAgain(broker));
-      console.app().say(JournalText.servesAgain(broker));
+      tell(JournalText.servesAgain(broker));
     }
     record();
+  }
+
+  /** Takes over the lost brokers and the disks that commands have journalled meanwhile. */
+  private void follow(Findings found) {
+    if (!connected) {
+      return;
+    }
+    Choices choices = console.state().choices();
+    Set<Integer> lost = found.offline().lost();
+    choices.endResumed(id -> !lost.contains(id)).forEach(id -> tell(JournalText.noLongerLost(id)));
+    choices.adopt(lost).forEach(id -> tell(JournalText.declaredElsewhere(id)));
+    ClusterSnapshot now = found.health().cluster();
+    List<Declarations.Disk> added = new ArrayList<>();
+    for (Declarations.Disk disk : found.incident().declarations(now).disks(now)) {
+      if (recordedDisks.add(disk.directory())) {
+        added.add(disk);
+      }
+    }
+    if (!added.isEmpty()) {
+      console
+          .jobs()
+          .start(
+              () -> RememberedDisks.open(added, disks, now.clusterId()),
+              opened ->
+                  opened
+                      .failed()
+                      .forEach((disk, why) -> tell(JournalText.diskNotResumed(disk, why))));
+    }
+  }
+
+  private void tell(String sentence) {
+    console.event(sentence);
+    console.app().say(sentence);
   }
 
   /** Journals the decisions and disks that are new. */
@@ -153,8 +188,7 @@ public final class ResumePresenter {
   private void warnOnce(String problem) {
     if (!failed) {
       failed = true;
-      console.event(problem);
-      console.app().say(problem);
+      tell(problem);
     }
   }
 

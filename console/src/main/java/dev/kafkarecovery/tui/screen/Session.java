@@ -95,7 +95,7 @@ final class Session {
     ConsoleContext console = new ConsoleContext(app, jobs, state, connection, setup.kafkaTools());
     checks = new CheckPresenter(console);
     reports = new ReportKeeper(console, checks);
-    resume = new ResumePresenter(console, setup.disks());
+    resume = new ResumePresenter(console, checks, setup.disks());
     disks = new DiskPrompt(console, setup.disks(), resume);
     operations = new Operations(console, checks, reports);
     files = new FilePrompts(console, setup.settings().snapshotFolder());

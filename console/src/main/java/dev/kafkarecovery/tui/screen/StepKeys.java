@@ -60,6 +60,9 @@ final class StepKeys {
     if (advice.needsReaders(step)) {
       return " R adds one.";
     }
+    if (step.action() == Action.READ_SOURCES) {
+      return " Then start the console again.";
+    }
     boolean unread =
         step.action() == Action.SAVE
             && !step.nodes().stream().allMatch(node -> advice.start(node).diskChecked());
