@@ -57,7 +57,6 @@ final class DrawnIncident {
     this.folder = folder;
     random = new Random(new SplittableRandom(seed).nextLong());
     rig = new OperationRig(folder);
-
     rig.tools.clusters =
         (client, addOns, read, clock) -> {
           read.check(FakeCluster.ID);

@@ -263,7 +263,9 @@ public final class BrokerDisks {
 
   /** Tests the logs that were read against the leaders that elections have replaced. */
   public void testAgainst(List<ReplacedLeader> leaders) {
-    listing().disks().forEach(disk -> lastUses.update(disk, LastOutage.before(leaders, disk)));
+    for (DiskReader reader : byBroker.values()) {
+      lastUses.update(reader.stopped(), disk -> LastOutage.before(leaders, disk));
+    }
   }
 
   /** Why a directory of this broker is taken for an old copy; empty if none is. */

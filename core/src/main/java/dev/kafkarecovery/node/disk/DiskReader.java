@@ -211,7 +211,7 @@ final class DiskReader {
   boolean accept(
       LastUses lastUses, List<PartitionState> partitions, List<MissingEvidence> missing) {
     LastOutage outage = LastOutage.of(broker, partitions);
-    stopped.disks().forEach(disk -> lastUses.update(disk, outage));
+    lastUses.update(stopped, disk -> outage);
     Optional<String> oldCopy = oldCopy(lastUses);
     if (oldCopy.isPresent()) {
       missing.add(

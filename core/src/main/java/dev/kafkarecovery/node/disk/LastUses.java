@@ -2,10 +2,12 @@ package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.DiskProof;
 import dev.kafkarecovery.cluster.DiskProofs;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.IntPredicate;
 
 /**
@@ -55,8 +57,28 @@ final class LastUses {
     return guessed.contains(disk.key());
   }
 
-  /** Judges a directory. The evidence ends with an election, so what it has shown is kept. */
-  void update(DirectoryLogs disk, LastOutage outage) {
+  /** Judges a broker's directories. The evidence ends with an election, so the results are kept. */
+  void update(StoppedBroker broker, Function<DirectoryLogs, LastOutage> outage) {
+    List<DirectoryLogs> behind = new ArrayList<>();
+    for (DirectoryLogs disk : broker.disks()) {
+      LastOutage last = outage.apply(disk);
+      if (LastUse.of(disk, last) == LastUse.BEHIND) {
+        behind.add(disk);
+      } else {
+        update(disk, last);
+      }
+    }
+    // A confirmation ends with its outage, and must not leave a doubt about a sibling behind.
+    if (!anyConfirmed(broker)) {
+      behind.forEach(disk -> update(disk, outage.apply(disk)));
+    }
+  }
+
+  private boolean anyConfirmed(StoppedBroker broker) {
+    return broker.disks().stream().anyMatch(disk -> of(disk) == LastUse.CONFIRMED);
+  }
+
+  private void update(DirectoryLogs disk, LastOutage outage) {
     Volume volume = Volume.of(disk);
     if (known.get(volume) == LastUse.CONFIRMED) {
       return;
@@ -91,8 +113,9 @@ final class LastUses {
 
   /** Returns the directories that nobody named, unless one of the broker's is confirmed. */
   List<DirectoryLogs> unconfirmed(StoppedBroker broker) {
-    boolean anyConfirmed = broker.disks().stream().anyMatch(disk -> of(disk) == LastUse.CONFIRMED);
-    return anyConfirmed ? List.of() : broker.disks().stream().filter(this::guessed).toList();
+    return anyConfirmed(broker)
+        ? List.of()
+        : broker.disks().stream().filter(this::guessed).toList();
   }
 
   private LastUse of(DirectoryLogs disk) {

@@ -268,4 +268,15 @@ final class LastUseTest {
     return new ReplacedLeader(
         PAY.id(), PAY.topicId(), new ElectionTraces.Leadership(903, ledIn), ledIn + 1, at, at);
   }
+
+  @Test
+  void a_confirmed_directory_leaves_no_doubt_about_its_sibling() throws Exception {
+    PartitionState idle =
+        Partitions.partition("idle", 0).dead(903).alive(902, "4:10").isr(903).build();
+    new DiskFolder(folder.resolve("e903"), 903, "cluster").log(idle).fill(0, 10);
+    String[] both = {folder + "/d{id}", folder + "/e{id}"};
+    journalReading(disks(4, /* clean= */ false, both), List.of(PAY, idle));
+
+    assertThat(laterRun(both).oldCopy(903)).isEmpty();
+  }
 }
