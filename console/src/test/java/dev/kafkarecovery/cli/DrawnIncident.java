@@ -185,6 +185,18 @@ final class DrawnIncident {
     }
   }
 
+  /**
+   * All sources in the long run. Otherwise half of them, which changes with each round of journals.
+   */
+  List<Source> sourcesToFail() {
+    return Stream.of(Source.values())
+        .filter(
+            source ->
+                Boolean.getBoolean("recovery.long")
+                    || source.ordinal() % 2 == seed / KINDS_OF_JOURNAL % 2)
+        .toList();
+  }
+
   /** The same state, in which this source cannot be read. */
   DrawnIncident without(Source source) throws IOException {
     DrawnIncident same = new DrawnIncident(seed, folder.resolveSibling(seed + "-" + source));

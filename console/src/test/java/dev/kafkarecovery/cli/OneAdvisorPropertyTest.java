@@ -123,7 +123,7 @@ final class OneAdvisorPropertyTest {
         state -> {
           Told whole = Told.of(state.ask("check"));
           seen.addAll(whole.verdicts().values());
-          for (DrawnIncident.Source source : DrawnIncident.Source.values()) {
+          for (DrawnIncident.Source source : state.sourcesToFail()) {
             Told less = Told.of(state.without(source).ask("check"));
             String story = "%s without %s: %s".formatted(state, source, less);
             less.verdicts()

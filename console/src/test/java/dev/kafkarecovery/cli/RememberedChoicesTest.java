@@ -211,6 +211,7 @@ final class RememberedChoicesTest {
   void an_earlier_declaration_yields_to_a_start() {
     ask("partitions --lost-brokers 3");
     String log = "--broker-log=3=@server.log";
+    String elect = "elect --all-offline-partitions --dry-run --yes ";
     rig.tools.file(
         "server.log",
         "[%s] INFO Loading logs from log dirs [/data]%n"
@@ -218,11 +219,11 @@ final class RememberedChoicesTest {
                 DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss,SSS")
                     .format(LocalDateTime.now(ZoneId.systemDefault()))));
 
-    assertThat(ask("check " + log).at("/steps/0/action").asText()).isEqualTo("WAIT");
+    assertThat(ask(elect + log).at("/steps/0/action").asText()).isEqualTo("WAIT");
     HeadlessConsole console = rig.console(log);
     assertThat(console.advice().lost()).isEmpty();
     console.stopWatching();
-    assertThat(ask("partitions --lost-brokers 3 " + log).at("/steps/0/action").asText())
+    assertThat(ask(elect + "--lost-brokers 3 " + log).at("/steps/0/action").asText())
         .isEqualTo("ELECT");
   }
 
