@@ -277,7 +277,10 @@ public record AdviceStepText(Advice advice, Step step) {
       case SUPPLY_DIRS -> "add the other log directories of " + brokers;
       case REPAIR_DIRS -> "make the logs of " + brokers + " readable";
       case AWAIT_VERDICT -> "wait for the verdict on " + brokers;
-      case READ_DISK -> "check whether %s %s safe to start".formatted(brokers, one("is", "are"));
+      case READ_DISK ->
+          advice.unsaved().doubted().keySet().containsAll(step.nodes())
+              ? "find the logs of " + brokers + " that an election went without"
+              : "check whether %s %s safe to start".formatted(brokers, one("is", "are"));
       case SETTLE_VERDICT -> "check what the verdict on " + brokers + " leaves unknown";
       case CHECK_PROCESS ->
           "find out why %s %s serve".formatted(brokers, one("runs and does not", "run and do not"));

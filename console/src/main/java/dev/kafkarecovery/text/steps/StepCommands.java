@@ -22,7 +22,6 @@ import dev.kafkarecovery.text.nodes.VerdictText;
 import dev.kafkarecovery.text.partitions.JournalText;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -275,10 +274,10 @@ public record StepCommands(Advice advice, Step step, String connection) {
     if (advice.returnWhole(step) > 0) {
       lines.add(Instruction.remark(StartRiskText.WITHOUT_DISKS));
     }
-    if (!Collections.disjoint(step.nodes(), advice.unsaved().doubted().keySet())) {
+    if (advice.unsaved().doubted().keySet().containsAll(step.nodes())) {
       lines.add(
           Instruction.remark(
-              "The directories that were read lack the logs that an election went without. Name the volume from that time."));
+              "The directories that were read lack them. Name the volume from that time."));
     }
     return lines;
   }
