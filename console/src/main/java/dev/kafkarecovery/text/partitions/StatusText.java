@@ -15,7 +15,7 @@ public final class StatusText {
   public static final String NO_MATCH = "No partition matches the filter.";
   public static final String EMPTY_LIST = "The list of partitions is empty: nothing to do.";
   public static final String NOTHING_TO_RECREATE =
-      "No partition has lost all its replicas (--lost-brokers names lost brokers).";
+      "No partition has all its replicas on brokers that --lost-brokers names in this command.";
 
   private StatusText() {}
 
