@@ -410,6 +410,8 @@ final class KafkaClusterTest {
     controller = 2;
     ports.put(2, FakePort.refusing());
     assertThat(elect()).isEqualTo(Answer.DONE);
+    // Another process may have taken the refusing port meanwhile.
+    ports.remove(2);
     broker(2, FakePort.SILENT);
     assertThat(elect()).isEqualTo(Answer.DONE);
   }
