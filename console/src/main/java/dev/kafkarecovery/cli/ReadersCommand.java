@@ -11,6 +11,7 @@ import dev.kafkarecovery.cli.output.Output;
 import dev.kafkarecovery.cli.output.UsageException;
 import dev.kafkarecovery.cli.run.NextStep;
 import dev.kafkarecovery.cli.run.OperationRunner;
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
@@ -24,6 +25,7 @@ import dev.kafkarecovery.text.nodes.ReaderText;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -110,7 +112,13 @@ final class ReadersCommand extends VerbCommand {
     }
     try (Cluster cluster = connection.open(environment, BrokerDisks.none())) {
       ClusterSnapshot snapshot = cluster.snapshot(Targets.of(Set.of()), Collector.READ_LIMIT);
-      pods.serving(Optional.of(snapshot.upIds()));
+      // A pod that has just crashed is still live in the metadata, and needs a reader all the same.
+      pods.serving(
+          Optional.of(
+              snapshot.brokers().stream()
+                  .filter(Broker::serving)
+                  .map(Broker::id)
+                  .collect(Collectors.toSet())));
       return snapshot.clusterId();
     } catch (ClusterException e) {
       DebugLog.failure("asking which brokers serve", e);

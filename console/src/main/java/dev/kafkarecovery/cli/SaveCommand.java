@@ -188,11 +188,12 @@ final class SaveCommand extends VerbCommand {
 
       Journals.notices(context.log()).forEach(output::error);
       Set<Integer> missed = new TreeSet<>(unreached.keySet());
-      missed.removeAll(givenUp(context, snapshot, disks));
+      Set<Integer> lost = advice.readLost(context.log().history(), snapshot);
+      missed.removeIf(id -> lost.contains(id) && !disks.namedSingly().contains(id));
       int status = missed.isEmpty() ? ExitStatus.FINE : ExitStatus.FAILED;
       boolean tiered = segments != null || !context.log().history().salvage().tiered().isEmpty();
       if (!brokers.isEmpty()) {
-        SaveProposal proposal = new DiskComparison(context).propose(disks, brokers);
+        SaveProposal proposal = new DiskComparison(context).propose(disks, brokers, lost);
         if (!proposal.running().isEmpty()) {
           throw new UsageException(SaveText.live(proposal));
         }
@@ -287,19 +288,6 @@ final class SaveCommand extends VerbCommand {
     if (segments != null) {
       output.line(SegmentText.saved(collected.offsets(), directory));
     }
-  }
-
-  /** The brokers that are declared lost, unless an option names their disks all the same. */
-  private Set<Integer> givenUp(RecoveryContext context, ClusterSnapshot now, BrokerDisks disks) {
-    Set<Integer> lost = new TreeSet<>();
-    context
-        .log()
-        .history()
-        .declarations(now)
-        .holding(now)
-        .forEach(declared -> lost.add(declared.broker()));
-    lost.removeAll(disks.namedSingly());
-    return lost;
   }
 
   /** Journals whether the directories are current, which cannot be seen after the elections. */

@@ -57,11 +57,7 @@ final class DrawnIncident {
     this.folder = folder;
     random = new Random(new SplittableRandom(seed).nextLong());
     rig = new OperationRig(folder);
-    rig.tools.clusters =
-        (client, addOns, read, clock) -> {
-          read.check(FakeCluster.ID);
-          return rig.cluster;
-        };
+    rig.tools.checkDisks();
     if (seed % 8 == 7) {
       drawServingCluster();
       return;

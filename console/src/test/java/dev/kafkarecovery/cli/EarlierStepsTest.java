@@ -27,11 +27,7 @@ final class EarlierStepsTest {
   @BeforeEach
   void electWithout50Records() throws IOException {
     rig = new OperationRig(folder);
-    rig.tools.clusters =
-        (client, addOns, disks, clock) -> {
-          disks.check(FakeCluster.ID);
-          return rig.cluster;
-        };
+    rig.tools.checkDisks();
     Partitions orders =
         partition("orders", 0).alive(2, "0:100").onDisk(3, "0:150").leader(2).isr(2);
     rig.cluster.put(orders);

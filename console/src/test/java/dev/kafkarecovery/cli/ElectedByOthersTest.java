@@ -26,11 +26,7 @@ final class ElectedByOthersTest {
   @BeforeEach
   void start() throws IOException {
     rig = new OperationRig(folder);
-    rig.tools.clusters =
-        (client, addOns, disks, clock) -> {
-          disks.check(FakeCluster.ID);
-          return rig.cluster;
-        };
+    rig.tools.checkDisks();
     Partitions kept = partition("kept", 0).alive(2, "0:10").onDisk(3, "0:10").leader(2).isr(2);
     rig.cluster.put(kept, partition("theirs", 0).alive(2, "0:100 2:200").leader(2).isr(2));
     rig.cluster.change(THEIRS, state -> ScenarioState.inEpoch(state, 2));

@@ -21,9 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.time.LocalDateTime;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,11 +39,7 @@ final class RememberedChoicesTest {
   @BeforeEach
   void start() throws IOException {
     rig = new OperationRig(folder);
-    rig.tools.clusters =
-        (client, addOns, disks, clock) -> {
-          disks.check(FakeCluster.ID);
-          return rig.cluster;
-        };
+    rig.tools.checkDisks();
     Partitions orders = partition("orders", 0).alive(1, "0:10").onDisk(3, "0:20").isr(3);
     rig.cluster.put(orders);
     disk = new DiskFolder(folder.resolve("host/disk"), 3, FakeCluster.ID);
@@ -188,14 +181,16 @@ final class RememberedChoicesTest {
     IncidentLog log =
         new IncidentLog(Journals.store(null, rig.tools.environment()), FakeCluster.ID);
     DiskProofs proofs = new DiskProofs();
-    proofs.add(
-        new DiskProof(
-            3,
-            disk.directory.toString(),
-            0,
-            /* current= */ false,
-            /* onlySuspect= */ false,
-            List.of()));
+    proofs
+        .directories()
+        .add(
+            new DiskProof(
+                3,
+                disk.directory.toString(),
+                0,
+                /* current= */ false,
+                /* onlySuspect= */ false,
+                List.of()));
     log.lastSeen().share(proofs);
     log.record(List.of(), log.lastSeen().takeNews().memory());
 
@@ -210,14 +205,8 @@ final class RememberedChoicesTest {
   @Test
   void an_earlier_declaration_yields_to_a_start() {
     ask("partitions --lost-brokers 3");
-    String log = "--broker-log=3=@server.log";
+    String log = rig.tools.logOfStarting(3);
     String elect = "elect --all-offline-partitions --dry-run --yes ";
-    rig.tools.file(
-        "server.log",
-        "[%s] INFO Loading logs from log dirs [/data]%n"
-            .formatted(
-                DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss,SSS")
-                    .format(LocalDateTime.now(ZoneId.systemDefault()))));
 
     assertThat(ask(elect + log).at("/steps/0/action").asText()).isEqualTo("WAIT");
     HeadlessConsole console = rig.console(log);

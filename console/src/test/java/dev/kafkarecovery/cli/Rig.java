@@ -20,7 +20,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -97,6 +100,15 @@ final class Rig {
     renewStop();
   }
 
+  /** From now on, opening the cluster tests the disks' cluster ID, as reading a real one does. */
+  void checkDisks() {
+    clusters =
+        (properties, addOns, disks, time) -> {
+          disks.check(FakeCluster.ID);
+          return fake;
+        };
+  }
+
   private void renewStop() {
     stop = new StopSignal(errors, status -> left = OptionalInt.of(status));
   }
@@ -171,6 +183,18 @@ final class Rig {
 
   private String path(String name) {
     return folder.resolve(name).toString();
+  }
+
+  /**
+   * Writes the log of a broker that has begun to load its logs, and returns the option that names
+   * it.
+   */
+  String logOfStarting(int broker) {
+    String now =
+        DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss,SSS")
+            .format(LocalDateTime.now(ZoneId.systemDefault()));
+    file("server.log", "[%s] INFO Loading logs from log dirs [/data]%n".formatted(now));
+    return "--broker-log=%d=@server.log".formatted(broker);
   }
 
   /** Writes a file into the folder. */

@@ -88,12 +88,7 @@ final class SaveParityTest {
     assertBothSave(
         (rig, disk) -> {
           rig.tools.file("disk/meta.properties", "version=1\ncluster.id=mistyped\nnode.id=3\n");
-          rig.tools.clusters =
-              (client, addOns, disks, clock) -> {
-                // A real cluster does this when it is read.
-                disks.check(FakeCluster.ID);
-                return rig.cluster;
-              };
+          rig.tools.checkDisks();
         },
         LED);
   }

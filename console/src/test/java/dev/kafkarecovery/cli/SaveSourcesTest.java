@@ -99,6 +99,8 @@ final class SaveSourcesTest {
     assertThat(volume()).isEqualTo("UNVERIFIED");
     declareLost(4);
     assertThat(volume()).isEqualTo("RELEASABLE");
+    assertThat(save(rig.logOfStarting(4)).at("/result/volumes/0/state").asText())
+        .isEqualTo("UNVERIFIED");
   }
 
   @Test

@@ -267,11 +267,7 @@ final class ScenarioState {
                 ? Partitions.partition(id.topic(), id.partition()).dead(3).build()
                 : cluster.state(id))
         .fill(0, number(options, "end", 0));
-    rig.tools.clusters =
-        (properties, addOns, disks, clock) -> {
-          disks.check(FakeCluster.ID);
-          return cluster;
-        };
+    rig.tools.checkDisks();
   }
 
   private void stray(TopicPartition id, Map<String, String> options) throws IOException {

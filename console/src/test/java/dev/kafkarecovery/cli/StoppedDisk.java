@@ -21,11 +21,7 @@ final class StoppedDisk {
   StoppedDisk(Path folder) throws IOException {
     this.folder = folder;
     rig = new Rig(folder);
-    rig.clusters =
-        (properties, addOns, disks, clock) -> {
-          disks.check(FakeCluster.ID);
-          return rig.fake;
-        };
+    rig.checkDisks();
     disk = new DiskFolder(folder.resolve("host/it's a disk"), 3, FakeCluster.ID);
   }
 

@@ -1,11 +1,7 @@
 package dev.kafkarecovery.incident;
 
 import dev.kafkarecovery.lab.Await;
-import java.io.StringReader;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
 
 /**
@@ -16,12 +12,8 @@ final class QuorumWait {
   private QuorumWait() {}
 
   public static void main(String[] arguments) throws Exception {
-    Properties settings = new Properties();
-    if (arguments.length > 1) {
-      settings.load(new StringReader(Files.readString(Path.of(arguments[1]))));
-    }
-    settings.setProperty("bootstrap.servers", arguments[0]);
-    try (Admin admin = Admin.create(settings)) {
+
+    try (Admin admin = Admin.create(RecordCount.settings(arguments))) {
       Await.until(
           "a leader of the quorum",
           Duration.ofSeconds(60),

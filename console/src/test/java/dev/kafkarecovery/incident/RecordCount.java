@@ -22,12 +22,17 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 final class RecordCount {
   private RecordCount() {}
 
-  public static void main(String[] arguments) throws IOException {
+  static Properties settings(String[] arguments) throws IOException {
     Properties settings = new Properties();
     if (arguments.length > 1) {
       settings.load(new StringReader(Files.readString(Path.of(arguments[1]))));
     }
     settings.setProperty("bootstrap.servers", arguments[0]);
+    return settings;
+  }
+
+  public static void main(String[] arguments) throws IOException {
+    Properties settings = settings(arguments);
     settings.setProperty("auto.offset.reset", "earliest");
     of(settings).forEach((id, count) -> System.out.println("count " + id + " " + count));
   }

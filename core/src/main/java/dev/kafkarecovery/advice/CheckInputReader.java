@@ -92,12 +92,8 @@ final class CheckInputReader {
         search.unanswered());
     IncidentHistory incident = search.history();
     UnsavedRecords unsaved = comparison.compare(incident, found::notJournalled);
-    Set<Integer> lost = new TreeSet<>();
-    incident
-        .declarations(health.cluster())
-        .holding(health.cluster())
-        .forEach(declared -> lost.add(declared.broker()));
-    lost.removeAll(BrokerRecovery.startingSoundly(stopped));
+    Set<Integer> lost =
+        incident.declarations(health.cluster()).lostBrokers(health.cluster(), stopped);
     OfflineBrokers offline = new OfflineBrokers(failedDirs(health), unsaved, stopped, lost);
     return new CheckInput(
         health,

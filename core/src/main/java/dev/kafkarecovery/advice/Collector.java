@@ -341,22 +341,13 @@ public final class Collector {
    * The brokers that the journals record as lost, unless they have served since or are starting.
    */
   public Set<Integer> declaredLost() {
-    Set<Integer> lost = journalledLost();
-    lost.removeAll(BrokerRecovery.startingSoundly(nodes));
-    return lost;
-  }
 
-  private Set<Integer> journalledLost() {
-    Set<Integer> lost = new TreeSet<>();
     Optional<IncidentHistory> history = journals.asOptional().flatMap(JournalState::history);
     Optional<ClusterSnapshot> seen = cluster.asOptional();
-    if (history.isPresent() && seen.isPresent()) {
-      for (Declarations.Lost declared :
-          history.get().declarations(seen.get()).holding(seen.get())) {
-        lost.add(declared.broker());
-      }
+    if (history.isEmpty() || seen.isEmpty()) {
+      return new TreeSet<>();
     }
-    return lost;
+    return history.get().declarations(seen.get()).lostBrokers(seen.get(), nodes);
   }
 
   /**
@@ -392,18 +383,18 @@ public final class Collector {
     stopped.removeAll(now.liveIds());
     Set<Integer> declared = new TreeSet<>(lost);
     declared.retainAll(stopped);
-    declared.removeAll(journalledLost());
+    Declarations earlier = known.history().orElseThrow().declarations(now);
+    earlier.unended(now).forEach(old -> declared.remove(old.broker()));
     List<IncidentEvent> news = new ArrayList<>(IncidentEvent.Declared.lost(declared));
     Map<String, Integer> directories = disks.directories();
     directories.values().retainAll(stopped);
-    news.addAll(
-        remembered.news(directories, known.history().orElseThrow().declarations(now).disks(now)));
+    news.addAll(remembered.news(directories, earlier.disks(now)));
     if (!news.isEmpty()) {
       // A declaration holds for the outages that are journalled with it.
       news.addAll(0, context().log().sightings(now.partitions()));
+    }
+    if (!news.isEmpty() || disks.proofs().hasNews()) {
       context().remember(news, List.of());
-    } else if (disks.proofs().metadataGaps().hasNews()) {
-      context().remember(List.of(), List.of());
     }
   }
 }

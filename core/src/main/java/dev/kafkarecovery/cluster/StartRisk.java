@@ -1,6 +1,8 @@
 package dev.kafkarecovery.cluster;
 
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -10,13 +12,15 @@ import java.util.OptionalLong;
  * @param brokers the other brokers that it concerns; may be empty
  * @param detail a clause; may be empty
  * @param bytes how much has to be read to rule it out, if reading does that
+ * @param config the configuration file that was read, and does not rule it out
  */
 public record StartRisk(
     Kind kind,
     List<TopicPartition> partitions,
     List<Integer> brokers,
     String detail,
-    OptionalLong bytes) {
+    OptionalLong bytes,
+    Optional<String> config) {
   /** The worst first. */
   public enum Kind {
 
@@ -122,10 +126,15 @@ public record StartRisk(
 
   public StartRisk(
       Kind kind, List<TopicPartition> partitions, List<Integer> brokers, String detail) {
-    this(kind, partitions, brokers, detail, OptionalLong.empty());
+    this(kind, partitions, brokers, detail, OptionalLong.empty(), Optional.empty());
   }
 
   public static StartRisk of(Kind kind, String detail) {
     return new StartRisk(kind, List.of(), List.of(), detail);
+  }
+
+  /** Returns this risk as one that stands although that configuration file was read. */
+  public StartRisk despite(Optional<Path> file) {
+    return new StartRisk(kind, partitions, brokers, detail, bytes, file.map(Path::toString));
   }
 }

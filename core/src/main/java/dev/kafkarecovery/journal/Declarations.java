@@ -1,6 +1,7 @@
 package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ElectionTraces;
 import java.time.Instant;
@@ -73,8 +74,23 @@ public final class Declarations {
     return List.copyOf(lost.values());
   }
 
-  /** Those that still hold: their brokers are not seen to serve. */
-  public List<Lost> holding(ClusterSnapshot now) {
+  /** Returns the declarations that count now. That of a broker which is starting is suspended. */
+  public List<Lost> holding(ClusterSnapshot now, Map<Integer, BrokerRecovery> nodes) {
+    Set<Integer> starting = BrokerRecovery.startingSoundly(nodes);
+    return unended(now).stream().filter(declared -> !starting.contains(declared.broker())).toList();
+  }
+
+  /** Returns the brokers of {@link #holding}. */
+  public Set<Integer> lostBrokers(ClusterSnapshot now, Map<Integer, BrokerRecovery> nodes) {
+    Set<Integer> brokers = new TreeSet<>();
+    holding(now, nodes).forEach(declared -> brokers.add(declared.broker()));
+    return brokers;
+  }
+
+  /**
+   * Returns the declarations whose brokers were not seen to serve since, suspended ones included.
+   */
+  public List<Lost> unended(ClusterSnapshot now) {
     return all().stream()
         .filter(
             declared ->

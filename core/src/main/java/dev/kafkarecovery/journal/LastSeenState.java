@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,17 +79,22 @@ public final class LastSeenState {
   /** Gives the disks the journalled proofs, and makes their new ones part of the news. */
   public synchronized void share(DiskProofs ofDisks) {
     proofs = ofDisks;
-    ofDisks.recallFrom(clusterId -> diskProofs());
-    ofDisks.metadataGaps().recallFrom(clusterId -> metadataGaps());
+    recall(ofDisks, clusterId -> log);
+  }
+
+  /** Gives the disks the journalled proofs of whichever cluster ID they turn out to have. */
+  public static void recall(DiskProofs ofDisks, Function<String, IncidentLog> logs) {
+    ofDisks.directories().recallFrom(id -> logs.apply(id).lastSeen().diskProofs());
+    ofDisks.metadataGaps().recallFrom(id -> logs.apply(id).lastSeen().metadataGaps());
   }
 
   /** What earlier runs have shown about metadata logs, oldest first. */
-  public synchronized List<MetadataGap> metadataGaps() {
+  private synchronized List<MetadataGap> metadataGaps() {
     return past().metadataGaps();
   }
 
   /** What earlier runs have shown about log directories, oldest first. */
-  public synchronized List<DiskProof> diskProofs() {
+  private synchronized List<DiskProof> diskProofs() {
     return past().proofs();
   }
 
@@ -170,7 +176,7 @@ public final class LastSeenState {
   }
 
   public synchronized News takeNews() {
-    for (DiskProof proof : proofs.takeNews()) {
+    for (DiskProof proof : proofs.directories().takeNews()) {
       List<DiskProof> earlier =
           diskProofs().stream().filter(old -> old.directory().equals(proof.directory())).toList();
       if (earlier.isEmpty() || !earlier.get(earlier.size() - 1).equals(proof)) {

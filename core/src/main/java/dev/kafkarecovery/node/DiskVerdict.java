@@ -15,6 +15,7 @@ import dev.kafkarecovery.node.causes.ProbeInput;
 import dev.kafkarecovery.node.disk.LogFolder;
 import dev.kafkarecovery.node.disk.MetadataFolder;
 import dev.kafkarecovery.node.disk.MetadataRecords;
+import dev.kafkarecovery.node.disk.NodeConfig;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import dev.kafkarecovery.node.disk.RecoveryDamage;
 import dev.kafkarecovery.node.disk.StorageDirectory;
@@ -71,7 +72,9 @@ final class DiskVerdict {
   private void checkDirectories() {
     disk.layout().missing().forEach(path -> add(Kind.DATA_MISSING, path + " does not exist"));
     if (!disk.layout().uncertainty().isEmpty()) {
-      add(Kind.DIRECTORIES_UNCONFIRMED, disk.layout().uncertainty());
+      risks.add(
+          StartRisk.of(Kind.DIRECTORIES_UNCONFIRMED, disk.layout().uncertainty())
+              .despite(disk.layout().config().map(NodeConfig::file)));
     }
     disk.unread().stream().limit(1).forEach(why -> add(Kind.DISK_NOT_READ, why));
   }
@@ -323,6 +326,11 @@ final class DiskVerdict {
         damage.possible()
             ? risk
             : new StartRisk(
-                Kind.DISK_ERROR_UNKNOWN, risk.partitions(), List.of(), "", risk.bytes()));
+                Kind.DISK_ERROR_UNKNOWN,
+                risk.partitions(),
+                List.of(),
+                "",
+                risk.bytes(),
+                Optional.empty()));
   }
 }

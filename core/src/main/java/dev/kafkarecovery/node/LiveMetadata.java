@@ -8,12 +8,15 @@ import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.BrokerSite;
 import dev.kafkarecovery.node.disk.MetadataEpochs;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class LiveMetadata {
 
   private static final Duration SILENCE = Duration.ofSeconds(10);
+  private static final Duration ROUND = Duration.ofSeconds(2);
   private static final int NODES_TRIED = 2;
 
   /** A console outlasts a rebuild of the quorum, which may arrive at the same epoch. */
@@ -31,6 +35,10 @@ final class LiveMetadata {
 
   private final BrokerDisks disks;
   private @Nullable Reading last;
+
+  private record ControllerReading(BackgroundTask<MetadataEpochs> task, Deadline expiry) {}
+
+  private final Map<BrokerSite, ControllerReading> controllers = new ConcurrentHashMap<>();
 
   LiveMetadata(BrokerDisks disks) {
     this.disks = disks;
@@ -61,13 +69,7 @@ final class LiveMetadata {
     nodes.removeAll(disks.listing().withLogs());
     List<BackgroundTask<MetadataEpochs>> readings = new ArrayList<>();
     for (int node : nodes) {
-      disks
-          .layouts()
-          .site(node)
-          .ifPresent(
-              site ->
-                  readings.add(
-                      new BackgroundTask<>("metadata-epochs", () -> MetadataEpochs.read(site))));
+      disks.layouts().site(node).ifPresent(site -> readings.add(reading(site)));
     }
     List<MetadataEpochs> found = new ArrayList<>();
     for (BackgroundTask<MetadataEpochs> reading : readings) {
@@ -78,6 +80,19 @@ final class LiveMetadata {
       }
     }
     return found;
+  }
+
+  /** The verdicts of one round share the reading of a controller's log. */
+  private BackgroundTask<MetadataEpochs> reading(BrokerSite site) {
+    controllers.values().removeIf(reading -> reading.expiry().passed());
+    return controllers
+        .computeIfAbsent(
+            site,
+            any ->
+                new ControllerReading(
+                    new BackgroundTask<>("metadata-epochs", () -> MetadataEpochs.read(site)),
+                    Deadline.after(ROUND)))
+        .task();
   }
 
   /** The running nodes to try, first those that the operator has named. */

@@ -4,7 +4,7 @@ import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.MetadataGap;
 import dev.kafkarecovery.cluster.MetadataGap.Position;
 import dev.kafkarecovery.cluster.MetadataGap.State;
-import dev.kafkarecovery.cluster.MetadataGaps;
+import dev.kafkarecovery.cluster.Sightings;
 import dev.kafkarecovery.node.causes.ClusterView;
 import dev.kafkarecovery.node.disk.MetadataEpochs;
 import dev.kafkarecovery.node.disk.MetadataFolder;
@@ -56,7 +56,10 @@ public final class MetadataComparison {
    * @param live of a running node that follows the active controller, or unknown
    */
   public static Optional<MetadataGap> gap(
-      NodeDisk disk, Optional<ClusterView> cluster, MetadataEpochs live, MetadataGaps known) {
+      NodeDisk disk,
+      Optional<ClusterView> cluster,
+      MetadataEpochs live,
+      Sightings<MetadataGap> known) {
     MetadataRecords own = MetadataAge.intactLog(disk).orElse(null);
     if (own == null) {
       return Optional.empty();
@@ -65,7 +68,11 @@ public final class MetadataComparison {
         cluster
             .map(view -> view.snapshot().clusterId())
             .orElseGet(() -> disk.directories().get(0).meta().clusterId());
-    Optional<MetadataGap> earlier = known.open(clusterId, disk.node(), last(own));
+    Optional<MetadataGap> earlier =
+        known.all(clusterId).stream()
+            .filter(gap -> gap.node() == disk.node() && gap.last().equals(last(own)))
+            .reduce((older, newer) -> newer)
+            .filter(gap -> gap.state() != MetadataGap.State.CLOSED);
     Optional<ClusterView> active =
         cluster.filter(
             view ->

@@ -212,7 +212,7 @@ public final class RecoveryContext {
   /** Journals that no broker is declared lost any more, unless the context is read-only. */
   public void takeBackDeclarations(ClusterSnapshot now) {
     remember(
-        history().declarations(now).holding(now).stream()
+        history().declarations(now).unended(now).stream()
             .map(lost -> new IncidentEvent.Declared(lost.broker(), /* lost= */ false))
             .toList(),
         List.of());

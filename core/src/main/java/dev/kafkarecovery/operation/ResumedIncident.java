@@ -38,7 +38,7 @@ public record ResumedIncident(
     Declarations declared = history.declarations(now);
     return new ResumedIncident(
         since,
-        declared.holding(now),
+        declared.unended(now),
         declared.disks(now),
         overtaken,
         lastSeen.choices(now, history),

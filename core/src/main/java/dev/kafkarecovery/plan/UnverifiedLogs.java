@@ -57,7 +57,12 @@ public final class UnverifiedLogs {
   public static StartRisk notVerified(
       List<TopicPartition> partitions, List<Integer> copies, long bytes) {
     return new StartRisk(
-        StartRisk.Kind.SEGMENTS_NOT_VERIFIED, partitions, copies, "", OptionalLong.of(bytes));
+        StartRisk.Kind.SEGMENTS_NOT_VERIFIED,
+        partitions,
+        copies,
+        "",
+        OptionalLong.of(bytes),
+        Optional.empty());
   }
 
   /** Whether the node cannot become the leader, and a live replica has all that is not saved. */

@@ -4,11 +4,13 @@ import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cli.output.Environment;
 import dev.kafkarecovery.cli.output.Output;
 import dev.kafkarecovery.cli.output.UsageException;
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.journal.Declarations;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.IncidentReport;
+import dev.kafkarecovery.journal.LastSeenState;
 import dev.kafkarecovery.journal.ParsedJournals;
 import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.node.disk.BrokerDisks;
@@ -21,6 +23,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -85,13 +88,7 @@ public final class Journals {
   /** Lets a command's first snapshot, which comes before its context, use the journalled proofs. */
   public static void recallProofs(
       BrokerDisks disks, @Nullable Path asked, Environment environment) {
-    disks
-        .proofs()
-        .recallFrom(id -> new IncidentLog(store(asked, environment), id).lastSeen().diskProofs());
-    disks
-        .proofs()
-        .metadataGaps()
-        .recallFrom(id -> new IncidentLog(store(asked, environment), id).lastSeen().metadataGaps());
+    LastSeenState.recall(disks.proofs(), id -> new IncidentLog(store(asked, environment), id));
   }
 
   /** What could not be read of the journals, and a chosen one that does not exist. */
@@ -124,22 +121,19 @@ public final class Journals {
   /**
    * Tells of the declarations of earlier runs that these options lack.
    *
-   * @param starting the brokers whose declarations do not count now
    * @param applied whether this run goes by them all the same
    */
   public static Optional<String> declaredEarlier(
       IncidentHistory history,
       ClusterSnapshot now,
       Set<Integer> given,
-      Set<Integer> starting,
+      Map<Integer, BrokerRecovery> nodes,
       boolean applied) {
     List<Declarations.Lost> lost =
-        history.declarations(now).holding(now).stream()
+        history.declarations(now).holding(now, nodes).stream()
             .filter(
                 declared ->
-                    !given.contains(declared.broker())
-                        && !starting.contains(declared.broker())
-                        && now.broker(declared.broker()).isPresent())
+                    !given.contains(declared.broker()) && now.broker(declared.broker()).isPresent())
             .toList();
     return lost.isEmpty()
         ? Optional.empty()

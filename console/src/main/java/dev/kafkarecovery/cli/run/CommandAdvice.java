@@ -15,9 +15,11 @@ import dev.kafkarecovery.cli.output.UsageException;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.journal.Declarations;
+import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.progress.InvalidOptionException;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
@@ -181,6 +183,26 @@ public final class CommandAdvice {
   /** Null if no source tells of the brokers that do not serve. The caller closes it. */
   public @Nullable RecoveryWatch watch(Consumer<Map<Integer, BrokerRecovery>> listener) {
     return hasNodeSource() ? connection.recoveryWatch(environment, disks, listener) : null;
+  }
+
+  /**
+   * Returns the brokers that count as lost. Only a declared one without an open disk may be
+   * starting.
+   */
+  public Set<Integer> readLost(IncidentHistory history, ClusterSnapshot now)
+      throws InterruptedException {
+    Declarations declared = history.declarations(now);
+    List<Broker> unread = new ArrayList<>();
+    declared.unended(now).forEach(one -> now.broker(one.broker()).ifPresent(unread::add));
+    unread.removeIf(broker -> disks.brokers().contains(broker.id()));
+    try (RecoveryWatch watch = unread.isEmpty() ? null : watch(known -> {})) {
+      if (watch == null) {
+        return declared.lostBrokers(now, Map.of());
+      }
+      watch.watch(unread);
+      return declared.lostBrokers(
+          now, watch.await(node -> !node.start().pending(), Collector.READ_LIMIT));
+    }
   }
 
   /** By what has been read so far. */

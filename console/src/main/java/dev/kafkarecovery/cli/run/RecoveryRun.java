@@ -294,7 +294,7 @@ public final class RecoveryRun {
                 basis.history(),
                 snapshot,
                 request.lostBrokers(),
-                BrokerRecovery.startingSoundly(basis.advice().recovery()),
+                basis.advice().recovery(),
                 /* applied= */ !namesAllLost())
             .stream()
             .toList());

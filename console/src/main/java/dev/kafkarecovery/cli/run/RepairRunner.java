@@ -18,7 +18,6 @@ import dev.kafkarecovery.cli.output.Environment;
 import dev.kafkarecovery.cli.output.FindingsOutput;
 import dev.kafkarecovery.cli.output.Output;
 import dev.kafkarecovery.cli.output.UsageException;
-import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.journal.repairs.RepairResult;
@@ -109,11 +108,7 @@ public final class RepairRunner {
             found.unread(UnreadSource.Source.JOURNAL).stream().map(JournalText::unread).toList());
     if (!lost.containsAll(found.health().downBrokers())) {
       Journals.declaredEarlier(
-              context.log().history(),
-              cluster,
-              lost,
-              BrokerRecovery.startingSoundly(found.offline().nodes()),
-              /* applied= */ false)
+              context.log().history(), cluster, lost, found.offline().nodes(), /* applied= */ false)
           .ifPresent(notices::add);
     }
     try {

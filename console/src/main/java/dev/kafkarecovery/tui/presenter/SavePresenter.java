@@ -152,7 +152,8 @@ public final class SavePresenter {
   }
 
   private Compared compare(DiskComparison comparison, Basis wanted) throws InterruptedException {
-    SaveProposal proposal = comparison.propose(disks, wanted.disks().keySet()).ifDue(wanted.lost());
+    SaveProposal proposal =
+        comparison.propose(disks, wanted.disks().keySet(), wanted.lost()).ifDue(wanted.lost());
     SalvageLedger ledger = comparison.context().log().history().salvage();
     Map<Integer, Note> notes = new HashMap<>();
     List<String> verdicts = new ArrayList<>();

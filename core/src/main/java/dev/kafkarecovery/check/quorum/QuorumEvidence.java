@@ -109,7 +109,7 @@ public record QuorumEvidence(
           controllerOnly(node)
               || of(node)
                   .flatMap(NodeFiles::config)
-                  .filter(config -> !risk.detail().contains(config.file().toString()))
+                  .filter(config -> !risk.config().equals(Optional.of(config.file().toString())))
                   .isPresent();
       case TRUNCATES_STOPPED ->
           risk.brokers().stream().allMatch(other -> lost.contains(other) || of(other).isPresent());

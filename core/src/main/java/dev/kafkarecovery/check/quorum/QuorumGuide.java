@@ -6,13 +6,14 @@ import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
-import dev.kafkarecovery.cluster.MetadataGaps;
+import dev.kafkarecovery.cluster.MetadataGap;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PodOwner;
 import dev.kafkarecovery.cluster.Quorum;
 import dev.kafkarecovery.cluster.Remedy;
+import dev.kafkarecovery.cluster.Sightings;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.BackgroundTask;
@@ -20,6 +21,7 @@ import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.host.ShellHost;
 import dev.kafkarecovery.host.kubernetes.Pods;
 import dev.kafkarecovery.journal.IncidentLog;
+import dev.kafkarecovery.journal.LastSeenState;
 import dev.kafkarecovery.node.DiskDifferences;
 import dev.kafkarecovery.node.DiskReplicas;
 import dev.kafkarecovery.node.StartInspector;
@@ -153,6 +155,7 @@ public record QuorumGuide(
     Optional<ClusterHealth> health = health();
     Optional<ClusterSnapshot> cluster = health.map(ClusterHealth::cluster);
     boolean hasLeader = cluster.flatMap(ClusterSnapshot::controllers).isPresent();
+    LastSeenState.recall(disks.proofs(), logs);
     NodeReader reader = new NodeReader(disks, choices.configs());
     Set<Integer> running = new HashSet<>();
     cluster.ifPresent(seen -> addNodes(seen, reader, running));
@@ -200,8 +203,8 @@ public record QuorumGuide(
             cluster, served, files, running, Map.of(), Map.of(), DiskDifferences.NONE);
     String clusterId = clusterId(seen, choices);
     Path folder = folders.apply(clusterId);
-    MetadataGaps gaps = disks.proofs().metadataGaps();
-    gaps.recallFrom(id -> logs.apply(id).lastSeen().metadataGaps());
+    Sightings<MetadataGap> gaps = disks.proofs().metadataGaps();
+
     Map<Integer, StartVerdict> verdicts =
         new QuorumVerdicts(clusters, gaps).of(seen, read, choices.lost());
     QuorumJournal journal = new QuorumJournal(logs, journalled, notJournalled);

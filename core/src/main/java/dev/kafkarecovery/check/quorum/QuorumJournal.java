@@ -1,7 +1,8 @@
 package dev.kafkarecovery.check.quorum;
 
 import dev.kafkarecovery.cluster.LogTail;
-import dev.kafkarecovery.cluster.MetadataGaps;
+import dev.kafkarecovery.cluster.MetadataGap;
+import dev.kafkarecovery.cluster.Sightings;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentLog;
@@ -42,7 +43,7 @@ record QuorumJournal(
         .compare(log.history(), removed, notJournalled);
   }
 
-  void recordGaps(String clusterId, MetadataGaps gaps) {
+  void recordGaps(String clusterId, Sightings<MetadataGap> gaps) {
     if (!gaps.hasNews() || clusterId.isEmpty() || !journalled.test(clusterId)) {
       return;
     }

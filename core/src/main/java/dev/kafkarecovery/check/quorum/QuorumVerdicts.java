@@ -4,7 +4,7 @@ import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.MetadataGap;
-import dev.kafkarecovery.cluster.MetadataGaps;
+import dev.kafkarecovery.cluster.Sightings;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.node.ClusterLookup;
 import dev.kafkarecovery.node.Diagnosis;
@@ -31,7 +31,7 @@ import java.util.stream.Stream;
  * the logs of a controller that will be a broker again. {@link QuorumEvidence#heeding} adds what
  * only the advisor has read.
  */
-record QuorumVerdicts(StartInspector.Clusters clusters, MetadataGaps gaps) {
+record QuorumVerdicts(StartInspector.Clusters clusters, Sightings<MetadataGap> gaps) {
   /** For the nodes that have a metadata log, and are stopped or have lost their broker role. */
   Map<Integer, StartVerdict> of(QuorumEvidence seen, Map<Integer, NodeDisk> read, Set<Integer> lost)
       throws InterruptedException {

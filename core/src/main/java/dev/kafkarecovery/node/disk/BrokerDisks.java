@@ -101,7 +101,8 @@ public final class BrokerDisks {
     layouts =
         new NodeLayouts(
             node -> Optional.ofNullable(localSites.get(node)).or(() -> finder.found(node)));
-    lastUses = new LastUses(node -> peers.contains(node) || layouts.configured(node));
+    lastUses =
+        new LastUses(node -> peers.contains(node) || layouts.configured(node), this::clusterId);
     for (NamedDirectory named : directories.stream().map(NamedDirectory::of).toList()) {
       if (finder.claim(named.broker(), named.directory())) {
         continue;
@@ -167,6 +168,7 @@ public final class BrokerDisks {
     BrokerDisks view = none();
     view.clusterId = clusterId;
     view.mislabelled = mislabelled;
+    view.lastUses.inheritConfirmations(lastUses);
     byBroker.forEach(
         (broker, reader) -> {
           boolean sameCluster =
@@ -257,15 +259,17 @@ public final class BrokerDisks {
     return lastUses.proofs();
   }
 
+  LastUses lastUses() {
+    return lastUses;
+  }
+
   public NodeLayouts layouts() {
     return layouts;
   }
 
   /** Tests the logs that were read against the leaders that elections have replaced. */
   public void testAgainst(List<ReplacedLeader> leaders) {
-    for (DiskReader reader : byBroker.values()) {
-      lastUses.update(reader.stopped(), disk -> LastOutage.before(leaders, disk));
-    }
+    byBroker.values().forEach(reader -> lastUses.testAgainst(reader.stopped(), leaders));
   }
 
   /** Why a directory of this broker is taken for an old copy; empty if none is. */

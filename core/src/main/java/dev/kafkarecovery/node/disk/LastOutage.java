@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * What is known of the partitions that lost their leader when a broker last stopped.
@@ -36,11 +37,15 @@ record LastOutage(List<DiskProof.Offline> offline, List<Led> led) {
   /**
    * Goes by the unclean elections that ended the broker's last outage. A directory that was written
    * after an election may have been truncated since, and so is not tested against it.
+   *
+   * @param inPlace whether it lies where the broker runs. The file times of a copy prove nothing
    */
-  static LastOutage before(List<ReplacedLeader> leaders, DirectoryLogs disk) {
+  static LastOutage before(
+      List<ReplacedLeader> leaders, DirectoryLogs disk, BooleanSupplier inPlace) {
     List<ReplacedLeader> own =
         leaders.stream().filter(leader -> leader.led().broker() == disk.broker()).toList();
-    Instant since = Instant.ofEpochSecond(disk.servedAtSecond());
+    boolean timesCount = !own.isEmpty() && inPlace.getAsBoolean();
+    Instant since = Instant.ofEpochSecond(timesCount ? disk.servedAtSecond() : 0);
     for (ReplacedLeader leader : own) {
       since = leader.offlineSince().isAfter(since) ? leader.offlineSince() : since;
     }

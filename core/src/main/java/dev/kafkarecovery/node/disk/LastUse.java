@@ -63,14 +63,15 @@ enum LastUse {
       Function<DirectoryLogs, LastUse> use,
       Predicate<DirectoryLogs> named,
       BooleanSupplier configured) {
-    boolean anyConfirmed = broker.disks().stream().anyMatch(disk -> use.apply(disk) == CONFIRMED);
+
     List<DirectoryLogs> old = new ArrayList<>();
     for (DirectoryLogs disk : broker.disks()) {
       boolean refuted =
           switch (use.apply(disk)) {
             case OUTDATED -> true;
             case SUSPECT -> !named.test(disk);
-            case BEHIND -> named.test(disk) && !anyConfirmed && !configured.getAsBoolean();
+            case BEHIND ->
+                named.test(disk) && !anyConfirmed(broker, use) && !configured.getAsBoolean();
             case CONFIRMED, UNKNOWN -> false;
           };
       if (refuted) {
@@ -80,9 +81,13 @@ enum LastUse {
     return old;
   }
 
+  static boolean anyConfirmed(StoppedBroker broker, Function<DirectoryLogs, LastUse> use) {
+    return broker.disks().stream().anyMatch(disk -> use.apply(disk) == CONFIRMED);
+  }
+
   /** Why an old copy does not count, and what else could explain it. */
   static String uncertainty(DirectoryLogs disk) {
-    return "%s may be an old copy: it lacks the broker's last leader epoch (as the real one would after %s)"
+    return "%s may be an old copy: it lacks the broker's last leader epoch (as the real one would after %s, or once truncated)"
         .formatted(
             disk.directory().path(),
             disk.closedCleanly() ? "cancelled reassignments" : "an election of the dead broker");

@@ -2,13 +2,16 @@ package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.DiskProof;
 import dev.kafkarecovery.cluster.DiskProofs;
-import java.util.ArrayList;
+import dev.kafkarecovery.cluster.ReplacedLeader;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
+import java.util.function.Supplier;
 
 /**
  * Whether stopped brokers last ran on their log directories, by this run's readings and by the
@@ -29,11 +32,14 @@ final class LastUses {
   private final DiskProofs proofs = new DiskProofs();
 
   private final IntPredicate configured;
+  private final Supplier<String> answered;
 
   /**
    * @param configured whether a broker's configuration lists the directories that are read of it
+   * @param answered the ID of the cluster, for a directory that is read without its own
    */
-  LastUses(IntPredicate configured) {
+  LastUses(IntPredicate configured, Supplier<String> answered) {
+    this.answered = answered;
     this.configured = configured;
   }
 
@@ -59,47 +65,62 @@ final class LastUses {
 
   /** Judges a broker's directories. The evidence ends with an election, so the results are kept. */
   void update(StoppedBroker broker, Function<DirectoryLogs, LastOutage> outage) {
-    List<DirectoryLogs> behind = new ArrayList<>();
+    IdentityHashMap<DirectoryLogs, LastUse> uses = new IdentityHashMap<>();
+    broker.disks().forEach(disk -> uses.put(disk, judge(disk, outage.apply(disk))));
+    boolean anyConfirmed = uses.containsValue(LastUse.CONFIRMED);
     for (DirectoryLogs disk : broker.disks()) {
-      LastOutage last = outage.apply(disk);
-      if (LastUse.of(disk, last) == LastUse.BEHIND) {
-        behind.add(disk);
-      } else {
-        update(disk, last);
+      LastUse now = Objects.requireNonNull(uses.get(disk));
+      // A confirmation ends with its outage, and must not leave a doubt about a sibling behind.
+      boolean outweighed = now == LastUse.BEHIND && anyConfirmed;
+      if (!outweighed && isNews(now, disk) && known.put(Volume.of(disk), now) != now) {
+        journal(disk, now, outage.apply(disk));
       }
     }
-    // A confirmation ends with its outage, and must not leave a doubt about a sibling behind.
-    if (!anyConfirmed(broker)) {
-      behind.forEach(disk -> update(disk, outage.apply(disk)));
+  }
+
+  /** Judges a directory by this outage, unless it was confirmed before the first elections. */
+  LastUse judge(DirectoryLogs disk, LastOutage outage) {
+    boolean confirmed =
+        known.get(Volume.of(disk)) == LastUse.CONFIRMED || confirmedEarlier(disk, outage);
+    return confirmed ? LastUse.CONFIRMED : LastUse.of(disk, outage);
+  }
+
+  private boolean confirmedEarlier(DirectoryLogs disk, LastOutage outage) {
+    return !outage.offline().isEmpty()
+        && earlier(disk).stream().anyMatch(proof -> proof.confirms(outage.offline()));
+  }
+
+  private void journal(DirectoryLogs disk, LastUse use, LastOutage outage) {
+    if (!confirmedEarlier(disk, outage)) {
+      boolean current = use == LastUse.CONFIRMED;
+      proofs
+          .directories()
+          .add(
+              new DiskProof(
+                  disk.broker(),
+                  disk.key(),
+                  disk.servedAtSecond(),
+                  current,
+                  use == LastUse.SUSPECT,
+                  current ? outage.offline() : List.of()));
     }
   }
 
-  private boolean anyConfirmed(StoppedBroker broker) {
-    return broker.disks().stream().anyMatch(disk -> of(disk) == LastUse.CONFIRMED);
+  /** Judges a broker's directories by the leaders that elections have replaced. */
+  void testAgainst(StoppedBroker broker, List<ReplacedLeader> leaders) {
+    update(
+        broker,
+        disk ->
+            LastOutage.before(
+                leaders, disk, () -> guessed(disk) || configured.test(disk.broker())));
   }
 
-  private void update(DirectoryLogs disk, LastOutage outage) {
-    Volume volume = Volume.of(disk);
-    if (known.get(volume) == LastUse.CONFIRMED) {
-      return;
-    }
-    List<DiskProof.Offline> outages = outage.offline();
-    LastUse now = LastUse.of(disk, outage);
-    if (now != LastUse.CONFIRMED
-        && !outages.isEmpty()
-        && earlier(disk).stream().anyMatch(proof -> proof.confirms(outages))) {
-      known.put(volume, LastUse.CONFIRMED);
-    } else if (isNews(now, disk) && known.put(volume, now) != now) {
-      boolean current = now == LastUse.CONFIRMED;
-      proofs.add(
-          new DiskProof(
-              disk.broker(),
-              disk.key(),
-              disk.servedAtSecond(),
-              current,
-              now == LastUse.SUSPECT,
-              current ? outages : List.of()));
-    }
+  /** Takes over what is confirmed there, for another view of the same directories. */
+  void inheritConfirmations(LastUses other) {
+    proofs
+        .directories()
+        .recallFrom(
+            id -> other.proofs.directories().all(id).stream().filter(DiskProof::current).toList());
   }
 
   /** Elections remove evidence, so weaker evidence against a directory replaces no stronger one. */
@@ -113,7 +134,7 @@ final class LastUses {
 
   /** Returns the directories that nobody named, unless one of the broker's is confirmed. */
   List<DirectoryLogs> unconfirmed(StoppedBroker broker) {
-    return anyConfirmed(broker)
+    return LastUse.anyConfirmed(broker, this::of)
         ? List.of()
         : broker.disks().stream().filter(this::guessed).toList();
   }
@@ -133,10 +154,11 @@ final class LastUses {
     return earlier.get(earlier.size() - 1).onlySuspect() ? LastUse.SUSPECT : LastUse.OUTDATED;
   }
 
-  /** The journalled proofs about this state of the directory, oldest first. */
+  /** The proofs about this state of the directory, oldest first. */
   private List<DiskProof> earlier(DirectoryLogs disk) {
     Volume volume = Volume.of(disk);
-    return proofs.earlier(disk.clusterId()).stream()
+    String clusterId = disk.clusterId().isEmpty() ? answered.get() : disk.clusterId();
+    return proofs.directories().all(clusterId).stream()
         .filter(
             proof ->
                 volume.equals(

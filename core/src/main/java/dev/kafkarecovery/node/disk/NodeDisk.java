@@ -44,7 +44,8 @@ public record NodeDisk(
     List<StorageDirectory> directories,
     boolean running,
     List<String> unreadable,
-    boolean verifiedInFull) {
+    boolean verifiedInFull,
+    LastUses lastUses) {
   /** Only root can list it, and a file system check gives no file there the name of a segment. */
   public static final String LOST_AND_FOUND = "lost+found";
 
@@ -79,7 +80,14 @@ public record NodeDisk(
     known.layouts().saw(node, layout);
     NodeLayout judged = known.oldCopy(node).map(layout::inDoubt).orElse(layout);
     return new NodeDisk(
-        node, host, judged, directories, running, unreadable, known.verifiesInFull(node));
+        node,
+        host,
+        judged,
+        directories,
+        running,
+        unreadable,
+        known.verifiesInFull(node),
+        known.lastUses());
   }
 
   /**
@@ -96,7 +104,7 @@ public record NodeDisk(
     } catch (UncheckedIOException e) {
       throw new IOException(e.getMessage(), e);
     }
-    return new NodeDisk(node, host, layout, changed, running, unreadable, verifiedInFull);
+    return new NodeDisk(node, host, layout, changed, running, unreadable, verifiedInFull, lastUses);
   }
 
   /** The directory that is or contains this path. */
@@ -256,7 +264,10 @@ public record NodeDisk(
 
     LastOutage outage = LastOutage.of(node, described);
     return LastUse.oldCopies(
-            stopped(), disk -> LastUse.of(disk, outage), disk -> layout.named(), layout::configured)
+            stopped(),
+            disk -> lastUses.judge(disk, outage),
+            disk -> layout.named(),
+            layout::configured)
         .stream()
         .findFirst()
         .map(LastUse::uncertainty)

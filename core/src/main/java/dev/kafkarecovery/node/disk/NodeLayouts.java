@@ -39,11 +39,21 @@ public final class NodeLayouts {
     return of(node).filter(NodeLayout::configured).isPresent();
   }
 
+  /** Returns the layout that the node's verdict has found, or else reads it. Blocks. */
+  public NodeLayout read(int node, BrokerSite site) throws IOException {
+    NodeLayout layout = known.get(node);
+    if (layout == null) {
+      layout = NodeLayout.of(site, node, List.of());
+      saw(node, layout);
+    }
+    return layout;
+  }
+
   private Optional<NodeLayout> of(int node) {
     Optional<BrokerSite> site = known.containsKey(node) ? Optional.empty() : sites.apply(node);
     if (site.isPresent()) {
       try {
-        saw(node, NodeLayout.of(site.get(), node, List.of()));
+        return Optional.of(read(node, site.get()));
       } catch (IOException | HostException e) {
         DebugLog.failure("reading a node's configuration", e);
       }

@@ -69,7 +69,8 @@ public final class DiskComparison {
    * What the leaders lack of these brokers' logs, and all that their start verdicts ask to save.
    * Adds their other configured directories to the disks.
    */
-  public SaveProposal propose(BrokerDisks disks, Set<Integer> brokers) throws InterruptedException {
+  public SaveProposal propose(BrokerDisks disks, Set<Integer> brokers, Set<Integer> lost)
+      throws InterruptedException {
 
     Map<Integer, String> unlisted = addConfiguredDirectories(disks, brokers);
     IncidentHistory history = context.log().history();
@@ -86,7 +87,7 @@ public final class DiskComparison {
             .snapshot(Targets.of(partitions).with(Targets.Disks.VERIFIED), READ_TIMEOUT);
     DoubtfulDisks.of(context, history).forSave(brokers).forEach(unlisted::putIfAbsent);
     Map<Integer, String> unread =
-        new UnreadReplicas(context.cluster(), history, disks, snapshot).of(brokers);
+        new UnreadReplicas(context.cluster(), history, disks, snapshot, lost).of(brokers);
     return withDifferences(compare(snapshot, brokers, unlisted, unread));
   }
 

@@ -13,7 +13,6 @@ import dev.kafkarecovery.node.disk.BrokerSite;
 import dev.kafkarecovery.node.disk.NodeLayout;
 import java.io.IOException;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -28,7 +27,11 @@ import java.util.concurrent.ExecutionException;
  * @param snapshot of the partitions on the disks
  */
 record UnreadReplicas(
-    Cluster cluster, IncidentHistory history, BrokerDisks disks, ClusterSnapshot snapshot) {
+    Cluster cluster,
+    IncidentHistory history,
+    BrokerDisks disks,
+    ClusterSnapshot snapshot,
+    Set<Integer> lost) {
   /** A reason for each of these brokers whose volume has to be kept. Blocks. */
   Map<Integer, String> of(Set<Integer> brokers) throws InterruptedException {
     Map<Integer, String> reasons = new TreeMap<>();
@@ -48,7 +51,7 @@ record UnreadReplicas(
       if (!site.problem().isEmpty()) {
         return Optional.of(site.problem());
       }
-      NodeLayout layout = NodeLayout.of(site, broker.id(), List.of());
+      NodeLayout layout = disks.layouts().read(broker.id(), site);
       if (layout.named() && !layout.uncertainty().isEmpty()) {
         return Optional.of(layout.uncertainty());
       }
@@ -72,7 +75,7 @@ record UnreadReplicas(
   private Optional<String> ofOthers(int broker) {
     Set<Integer> settled = new HashSet<>(snapshot.liveIds());
     settled.add(broker);
-    history.declarations(snapshot).holding(snapshot).forEach(lost -> settled.add(lost.broker()));
+    settled.addAll(lost);
     for (PartitionState partition : snapshot.partitions()) {
       for (int other : partition.brokers(DiskComparison::isUnreadable)) {
         if (partition.log(broker).isPresent()

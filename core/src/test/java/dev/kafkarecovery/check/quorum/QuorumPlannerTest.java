@@ -8,9 +8,11 @@ import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.fake.FakeQuorum;
 import dev.kafkarecovery.host.PerBroker;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -293,8 +295,11 @@ final class QuorumPlannerTest {
 
     advised.put(
         2,
-        StartVerdict.of(
-            doubt, "its log names other directories than /etc/kafka/server.properties"));
+        StartVerdict.of(StartRisk.Kind.NOT_IN_SYNC, "")
+            .with(
+                List.of(
+                    StartRisk.of(doubt, "its log names other directories")
+                        .despite(Optional.of(Path.of("/etc/kafka/server.properties"))))));
     assertStep(plan(), Kind.HOLD, 2);
   }
 }

@@ -237,9 +237,7 @@ final class LastUseTest {
   void named_snapshot_is_an_old_copy_unless_a_configuration_lists_it(
       boolean configured, boolean old) throws Exception {
     if (configured) {
-      Files.writeString(
-          folder.resolve("server.properties"),
-          "node.id=903\nprocess.roles=broker\nlog.dirs=" + folder.resolve("d903"));
+      configure();
     }
 
     assertThat(inDoubt(disks(2, /* clean= */ false, folder + "/d{id}"), PAY)).isEqualTo(old);
@@ -248,9 +246,17 @@ final class LastUseTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"2, 0, true", "6, 0, false", "2, 300, false"})
-  void the_last_election_shows_an_old_copy(int epoch, long writtenAt, boolean old)
-      throws Exception {
+  @CsvSource({
+    "2, 0, false, true",
+    "6, 0, false, false",
+    "2, 300, true, false",
+    "2, 300, false, true"
+  })
+  void the_last_election_shows_an_old_copy(
+      int epoch, long writtenAt, boolean configured, boolean old) throws Exception {
+    if (configured) {
+      configure();
+    }
     var unused = disks(epoch, /* clean= */ true);
     Path checkpoint =
         Files.writeString(folder.resolve("d903").resolve(KafkaFiles.HIGH_WATERMARKS), "0\n0\n");
@@ -278,5 +284,30 @@ final class LastUseTest {
     journalReading(disks(4, /* clean= */ false, both), List.of(PAY, idle));
 
     assertThat(laterRun(both).oldCopy(903)).isEmpty();
+  }
+
+  private void configure() throws IOException {
+    Files.writeString(
+        folder.resolve("server.properties"),
+        "node.id=903\nprocess.roles=broker\nlog.dirs=" + folder.resolve("d903"));
+  }
+
+  @Test
+  void a_verdict_goes_by_a_confirmation_from_before_the_first_elections() throws Exception {
+    PartitionState idle =
+        Partitions.partition("idle", 0).dead(903).alive(902, "4:10").isr(903).build();
+    new DiskFolder(folder.resolve("d903"), 903, "cluster").log(idle).fill(0, 10);
+    String named = folder + "/d{id}";
+    journalReading(disks(4, /* clean= */ false, named), List.of(PAY, idle));
+
+    BrokerDisks later = laterRun(named);
+    later.check("cluster");
+    BrokerSite site = later.site(DOWN).join();
+    NodeDisk disk =
+        NodeDisk.read(
+            site.host(), 903, NodeLayout.of(site, 903, List.of()), Optional.empty(), later);
+
+    assertThat(disk.outdated(disk.describe(List.of(idle)))).isEmpty();
+    assertThat(inDoubt(later.with(List.of(disk)), idle)).isFalse();
   }
 }
