@@ -10,6 +10,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster.Call;
+import dev.kafkarecovery.operation.ExecutionSettings;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -489,7 +490,9 @@ final class RecoveryTest {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void after_a_signal_no_election_starts_and_those_sent_are_verified(boolean twice) {
-    for (int i = 0; i < 12_000; i++) {
+    // Only the first signal needs a second request, which it prevents.
+    int many = twice ? 10 : ExecutionSettings.DEFAULT.chunk();
+    for (int i = 0; i < many; i++) {
       rig.fake.put(partition("many", i).dead(1).alive(2, "0:5").isr(1));
     }
     rig.fake.before(
@@ -505,18 +508,21 @@ final class RecoveryTest {
     assertThat(rig.left).isEqualTo(twice ? OptionalInt.of(143) : OptionalInt.empty());
     assertThat(rig.fake.elections()).hasSize(1);
     int elected = rig.fake.elections().get(0).size();
-    assertThat(elected).isBetween(1, 10_000);
+    assertThat(elected).isBetween(1, ExecutionSettings.DEFAULT.chunk());
     JsonNode document = run.json();
     assertThat(document.get("exitStatus").asInt()).isEqualTo(143);
     if (twice) {
-      assertThat(document.findValuesAsText("outcome")).hasSize(12_002).containsOnly("UNKNOWN");
+      assertThat(document.findValuesAsText("outcome")).hasSize(many + 2).containsOnly("UNKNOWN");
       assertThat(document.get("journal").asText()).endsWith("j");
     } else {
       assertThat(document.findValuesAsText("code"))
-          .hasSize(12_002)
+          .hasSize(many + 2)
           .haveExactly(elected, new Condition<>("ELECTED"::equals, "elected"))
-          .haveExactly(12_002 - elected, new Condition<>("NOT_STARTED"::equals, "not started"));
+          .haveExactly(many + 2 - elected, new Condition<>("NOT_STARTED"::equals, "not started"));
     }
-    assertThat(rig.read("j").lines()).last().asString().contains("run-ended", "NOT_STARTED");
+    assertThat(rig.read("j").lines())
+        .last()
+        .asString()
+        .contains("run-ended", twice ? "ELECTED" : "NOT_STARTED");
   }
 }

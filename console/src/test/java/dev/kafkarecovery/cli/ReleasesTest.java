@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -46,6 +47,9 @@ final class ReleasesTest {
 
   /** Cases run at once, and a client that stays connected must not hold up the others. */
   private static final int SERVER_THREADS = 16;
+
+  /** The commands whose help was asked for. It is the same for every release. */
+  private static final Set<String> HELP_TRIED = ConcurrentHashMap.newKeySet();
 
   private static ServerSocket metrics;
   private static List<ReleaseCase> allCases;
@@ -164,6 +168,9 @@ final class ReleasesTest {
             .filter(Objects::nonNull)
             .toList();
     assertThat(listed).as("options of " + tool).isSubsetOf(used);
+    if (!HELP_TRIED.add(tool)) {
+      return;
+    }
     for (String option : List.of("-h", "--help", "-V", "--version")) {
       Rig rig = new Rig(folder);
       rig.variables.put("BARE", "");

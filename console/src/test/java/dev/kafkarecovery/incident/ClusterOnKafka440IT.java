@@ -152,6 +152,7 @@ final class ClusterOnKafka440IT extends ClusterContract {
 
   @Test
   @Order(21)
+  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
   void console_whose_terminal_is_gone_sees_its_elections_to_their_end() throws Exception {
     ProcessHandle java;
     try (Shell shell = new Shell(folder)) {

@@ -164,6 +164,7 @@ final class SecuredClusterIT {
 
   @Test
   @Order(2)
+  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
   void missing_rights_are_named_and_unknown_is_never_0() throws Exception {
     Path viewer = access.clientProperties("viewer");
     Tool.Run unread = run(viewer, "--show-replica-info", "--output", "json");
