@@ -113,7 +113,7 @@ final class DebugLogTest {
           "--show-replica-info",
           "--bootstrap-server",
           address,
-          "--recovery-duration-ms=500",
+          "--recovery-duration-ms=3000",
           "--command-config=@client",
           "--broker-shell=3=sh @refuse -pw " + SECRET + "2",
           LOG);
