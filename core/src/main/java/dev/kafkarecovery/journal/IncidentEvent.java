@@ -21,6 +21,7 @@ import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.salvage.RecordSpan;
 import dev.kafkarecovery.salvage.RemoteSegment;
+import dev.kafkarecovery.salvage.RestoredCopy;
 import dev.kafkarecovery.salvage.SavedContent;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.salvage.StatusRange;
@@ -161,6 +162,7 @@ public sealed interface IncidentEvent {
    *
    * @param topic to which the records go
    * @param running whether more records are about to be sent
+   * @param copies where the restored records are; empty before release 0.7.0, and for another topic
    */
   record Accounted(
       TopicPartition id,
@@ -168,7 +170,8 @@ public sealed interface IncidentEvent {
       List<String> directories,
       @JsonProperty("fates") List<StatusRange> statuses,
       boolean running,
-      Optional<String> stoppedBy)
+      Optional<String> stoppedBy,
+      Optional<List<RestoredCopy>> copies)
       implements IncidentEvent {}
 
   /** A restore is about to write to a compacted partition. Replaces that partition's last one. */

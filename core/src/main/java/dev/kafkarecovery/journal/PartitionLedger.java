@@ -112,6 +112,7 @@ final class PartitionLedger {
             List.of(),
             whole(RecordStatus.RESTORED, event.span()),
             /* running= */ false,
+            Optional.empty(),
             Optional.empty()));
   }
 
@@ -179,7 +180,13 @@ final class PartitionLedger {
     if (!pending.isEmpty()) {
       add(
           new IncidentEvent.Accounted(
-              id, id.topic(), List.of(), pending, /* running= */ false, Optional.empty()));
+              id,
+              id.topic(),
+              List.of(),
+              pending,
+              /* running= */ false,
+              Optional.empty(),
+              Optional.empty()));
     }
     elected();
   }
@@ -371,7 +378,7 @@ final class PartitionLedger {
   long savedInOutage(Offsets wanted) {
     List<Offsets> covered = new ArrayList<>();
     savedInOutage.forEach(event -> covered.addAll(covered(event)));
-    return wanted.within(covered);
+    return wanted.asSet().intersect(Offsets.setOf(covered)).size();
   }
 
   /**

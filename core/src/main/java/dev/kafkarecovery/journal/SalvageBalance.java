@@ -93,6 +93,8 @@ public record SalvageBalance(
       return 0;
     }
     Offsets range = new Offsets(lost.fromOffset().getAsLong(), lost.toOffset().getAsLong());
-    return Math.min(range.within(onStoppedDisks), range.to() - range.from() - remote(lost));
+    return Math.min(
+        range.asSet().intersect(Offsets.setOf(onStoppedDisks)).size(),
+        range.to() - range.from() - remote(lost));
   }
 }

@@ -160,7 +160,8 @@ public final class SalvageLedger {
                   directories.getOrDefault(isOld, List.of()),
                   statuses.getOrDefault(isOld, List.of()),
                   account.running(),
-                  account.stoppedBy()));
+                  account.stoppedBy(),
+                  account.copies()));
     }
   }
 

@@ -39,7 +39,8 @@ final class StatusLayers {
         records -= !range.mixed() || same ? Math.min(overlap, above.records()) : 0;
       }
     }
-    List<Offsets> left = new Offsets(range.fromOffset(), range.toOffset()).without(covered);
+    List<Offsets> left =
+        new ArrayList<>(new Offsets(range.fromOffset(), range.toOffset()).without(covered));
     if (records <= 0 || range.mixed()) {
       // Holes inside are markers or compacted offsets, but both ends are records.
       left.removeIf(hole -> hole.from() > range.fromOffset() && hole.to() < range.toOffset());

@@ -1,12 +1,12 @@
 package dev.kafkarecovery.plan;
 
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -237,7 +237,7 @@ public record DataLoss(
         }
         return new DataLoss(OptionalLong.empty(), 0, 0, 0, unseen, gone);
       }
-      List<Range> counted = inCommon(log, leader, logs.subList(0, i));
+      OffsetSet counted = inCommon(log, leader, logs.subList(0, i));
       long end = Math.min(log.endOffset(), current.getAsLong());
       long start = Math.max(log.startOffset(), leader.startOffset());
       older += outside(counted, log.startOffset(), Math.min(end, leader.startOffset()));
@@ -263,30 +263,20 @@ public record DataLoss(
                 .findFirst());
   }
 
-  private record Range(long from, long to) {}
-
-  /** Which of a log's records the elected log keeps or one of these logs has as well, sorted. */
-  private static List<Range> inCommon(ReplicaLog log, ReplicaLog leader, List<ReplicaLog> before) {
-    List<Range> ranges = new ArrayList<>();
+  /** Which of a log's records the elected log keeps or one of these logs has as well. */
+  private static OffsetSet inCommon(ReplicaLog log, ReplicaLog leader, List<ReplicaLog> before) {
+    OffsetSet ranges = OffsetSet.EMPTY;
     for (int i = -1; i < before.size(); i++) {
       ReplicaLog other = i < 0 ? leader : before.get(i);
       long end = Math.min(other.endOffset(), Truncation.divergence(other, log).orElse(0));
-      if (other.startOffset() < end) {
-        ranges.add(new Range(other.startOffset(), end));
-      }
+      ranges = ranges.union(OffsetSet.plain(other.startOffset(), end));
     }
-    ranges.sort(Comparator.comparingLong(Range::from));
+
     return ranges;
   }
 
   /** How many offsets from one to another are in none of these ranges. */
-  private static long outside(List<Range> ranges, long from, long to) {
-    long count = 0;
-    long at = from;
-    for (Range range : ranges) {
-      count += Math.max(0, Math.min(range.from(), to) - at);
-      at = Math.max(at, range.to());
-    }
-    return count + Math.max(0, to - at);
+  private static long outside(OffsetSet ranges, long from, long to) {
+    return from >= to ? 0 : OffsetSet.plain(from, to).minus(ranges).size();
   }
 }

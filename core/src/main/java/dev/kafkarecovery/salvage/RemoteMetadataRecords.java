@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage;
 
+import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage;
 
+import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.util.List;

@@ -1,10 +1,13 @@
 package dev.kafkarecovery.salvage;
 
+import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.salvage.SavedRange.SavedFile;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -29,6 +32,20 @@ public final class SavedBatches extends AbstractIterator<RecordBatch> implements
     try (SavedBatches all = new SavedBatches(salvage, saved)) {
       all.forEachRemaining(visitor);
     }
+  }
+
+  /** Returns the offsets of each leader epoch in a saved range, oldest first. */
+  public static List<EpochRange> epochs(Path salvage, SavedRange saved) {
+    List<EpochRange> ranges = new ArrayList<>();
+    forEach(salvage, saved, batch -> extend(ranges, batch));
+    return ranges;
+  }
+
+  static void extend(List<EpochRange> ranges, RecordBatch next) {
+    int last = ranges.size() - 1;
+    boolean sameEpoch = last >= 0 && ranges.get(last).epoch() == next.partitionLeaderEpoch();
+    long from = sameEpoch ? ranges.remove(last).from() : next.baseOffset();
+    ranges.add(new EpochRange(next.partitionLeaderEpoch(), from, next.nextOffset()));
   }
 
   @Override

@@ -1,9 +1,10 @@
 package dev.kafkarecovery.salvage;
 
+import dev.kafkarecovery.cluster.EpochRange;
+import dev.kafkarecovery.cluster.OffsetSet;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -39,30 +40,25 @@ public record SavedRange(
 
   /** The offsets from one up to, but not including, another. */
   public record Offsets(long from, long to) {
-    /** How many of these offsets the others cover. */
-    public long within(Collection<Offsets> others) {
-      long count = to - from;
-      for (Offsets hole : without(others)) {
-        count -= hole.to - hole.from;
-      }
-      return count;
+    public OffsetSet asSet() {
+      return OffsetSet.plain(from, to);
+    }
+
+    public static OffsetSet setOf(Collection<Offsets> ranges) {
+      return new OffsetSet(
+          ranges.stream()
+              .map(range -> new EpochRange(ReplicaLog.NO_EPOCH, range.from, range.to))
+              .toList());
+    }
+
+    /** Returns the ranges of a set in the form that is stored. */
+    public static List<Offsets> listOf(OffsetSet set) {
+      return set.ranges().stream().map(range -> new Offsets(range.from(), range.to())).toList();
     }
 
     /** The parts that none of the others covers. */
     public List<Offsets> without(Collection<Offsets> others) {
-      List<Offsets> left = new ArrayList<>();
-      long at = from;
-      for (Offsets other :
-          others.stream().sorted(Comparator.comparingLong(Offsets::from)).toList()) {
-        if (at < Math.min(to, other.from)) {
-          left.add(new Offsets(at, Math.min(to, other.from)));
-        }
-        at = Math.max(at, other.to);
-      }
-      if (at < to) {
-        left.add(new Offsets(at, to));
-      }
-      return left;
+      return listOf(asSet().minus(setOf(others)));
     }
   }
 

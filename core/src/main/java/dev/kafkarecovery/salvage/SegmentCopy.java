@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage;
 
+import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -48,7 +49,7 @@ public record SegmentCopy(
             || batch.lastOffset() < batch.baseOffset()) {
           break;
         }
-        EpochRange.extend(epochs, batch);
+        SavedBatches.extend(epochs, batch);
         maxTimestampMs = Math.max(maxTimestampMs, batch.maxTimestamp());
         position += size;
       }

@@ -1,8 +1,8 @@
 package dev.kafkarecovery.operation.salvage;
 
 import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.ReplicaLog;
-import dev.kafkarecovery.salvage.EpochRange;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

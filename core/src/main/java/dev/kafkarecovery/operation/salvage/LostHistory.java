@@ -1,13 +1,14 @@
 package dev.kafkarecovery.operation.salvage;
 
+import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.plan.Truncation;
 import dev.kafkarecovery.salvage.CopiedSegments;
-import dev.kafkarecovery.salvage.EpochRange;
 import dev.kafkarecovery.salvage.JoinedLog;
 import dev.kafkarecovery.salvage.RemoteSegment;
+import dev.kafkarecovery.salvage.SavedBatches;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.salvage.TruncatedRange;
@@ -122,7 +123,7 @@ final class LostHistory {
   private void addSaved(List<SavedRange> saved, List<Part> all) throws InterruptedException {
     for (SavedRange savedRange : saved) {
       TruncatedRange range = savedRange.range();
-      List<EpochRange> epochs = EpochRange.of(Path.of(""), savedRange);
+      List<EpochRange> epochs = SavedBatches.epochs(Path.of(""), savedRange);
       boolean leaderHasIt =
           !epochs.isEmpty()
               && leaderEpochs.lack(epochs).isEmpty()

@@ -7,7 +7,6 @@ import dev.kafkarecovery.salvage.RemoteSegment;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.salvage.TruncatedRange;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -100,10 +99,7 @@ public record RemoteLoss(
 
   /** The offsets of the first list that the second lacks, in order and without overlaps. */
   static List<Offsets> without(List<Offsets> some, List<Offsets> others) {
-    Offsets all = new Offsets(0, Long.MAX_VALUE);
-    List<Offsets> excluded = new ArrayList<>(all.without(some));
-    excluded.addAll(others);
-    return all.without(excluded);
+    return Offsets.listOf(Offsets.setOf(some).minus(Offsets.setOf(others)));
   }
 
   public static long count(List<Offsets> ranges) {

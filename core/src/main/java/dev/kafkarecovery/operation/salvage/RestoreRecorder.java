@@ -55,7 +55,8 @@ final class RestoreRecorder implements PartitionRestorer.Listener {
                     source.directories().stream().map(Path::toString).toList(),
                     statuses.getOrDefault(source.id(), List.of()),
                     running,
-                    blocker.map(RestoreBlocker::detail)))
+                    blocker.map(RestoreBlocker::detail),
+                    Optional.empty()))
         .toList();
   }
 

@@ -1,11 +1,7 @@
-package dev.kafkarecovery.salvage;
+package dev.kafkarecovery.cluster;
 
-import dev.kafkarecovery.cluster.EpochEnd;
-import dev.kafkarecovery.cluster.ReplicaLog;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Offsets of a log that were written in one leader epoch.
@@ -28,18 +24,8 @@ public record EpochRange(int epoch, long from, long to) {
     return ranges;
   }
 
-  /** The ranges of saved batches. */
-  public static List<EpochRange> of(Path salvage, SavedRange saved) {
-    List<EpochRange> ranges = new ArrayList<>();
-    SavedBatches.forEach(salvage, saved, batch -> extend(ranges, batch));
-    return ranges;
-  }
-
-  static void extend(List<EpochRange> ranges, RecordBatch next) {
-    int last = ranges.size() - 1;
-    boolean sameEpoch = last >= 0 && ranges.get(last).epoch == next.partitionLeaderEpoch();
-    long from = sameEpoch ? ranges.remove(last).from : next.baseOffset();
-    ranges.add(new EpochRange(next.partitionLeaderEpoch(), from, next.nextOffset()));
+  public long size() {
+    return to - from;
   }
 
   /** Whether no log can hold both, because its epochs rise with its offsets. */
