@@ -35,10 +35,11 @@ final class ArchitectureTest {
     "node, common cluster plan host",
     "kafka, common cluster plan host node",
     "salvage, common cluster plan store",
-    "journal, common cluster plan store salvage",
-    "operation, common cluster plan store host node salvage journal",
-    "check, common cluster plan store host node salvage journal operation",
-    "advice, common cluster plan store host node salvage journal operation check"
+    "ledger, common cluster plan salvage",
+    "journal, common cluster plan store salvage ledger",
+    "operation, common cluster plan store host node salvage ledger journal",
+    "check, common cluster plan store host node salvage ledger journal operation",
+    "advice, common cluster plan store host node salvage ledger journal operation check"
   })
   void packages_know_only_those_below_them(String name, String below) {
     String[] known =

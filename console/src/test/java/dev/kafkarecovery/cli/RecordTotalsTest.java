@@ -81,7 +81,7 @@ final class RecordTotalsTest {
     assertThat(report.lines().toList().get(2))
         .contains("2 records were truncated: 2 put back, none");
     assertThat(firstFact(report, "pay"))
-        .isEqualTo("- 2 records were truncated: 2 put back, none lost.");
+        .isEqualTo("- 2 records were truncated: 2 put back, none found on a disk lost.");
     assertThat(report)
         .containsSubsequence(
             "## pay", "consumer_offsets", "## Details", "3 records", "1 of them held no record");
@@ -109,8 +109,9 @@ final class RecordTotalsTest {
             .isr(3));
     assertThat(rig.recover().err()).contains("pay-0 10-859");
     String report = incident.report();
-    assertThat(firstFact(report, "pay")).contains("850 at risk, 40 lost");
-    assertThat(report).contains("850 at risk: may still be in remote storage");
+    assertThat(firstFact(report, "pay")).contains("890 at risk");
+    assertThat(report)
+        .contains("40 only on a stopped broker's disk, 850 may still be in remote storage");
     assertThat(report).contains("pay-0 10-859");
 
     rig.cluster.put(pay().alive(1, "0:10").alive(3, "0:10").leader(1).isr(1, 3));
@@ -134,7 +135,9 @@ final class RecordTotalsTest {
     incident.produce();
 
     String beforeTopics = incident.report().split("\n## ", -1)[0];
-    assertThat(beforeTopics).contains("2 put back", "8 offsets").doesNotContain("none lost");
+    assertThat(beforeTopics)
+        .contains("2 put back", "8 offsets")
+        .doesNotContain("none lost", "disk lost");
   }
 
   @Test
@@ -190,8 +193,8 @@ final class RecordTotalsTest {
     assertThat(
             Stream.of(incident.report(), repair("check").out(), String.join("\n", console.brief()))
                 .map(RecordTotalsTest::sums))
-        .containsOnly("6 records were truncated: 2 put back, 1 left out, 3 lost");
-    assertThat(console.inWindow(80, 24)).contains("2 put back, 1 left out, 3 lost");
+        .containsOnly("6 records were truncated: 3 at risk, 2 put back, 1 left out");
+    assertThat(console.inWindow(80, 24)).contains("3 at risk, 2 put back, 1 left out");
     assertThat(console.brief()).hasSizeLessThan(8);
   }
 
@@ -342,11 +345,12 @@ final class RecordTotalsTest {
   }
 
   @Test
-  void an_unread_broker_that_returns_is_neither_an_all_clear_nor_an_alarm() throws IOException {
+  void an_unread_broker_that_returns_after_other_leaders_is_neither_an_all_clear_nor_an_alarm()
+      throws IOException {
     HeadlessConsole console =
         watch(
             pay().alive(1, "0:100").dead(3).isr(3),
-            pay().alive(1, "0:120").alive(3, "0:120").leader(3).isr(1, 3));
+            pay().alive(1, "0:100").alive(3, "0:100").leader(3).isr(1, 3).passedOn(2));
 
     assertThat(console.inWindow(120, 35))
         .contains("No loss was seen; broker 3")
@@ -366,7 +370,7 @@ final class RecordTotalsTest {
             pay().alive(1, "0:100").onDisk(3, "0:120").isr(3),
             pay().alive(1, "0:120").alive(3, "0:120").leader(3).isr(1, 3));
 
-    assertThat(console.inWindow(120, 35)).contains("No record was lost");
+    assertThat(console.inWindow(120, 35)).contains("No record found on a disk was lost");
     assertThat(console.verdict()).isEqualTo(Role.DONE);
   }
 
@@ -403,7 +407,7 @@ final class RecordTotalsTest {
     incident.elect(pay().alive(1, "0:10 2:15").onDisk(3, "0:10 2:15").alive(4, "0:12").isr(3));
 
     assertThat(sums(incident.report()))
-        .isEqualTo("2 records were truncated: 2 left out, none lost");
+        .isEqualTo("2 records were truncated: 2 left out, none found on a disk lost");
 
     rig.cluster.put(
         pay()
@@ -428,7 +432,9 @@ final class RecordTotalsTest {
         pay().alive(1, "0:10").onDisk(3, "0:12").isr(3),
         pay().alive(1, "0:12").alive(3, "0:12").leader(3).isr(1, 3));
 
-    assertThat(incident.report()).contains("No record was lost").doesNotContain("2 saved");
+    assertThat(incident.report())
+        .contains("No record found on a disk was lost")
+        .doesNotContain("2 saved");
   }
 
   @Test
@@ -537,7 +543,9 @@ final class RecordTotalsTest {
     console.settled();
 
     assertThat(rig.report().findValuesAsText("state")).containsExactly("ELECTED", "RETURNED");
-    assertThat(firstFact(incident.report(), "pay")).startsWith("- 2 records").contains("2 saved.");
+    assertThat(firstFact(incident.report(), "pay"))
+        .startsWith("- 2 records")
+        .contains("2 saved, none");
   }
 
   @Test
@@ -551,7 +559,7 @@ final class RecordTotalsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"12, NOT_TRUNCATED", "11, PENDING"})
+  @CsvSource({"12, NOT_TRUNCATED", "11, NOT_TRUNCATED PENDING"})
   void saved_records_are_not_truncated_if_their_broker_is_elected_with_them(int end, String status)
       throws IOException {
     incident.leaveRecordsOnDisk();
@@ -562,7 +570,7 @@ final class RecordTotalsTest {
     rig.recover();
 
     assertThat(rig.report().findValuesAsText("state")).containsExactly("ELECTED");
-    assertThat(rig.report().findValuesAsText("fate")).containsExactly(status);
+    assertThat(rig.report().findValuesAsText("fate")).containsExactly(status.split(" ", -1));
   }
 
   @ParameterizedTest

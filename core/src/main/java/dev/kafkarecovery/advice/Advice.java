@@ -14,6 +14,7 @@ import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.RecordsAtRisk;
 import dev.kafkarecovery.journal.SalvageLedger;
 import dev.kafkarecovery.journal.UnsavedFolder;
 import dev.kafkarecovery.journal.file.UnfinishedRun;

@@ -19,6 +19,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.operation.ElectionSearch;
+import dev.kafkarecovery.operation.LedgerUpdate;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.SalvagedEvidence;
@@ -90,7 +91,9 @@ final class CheckInputReader {
     found.unknown(
         "A trace of an unclean election could not be compared with the leader of",
         search.unanswered());
-    IncidentHistory incident = search.history();
+    IncidentHistory incident =
+        new LedgerUpdate(context)
+            .run(search.history(), health, search.searched(), found::notJournalled);
     UnsavedRecords unsaved = comparison.compare(incident, found::notJournalled);
     Set<Integer> lost =
         incident.declarations(health.cluster()).lostBrokers(health.cluster(), stopped);

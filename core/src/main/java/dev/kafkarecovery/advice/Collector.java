@@ -45,6 +45,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -261,11 +262,19 @@ public final class Collector {
     return unsaved;
   }
 
-  /** While no broker answers: reads the journals of the cluster that these disks belong to. */
-  public synchronized void readJournals(StoppedCluster found, JournalStore store) {
+  /**
+   * While no broker answers: reads the journals of the cluster that these disks belong to.
+   *
+   * @param writable whether the differing logs may be journalled for this cluster ID
+   */
+  public synchronized void readJournals(
+      StoppedCluster found, JournalStore store, Predicate<String> writable) {
     String clusterId = found.differences().clusterId();
     IncidentLog log = new IncidentLog(store, clusterId);
     if (!clusterId.isEmpty() && (context == null || cluster.isUnknown(Reason.UNREACHABLE))) {
+      if (writable.test(clusterId)) {
+        new DifferingLogs(id -> log).journal(found.differences());
+      }
       IncidentHistory history = log.history();
       Optional<Path> next = Optional.of(SalvageTarget.next(log, history, named.salvageDirectory()));
       UnsavedRecords unsaved =
@@ -393,7 +402,7 @@ public final class Collector {
       // A declaration holds for the outages that are journalled with it.
       news.addAll(0, context().log().sightings(now.partitions()));
     }
-    if (!news.isEmpty() || disks.proofs().hasNews()) {
+    if (!news.isEmpty() || context().log().lastSeen().hasNewEvidence()) {
       context().remember(news, List.of());
     }
   }

@@ -1,15 +1,14 @@
 package dev.kafkarecovery.advice;
 
-import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.RecordsAtRisk;
 import dev.kafkarecovery.journal.RemoteCopies;
 import dev.kafkarecovery.journal.SalvageLedger;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionCost;
-import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.plan.RecoveryPlanner;
@@ -20,7 +19,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -151,34 +149,22 @@ public final class OfflinePartitions {
     return sum;
   }
 
-  /** Records of internal topics stay at risk when they are saved, since none is put back. */
   RecordsAtRisk atRisk(Optional<SalvageLedger> ledger) {
-    ElectionCost cost = cost(groups, ledger);
-    long unsaved = cost.saved() + cost.lost();
-    long saved = 0;
-    long leftOut = 0;
-    for (TopicPartition id : ledger.map(SalvageLedger::partitions).orElse(Set.of())) {
-      Decision decision = decisions.get(id);
-      if (decision != null && decision.leader().isPresent() && !id.internal()) {
-        DataLoss loss = loss(decision, choices);
-        OptionalLong from =
-            Impact.of(decision.partition(), leader(decision), loss, AffectedClients.UNKNOWN)
-                .fromOffset();
-        if (from.isPresent()) {
-          long to = from.getAsLong() + loss.lost().orElse(0) - loss.older();
-          long offsets = ledger.orElseThrow().savedOffsets(id, from.getAsLong(), to);
-          unsaved -= offsets;
-          long records = Math.min(offsets, ledger.orElseThrow().savedRecords(id));
-          long aborted = Math.min(records, ledger.orElseThrow().abortedRecords(id));
-          saved += records - aborted;
-          leftOut += aborted;
+    RecordsAtRisk sum = RecordsAtRisk.of(DataLoss.NONE);
+    for (OfflineGroup group : groups) {
+      if (group.first().leader().isEmpty()) {
+        // Without a candidate there is no log to count against.
+        sum = sum.plus(RecordsAtRisk.of(DataLoss.UNKNOWN));
+      } else if (ledger.isEmpty()
+          || group.decisions().stream().noneMatch(one -> ledger.get().hasPast(one.id()))) {
+        sum = sum.plus(RecordsAtRisk.of(group.loss()));
+      } else {
+        for (Decision one : group.decisions()) {
+          sum = sum.plus(ledger.get().ifElected(one.partition(), leader(one), loss(one, choices)));
         }
       }
     }
-    // Without a candidate there is no log to count against.
-    boolean anyUncounted = groups.stream().anyMatch(group -> group.first().leader().isEmpty());
-    return new RecordsAtRisk(
-        Math.max(0, unsaved), saved, leftOut, cost.upperBound(), cost.unknown() || anyUncounted);
+    return sum;
   }
 
   private int leader(Decision decision) {

@@ -168,7 +168,7 @@ final class Verdicts {
         if (waits
             && partition.offline()
             && partition.wasInSync(node)
-            && !savedInOutage(partition.id(), other, open, evidence)) {
+            && !nothingToSave(partition.id(), other, open, evidence)) {
           followers.add(other);
         }
       }
@@ -176,12 +176,12 @@ final class Verdicts {
     return List.copyOf(followers);
   }
 
-  private static boolean savedInOutage(
+  private static boolean nothingToSave(
       TopicPartition id, int broker, Map<TopicPartition, List<LogTail>> open, Evidence evidence) {
     boolean someLeft =
         open.getOrDefault(id, List.of()).stream().anyMatch(tail -> tail.broker() == broker);
     return !someLeft
-        && evidence.salvage().filter(ledger -> ledger.savedInOutage(id, broker)).isPresent();
+        && evidence.salvage().filter(ledger -> ledger.nothingToSave(id, broker)).isPresent();
   }
 
   private static boolean collected(int node, Evidence evidence) {

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.cluster;
 
+import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -19,6 +19,7 @@ import java.util.Set;
  * @param to the log end offset
  * @param epoch that of its last record, if it is known
  * @param bytes an estimate of its size
+ * @param olderEpochs the known ones that end within it, newest first
  */
 public record LogTail(
     TopicPartition id,
@@ -27,9 +28,12 @@ public record LogTail(
     long from,
     long to,
     OptionalInt epoch,
-    OptionalLong bytes) {
+    OptionalLong bytes,
+    Optional<List<EpochEnd>> olderEpochs) {
+
   public LogTail(TopicPartition id, String topicId, int broker, long from, long to) {
-    this(id, topicId, broker, from, to, OptionalInt.empty(), OptionalLong.empty());
+    this(
+        id, topicId, broker, from, to, OptionalInt.empty(), OptionalLong.empty(), Optional.empty());
   }
 
   /** Of a replica whose log is known. */
@@ -42,6 +46,8 @@ public record LogTail(
             .storage()
             .map(storage -> OptionalLong.of(Math.round(share * storage.sizeBytes())))
             .orElse(OptionalLong.empty());
+    List<EpochEnd> older =
+        log.epochs().stream().skip(1).filter(end -> end.endOffset() > from).toList();
     return new LogTail(
         partition.id(),
         partition.topicId(),
@@ -49,7 +55,8 @@ public record LogTail(
         from,
         log.endOffset(),
         OptionalInt.of(log.lastEpoch()),
-        bytes);
+        bytes,
+        older.isEmpty() ? Optional.empty() : Optional.of(older));
   }
 
   /** Only the log and the offsets, by which tails from different sources are compared. */
@@ -89,7 +96,7 @@ public record LogTail(
 
   /** Returns this tail without the records before an offset. */
   public LogTail startingAt(long offset) {
-    return new LogTail(id, topicId, broker, Math.max(from, offset), to, epoch, bytes);
+    return new LogTail(id, topicId, broker, Math.max(from, offset), to, epoch, bytes, olderEpochs);
   }
 
   /** Whether the partition's leader has these records. */
@@ -111,17 +118,34 @@ public record LogTail(
     return "%s on broker %d, offsets %d to %d".formatted(id, broker, from, to - 1);
   }
 
-  /** How many offsets these hold. Logs that end in the same epoch are copies, and count once. */
+  /**
+   * How many offsets these hold. A record that several have counts once, unless its epoch is
+   * unknown.
+   */
   public static long offsets(List<LogTail> tails) {
-    Map<List<Object>, Long> countedTo = new HashMap<>();
+    Map<List<Object>, List<LogTail>> comparable = new HashMap<>();
+    for (LogTail tail : tails) {
+      List<Object> key = List.of(tail.id, tail.topicId, tail.epoch.isPresent() ? -1 : tail.broker);
+      comparable.computeIfAbsent(key, any -> new ArrayList<>()).add(tail);
+    }
     long count = 0;
-    for (LogTail tail : tails.stream().sorted(Comparator.comparingLong(LogTail::from)).toList()) {
-      List<Object> history =
-          List.of(tail.id, tail.topicId, tail.epoch.isPresent() ? tail.epoch : tail.broker);
-      long from = Math.max(tail.from, countedTo.getOrDefault(history, 0L));
-      count += Math.max(0, tail.to - from);
-      countedTo.put(history, Math.max(from, tail.to));
+    for (List<LogTail> ofPartition : comparable.values()) {
+      EpochTree tree = new EpochTree();
+      for (LogTail tail : ofPartition) {
+        List<EpochEnd> epochs = new ArrayList<>(tail.olderEpochs.orElse(List.of()));
+        tail.epoch.ifPresent(last -> epochs.add(0, new EpochEnd(last, tail.to)));
+        tree.add(epochs, tail.from, /* complete= */ false);
+      }
+      count +=
+          ofPartition.stream()
+              .map(tail -> tail.records(tree))
+              .reduce(OffsetSet.EMPTY, OffsetSet::union)
+              .size();
     }
     return count;
+  }
+
+  public OffsetSet records(EpochTree tree) {
+    return tree.history(epoch.orElse(ReplicaLog.NO_EPOCH), from, to);
   }
 }

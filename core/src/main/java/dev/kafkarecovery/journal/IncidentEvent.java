@@ -13,6 +13,8 @@ import dev.kafkarecovery.journal.file.Journal;
 import dev.kafkarecovery.journal.file.JournalReader;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.Unfinished;
+import dev.kafkarecovery.ledger.LeaderAnswer;
+import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.OrderResult;
@@ -44,6 +46,9 @@ import java.util.TreeMap;
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "offline", value = IncidentEvent.Offline.class),
   @JsonSubTypes.Type(name = "silence", value = IncidentEvent.Silence.class),
+  @JsonSubTypes.Type(name = "read", value = IncidentEvent.Read.class),
+  @JsonSubTypes.Type(name = "answered", value = IncidentEvent.Answered.class),
+  @JsonSubTypes.Type(name = "files-missing", value = IncidentEvent.FilesMissing.class),
   @JsonSubTypes.Type(name = "decided", value = IncidentEvent.Decided.class),
   @JsonSubTypes.Type(name = "settled", value = IncidentEvent.Settled.class),
   @JsonSubTypes.Type(name = "saved", value = IncidentEvent.Saved.class),
@@ -75,13 +80,31 @@ public sealed interface IncidentEvent {
   /** A partition was seen without a leader. The leader epoch tells its outages apart. */
   record Offline(TopicPartition id, int leaderEpoch, Instant since) implements IncidentEvent {}
 
-  /** No broker answered, so that it is unknown which partitions were offline. */
-  record Silence(Instant since, Instant until) implements IncidentEvent {
+  /** The logs of a partition were read. */
+  record Read(PartitionReading reading) implements IncidentEvent {}
+
+  /** A partition's leader was asked which records it has. */
+  record Answered(LeaderAnswer answer) implements IncidentEvent {}
+
+  /**
+   * No salvage directory has the files of these saves any more. Replaces the partition's last such
+   * event.
+   */
+  record FilesMissing(TopicPartition id, List<RecordSpan> spans) implements IncidentEvent {}
+
+  /**
+   * No broker answered, so that it is unknown which partitions were offline.
+   *
+   * @param disksCompared present if the stopped brokers' disks were compared meanwhile
+   */
+  record Silence(Instant since, Instant until, Optional<Boolean> disksCompared)
+      implements IncidentEvent {
     /** The time that covers both. */
     public Silence with(Silence other) {
       return new Silence(
           since.isBefore(other.since) ? since : other.since,
-          until.isAfter(other.until) ? until : other.until);
+          until.isAfter(other.until) ? until : other.until,
+          disksCompared.flatMap(both -> other.disksCompared));
     }
   }
 
@@ -152,9 +175,18 @@ public sealed interface IncidentEvent {
    *
    * @param running also at the end of a run that could not find, read or save one of its logs
    * @param complete the partitions of which the disk holds nothing unsaved
+   * @param leaderEpochs theirs at that time, in the same order; empty before release 0.7.0
    */
-  record Collected(int broker, boolean running, List<TopicPartition> complete)
-      implements IncidentEvent {}
+  record Collected(
+      int broker,
+      boolean running,
+      List<TopicPartition> complete,
+      Optional<List<Integer>> leaderEpochs)
+      implements IncidentEvent {
+    public Collected(int broker, boolean running, List<TopicPartition> complete) {
+      this(broker, running, complete, Optional.empty());
+    }
+  }
 
   /**
    * What a restore found or did with a partition's saved records. For the offsets that it names, it
@@ -300,7 +332,22 @@ public sealed interface IncidentEvent {
       implements IncidentEvent {}
 
   /** The operator no longer wants to be told of this. */
-  record Dismissed(Unfinished work, String subject) implements IncidentEvent {}
+  record Dismissed(Unfinished work, String subject) implements IncidentEvent {
+    /** Returns the report's note on it. */
+    Note note(String by) {
+      String wording =
+          switch (work) {
+            case RECORDS -> "%s decided not to restore the remaining records in %s";
+            case UNSAVED -> "%s decided not to save the records of %s";
+            case FOLDERS -> "%s copied or gave up the unsaved folder %s";
+            case SETTINGS -> "%s decided to keep the temporary %s";
+            case JOURNALS -> "%s decided to go on without %s";
+            case APPLICATIONS -> "%s marked the steps for %s as done";
+            case KEYS -> "%s decided to leave the keys that a restore may have replaced in %s";
+          };
+      return new Note(Note.Kind.DISMISSED, wording.formatted(by, subject));
+    }
+  }
 
   /**
    * Appends events to a journal, in lines of bounded size.

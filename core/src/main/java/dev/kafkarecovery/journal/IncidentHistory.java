@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.LastSeenLogs;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.ReplacedLeader;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.journal.IncidentEvent.Decided;
@@ -56,7 +57,8 @@ public final class IncidentHistory {
   private final NavigableMap<Instant, Instant> breaks = new TreeMap<>();
 
   private final Map<TopicPartition, List<OutageTracker>> outages = new HashMap<>();
-  private final SalvageLedger salvage = new SalvageLedger();
+  private final SalvageLedger salvage = new SalvageLedger(this);
+  private final Observations observations = new Observations();
   private final Map<TopicPartition, OrderResult> orders = new TreeMap<>();
   private final Set<Note> notes = new LinkedHashSet<>();
   private final Set<String> journals = new LinkedHashSet<>();
@@ -107,12 +109,13 @@ public final class IncidentHistory {
     if (!last.equals(Instant.EPOCH)) {
       breaks.put(last, since);
     }
+    salvage.newIncident();
     begun = since;
     searched.clear();
     quorum = new QuorumLedger();
     repairs.newIncident();
     unsaved.newIncident();
-    salvage.newIncident();
+    observations.forget(since);
     declarations.forget(since);
     outages.clear();
     orders.clear();
@@ -155,6 +158,8 @@ public final class IncidentHistory {
             knows(seen.id(), seen.leaderEpoch()) && current(seen.id()).orElseThrow().state().open();
       } else if (event instanceof IncidentEvent.QuorumSeen seen && !seen.active()) {
         return true;
+      } else if (readWithoutCluster(event) && open().isEmpty()) {
+        return true;
       } else if (isCheck(event) && unsavedElsewhere()) {
         return true;
       }
@@ -165,6 +170,10 @@ public final class IncidentHistory {
       }
     }
     return anyOffline && !continues;
+  }
+
+  private static boolean readWithoutCluster(IncidentEvent event) {
+    return event instanceof IncidentEvent.Read read && read.reading().leaderEpoch() < 0;
   }
 
   static boolean isCheck(IncidentEvent event) {
@@ -190,7 +199,8 @@ public final class IncidentHistory {
         || !repairs.results().isEmpty()
         || !outages.isEmpty()
         || !unsaved.checked().isEmpty()
-        || !salvage.partitions().isEmpty();
+        || !salvage.partitions().isEmpty()
+        || !salvage.disks().isEmpty();
   }
 
   /** Whether a partition has lost or gained a leader since the journals last saw it. */
@@ -255,11 +265,15 @@ public final class IncidentHistory {
     }
     line.sent().forEach(id -> current(id).ifPresent(OutageTracker::sent));
     line.accepted().forEach(id -> current(id).ifPresent(OutageTracker::accepted));
+    salvage.changed();
   }
 
   /** Whether it may be recorded outside any incident. */
   private static boolean passive(IncidentEvent event) {
     return event instanceof IncidentEvent.BrokerSeen
+        || (event instanceof IncidentEvent.Read && !readWithoutCluster(event))
+        || event instanceof IncidentEvent.Answered
+        || event instanceof IncidentEvent.FilesMissing
         || event instanceof IncidentEvent.Declared
         || event instanceof IncidentEvent.DiskSupplied
         || event instanceof IncidentEvent.InSyncSince
@@ -287,12 +301,13 @@ public final class IncidentHistory {
 
   private void take(IncidentEvent event, Instant at, String by) {
     salvage.take(event);
+    observations.take(event, at);
     unsaved.take(event);
     declarations.take(event, at, by);
     quorum.take(event, at);
     for (ExternalElection found : externalElections(event)) {
       if (isNewLoss(found)) {
-        salvage.electedByOthers(found.id(), isAfterAnother(found));
+        salvage.electedByOthers();
         // A declaration holds for the outages that are journalled with it.
         found
             .elected()
@@ -313,7 +328,7 @@ public final class IncidentHistory {
       first = seen.since().isBefore(first) ? seen.since() : first;
       if (current(seen.id()).filter(outage -> outage.continues(seen)).isEmpty()) {
         outages.computeIfAbsent(seen.id(), any -> new ArrayList<>()).add(new OutageTracker(seen));
-        salvage.wentOffline(seen.id());
+        salvage.disks().mayHaveLostRecords();
       }
     } else if (event instanceof IncidentEvent.Silence seen) {
       first = seen.since().isBefore(first) ? seen.since() : first;
@@ -333,17 +348,7 @@ public final class IncidentHistory {
       if (dismissed.work() == Unfinished.JOURNALS) {
         dismissedFaults.add(dismissed.subject());
       }
-      String wording =
-          switch (dismissed.work()) {
-            case RECORDS -> "%s decided not to restore the remaining records in %s";
-            case UNSAVED -> "%s decided not to save the records of %s";
-            case FOLDERS -> "%s copied or gave up the unsaved folder %s";
-            case SETTINGS -> "%s decided to keep the temporary %s";
-            case JOURNALS -> "%s decided to go on without %s";
-            case APPLICATIONS -> "%s marked the steps for %s as done";
-            case KEYS -> "%s decided to leave the keys that a restore may have replaced in %s";
-          };
-      notes.add(new Note(Note.Kind.DISMISSED, wording.formatted(by, dismissed.subject())));
+      notes.add(dismissed.note(by));
     }
   }
 
@@ -352,12 +357,6 @@ public final class IncidentHistory {
         repairs.external().of(found.id()).stream()
             .anyMatch(election -> election.proven() && election.sameAs(found));
     return !known && !found.impact().loss().none();
-  }
-
-  /** Whether it follows all known elections of its partition, and so may follow their restore. */
-  private boolean isAfterAnother(ExternalElection found) {
-    List<RepairHistory.Election> known = repairs.elections(found.id());
-    return !known.isEmpty() && known.get(known.size() - 1).divergence().epoch() < found.epoch();
   }
 
   private Optional<OutageTracker> current(TopicPartition id) {
@@ -414,7 +413,36 @@ public final class IncidentHistory {
     }
     List<ExternalElection> external = new ArrayList<>(repairs.external().of(id));
     external.removeIf(election -> !ofIncident(election));
-    return Outage.countedOnce(ExternalOutages.merge(seen, external));
+    return ExternalOutages.merge(seen, external);
+  }
+
+  /** The leader epoch of the partition's latest outage; {@link ReplicaLog#NO_EPOCH} without one. */
+  int lastOutageEpoch(TopicPartition id) {
+    return offlineEpochs(id).stream().max(Integer::compare).orElse(ReplicaLog.NO_EPOCH);
+  }
+
+  /** Whether an outage of this partition has ended in this incident, or an election was sent. */
+  public boolean hadLeaderSince(TopicPartition id) {
+    return !repairs.external().of(id).isEmpty()
+        || (outages.containsKey(id) && outages.get(id).get(0).state() != Outage.State.OFFLINE);
+  }
+
+  /** The partitions whose records the incident's totals count, in their order. */
+  public Set<TopicPartition> concerned() {
+    Set<TopicPartition> ids = new TreeSet<>(outages.keySet());
+    ids.addAll(salvage.partitions());
+    ids.addAll(unsaved.checked().keySet());
+    externalElections().forEach(election -> ids.add(election.id()));
+    ids.addAll(first.equals(Instant.MAX) ? Set.of() : observations.readOffline());
+    return ids;
+  }
+
+  public Observations observations() {
+    return observations;
+  }
+
+  Uptimes uptimes() {
+    return uptimes;
   }
 
   private boolean ofIncident(ExternalElection election) {
@@ -541,7 +569,7 @@ public final class IncidentHistory {
 
   /** Empty if no outage, unsaved record, salvage or repair is recorded. */
   public Optional<IncidentReport> report() {
-    List<IncidentReport.Topic> topics = TopicReports.of(this, outages.keySet(), uptimes);
+    List<IncidentReport.Topic> topics = TopicReports.of(this);
     if (topics.isEmpty() && repairs.results().isEmpty() && quorum.summary().outages().isEmpty()) {
       return Optional.empty();
     }

@@ -14,6 +14,7 @@ import dev.kafkarecovery.journal.file.FileJournal;
 import dev.kafkarecovery.journal.file.JournalFolder;
 import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.journal.file.UnfinishedRun;
+import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.store.TextFile;
@@ -132,6 +133,11 @@ public final class IncidentLog {
     return parsed.uptimes(journals());
   }
 
+  /** Older readings may belong to an earlier incident, and are journalled again. */
+  Map<TopicPartition, PartitionReading> recentReadings() {
+    return parsed.lastReadings(journals(), now().minus(Duration.ofHours(12)));
+  }
+
   ResumedState resumedState() {
     return parsed.resumedState(journals());
   }
@@ -160,8 +166,11 @@ public final class IncidentLog {
     return history().report();
   }
 
-  /** The same after recording which other partitions are offline now, and which are no longer. */
-  public synchronized Optional<IncidentReport> catchUp(Cluster cluster, Duration timeLimit) {
+  /**
+   * Returns the history after recording which other partitions are offline now, and which are no
+   * longer.
+   */
+  public synchronized IncidentHistory catchUp(Cluster cluster, Duration timeLimit) {
     IncidentHistory history = history();
     try {
       List<IncidentEvent> news = news(history, cluster, timeLimit);
@@ -175,7 +184,7 @@ public final class IncidentLog {
       Thread.currentThread().interrupt();
       history.omits("the current state of the cluster");
     }
-    return history.report();
+    return history;
   }
 
   public List<IncidentEvent> news(IncidentHistory history, Cluster cluster, Duration timeLimit)

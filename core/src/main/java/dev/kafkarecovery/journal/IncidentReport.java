@@ -10,6 +10,7 @@ import dev.kafkarecovery.journal.repairs.AffectedGroups;
 import dev.kafkarecovery.journal.repairs.RepairChange;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.journal.repairs.RepairResult;
+import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.OrderResult;
 import dev.kafkarecovery.plan.RecoveryReport.Note;
 import dev.kafkarecovery.store.Json;
@@ -63,7 +64,8 @@ public record IncidentReport(
       List<Outage> outages,
       List<IncidentEvent.Saved> saved,
       List<IncidentEvent.Restored> restored,
-      List<SalvageBalance> balances) {
+      List<SalvageBalance> balances,
+      @JsonIgnore RecordTotals totals) {
     public boolean internal() {
       return new TopicPartition(topic, 0).internal();
     }
@@ -89,12 +91,24 @@ public record IncidentReport(
   /** What became of the records of all topics but Kafka's own, which are never restored. */
   public RecordTotals net() {
     boolean internalLoss = RecordTotals.of(topics(/* internal= */ true)).anyLoss();
-    return RecordTotals.of(topics(/* internal= */ false), silence.isPresent(), internalLoss);
+    return withSilence(RecordTotals.of(topics(/* internal= */ false)))
+        .with(RecordTotals.Flag.INTERNAL_LOSS, internalLoss);
   }
 
-  /** The same for one topic. */
+  /** What the offline partitions may add, for a run that has not read their logs. */
+  public RecordsAtRisk atRiskUnread() {
+    return RecordsAtRisk.of(RecordTotals.of(topics).open() ? DataLoss.UNKNOWN : DataLoss.NONE);
+  }
+
+  /** What became of the records of one topic. */
   public RecordTotals net(Topic topic) {
-    return RecordTotals.of(List.of(topic), silence.isPresent(), /* internalLoss= */ false);
+    return withSilence(topic.totals());
+  }
+
+  private RecordTotals withSilence(RecordTotals totals) {
+    return totals.with(
+        RecordTotals.Flag.UNWATCHED,
+        silence.filter(time -> time.disksCompared().isEmpty()).isPresent());
   }
 
   /** When the last of these outages ended; empty if one has not. */
@@ -184,7 +198,7 @@ public record IncidentReport(
   /** The report's JSON file, which has no envelope to carry the net result. */
   String jsonWithNetResult() {
     ObjectNode document = tree();
-    document.set("netResult", Json.tree(NetResult.of(this)));
+    document.set("netResult", Json.tree(NetResult.of(this, atRiskUnread(), /* allRead= */ true)));
     return Json.text(document);
   }
 
@@ -213,7 +227,9 @@ public record IncidentReport(
 
     for (Topic topic : topics) {
       ObjectNode node =
-          Json.tree(new Topic(topic.topic, List.of(), topic.saved, topic.restored, List.of()));
+          Json.tree(
+              new Topic(
+                  topic.topic, List.of(), topic.saved, topic.restored, List.of(), topic.totals));
 
       // One tree of 100,000 outages would not fit into the heap.
       topic.outages.forEach(

@@ -8,13 +8,16 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.SeenLogs;
 import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
+import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.LeaderChoices;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +47,8 @@ public final class LastSeenState {
   private DiskProofs proofs = new DiskProofs();
   private @Nullable ResumedState past;
   private @Nullable Uptimes uptimes;
+  private @Nullable Map<TopicPartition, PartitionReading> lastReadings;
+  private final List<IncidentEvent> readings = new ArrayList<>();
 
   /** Whether anything was seen to be wrong. Of a healthy cluster nothing is journalled. */
   private boolean eventful;
@@ -62,9 +67,40 @@ public final class LastSeenState {
   /** Takes in a snapshot, and gives it with what was last seen. */
   public synchronized ClusterSnapshot withLastSeen(ClusterSnapshot snapshot) {
     ClusterSnapshot described = brokers(snapshot);
-    return snapshot.partitions().isEmpty()
-        ? described
-        : past().logs().withLastSeen(described, seen -> logs.add(new ResumeEvent.Logs(seen)));
+    if (snapshot.partitions().isEmpty()) {
+      return described;
+    }
+    ClusterSnapshot recalled =
+        past().logs().withLastSeen(described, seen -> logs.add(new ResumeEvent.Logs(seen)));
+    addReadings(recalled.partitions());
+    return recalled;
+  }
+
+  private void addReadings(Collection<PartitionState> partitions) {
+    for (PartitionState partition : partitions) {
+      PartitionReading reading = PartitionReading.ofOffline(partition).orElse(null);
+      if (reading != null) {
+        if (lastReadings == null) {
+          lastReadings = log.recentReadings();
+        }
+        if (!reading.equals(lastReadings.get(reading.id()))) {
+          lastReadings.put(reading.id(), reading);
+          readings.add(new IncidentEvent.Read(reading));
+        }
+      }
+    }
+  }
+
+  /** Returns the readings that the journal lacks, including those of these partitions. */
+  public synchronized List<IncidentEvent> takeReadings(Collection<PartitionState> partitions) {
+    addReadings(partitions);
+    List<IncidentEvent> news = List.copyOf(readings);
+    readings.clear();
+    return news;
+  }
+
+  public synchronized boolean hasNewEvidence() {
+    return !readings.isEmpty() || proofs.hasNews();
   }
 
   /** The same for a snapshot of these targets. */
@@ -184,7 +220,9 @@ public final class LastSeenState {
       }
     }
     proofs.metadataGaps().takeNews().forEach(gap -> logs.add(new ResumeEvent.Gap(gap)));
-    News news = new News(eventful ? List.copyOf(brokers) : List.of(), List.copyOf(logs));
+    List<IncidentEvent> events = new ArrayList<>(eventful ? brokers : List.of());
+    events.addAll(takeReadings(List.of()));
+    News news = new News(events, List.copyOf(logs));
     if (eventful) {
       brokers.clear();
     }

@@ -1,14 +1,17 @@
 package dev.kafkarecovery.journal;
 
+import dev.kafkarecovery.ledger.UnknownLoss;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * The net result in the report's JSON. A term is left out if nothing was counted and there may be
+ * The net result as JSON has it. A term is left out if nothing was counted and there may be
  * something.
  *
- * @param allCounted whether the journalled outages are over, and all their records are in the terms
+ * @param allCounted whether all records of the journalled outages are in the terms
+ * @param unflushedUnknown whether a power cut may have taken records that no disk had afterwards
  */
-record NetResult(
+public record NetResult(
     boolean allCounted,
     boolean upperBound,
     OptionalLong atRisk,
@@ -17,25 +20,32 @@ record NetResult(
     long leftOut,
     OptionalLong lostForGood,
     OptionalLong lostInInternalTopics,
-    long notJournalled) {
-  static NetResult of(IncidentReport report) {
+    long notJournalled,
+    List<UnknownLoss> unknown,
+    boolean unflushedUnknown) {
+
+  /**
+   * Sums up a report.
+   *
+   * @param allRead false if a source that could add to the report was not read
+   */
+  public static NetResult of(IncidentReport report, RecordsAtRisk offline, boolean allRead) {
     RecordTotals net = report.net();
     RecordTotals internal = RecordTotals.of(report.topics(/* internal= */ true));
-    boolean all = settled(net) && settled(internal) && report.unread().isEmpty();
+    RecordTotals both = RecordTotals.sum(List.of(net, internal));
+    boolean all = allRead && both.allCounted() && !offline.unknown() && report.unread().isEmpty();
     return new NetResult(
         all,
-        net.upperBound() || internal.upperBound(),
-        term(net.atRisk(), all),
-        net.restorable(),
+        both.upperBound() || offline.upperBound(),
+        term(net.atRisk() + offline.unsaved(), all),
+        net.restorable() + offline.saved(),
         net.restored(),
-        net.leftOut(),
+        net.leftOut() + offline.leftOut(),
         term(net.lost(), all),
         term(internal.truncated(), all),
-        net.untracked());
-  }
-
-  private static boolean settled(RecordTotals totals) {
-    return !totals.open() && totals.allCounted();
+        net.untracked(),
+        both.unknowns(),
+        both.has(RecordTotals.Flag.UNFLUSHED));
   }
 
   private static OptionalLong term(long count, boolean allCounted) {

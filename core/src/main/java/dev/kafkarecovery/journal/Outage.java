@@ -1,8 +1,12 @@
 package dev.kafkarecovery.journal;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.ledger.LeaderChange;
+import dev.kafkarecovery.ledger.RecordLedger;
+import dev.kafkarecovery.ledger.UnknownLoss;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.ExternalElection;
@@ -14,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /**
  * One period in which a partition had no leader, and what ending it cost.
@@ -69,7 +74,10 @@ public record Outage(
     if (unread.isEmpty()) {
       return this;
     }
-    DataLoss loss = impact.orElseThrow().loss().withUnseen(unread.getAsInt());
+    return with(result, Impact.of(impact.orElseThrow().loss().withUnseen(unread.getAsInt())));
+  }
+
+  private Outage with(Optional<ResultCode> code, Impact cost) {
     return new Outage(
         partition,
         leaderEpoch,
@@ -78,9 +86,9 @@ public record Outage(
         backOnlineAt,
         leader,
         choice,
-        result,
+        code,
         detail,
-        Optional.of(Impact.of(loss)),
+        Optional.of(cost),
         external);
   }
 
@@ -102,48 +110,76 @@ public record Outage(
                 detail));
   }
 
-  /**
-   * A new leader that has written nothing yet still looks behind the logs that its election has
-   * cut. If it goes offline and returns, that same loss is seen again, and must not count twice.
-   * The journal cannot tell it from a new loss at the same offsets, so the second is unknown.
-   */
-  static List<Outage> countedOnce(List<Outage> outages) {
-    List<Outage> counted = new ArrayList<>(outages);
-    for (int i = 1; i < outages.size(); i++) {
-      counted.set(i, outages.get(i).after(outages.get(i - 1)));
+  /** Returns how it ended, for the ledger. */
+  LeaderChange change() {
+    if (external.isPresent()) {
+      ExternalElection election = external.get();
+      OptionalInt elected = election.elected().isPresent() ? leader : OptionalInt.empty();
+      Optional<Instant> seenOffline = Optional.of(offlineSince).filter(election.foundAt()::isAfter);
+      return new LeaderChange(
+          leaderEpoch,
+          LeaderChange.Kind.ELECTED_BY_OTHERS,
+          elected,
+          election.unread(),
+          election.at().or(() -> seenOffline));
     }
-    return counted;
+    boolean asChosen = choice.isPresent() && !result.equals(Optional.of(ResultCode.OTHER_LEADER));
+    LeaderChange.Kind kind =
+        switch (state) {
+          case OFFLINE, DELETED -> LeaderChange.Kind.NOT_YET;
+          case UNVERIFIED, ELECTED ->
+              asChosen ? LeaderChange.Kind.ELECTED : LeaderChange.Kind.ELECTED_BY_OTHERS;
+          case RECREATED_EMPTY -> LeaderChange.Kind.RECREATED_EMPTY;
+          case RETURNED -> LeaderChange.Kind.RETURNED;
+        };
+    OptionalInt elected =
+        kind == LeaderChange.Kind.ELECTED
+            ? OptionalInt.of(choice.orElseThrow().leader())
+            : OptionalInt.empty();
+    return new LeaderChange(
+        leaderEpoch,
+        kind,
+        elected,
+        impact.map(known -> known.loss().unreadBrokers()).orElse(List.of()),
+        Optional.of(offlineSince));
   }
 
-  private Outage after(Outage earlier) {
-    if (state != State.RETURNED
-        || leader.isEmpty()
-        || !leader.equals(earlier.leader)
-        || impact.isEmpty()
-        || earlier.impact.isEmpty()) {
+  /**
+   * Returns an outage that no election has ended with what the new leader's log shows of its cost.
+   */
+  Outage judgedBy(RecordLedger.Cut cut) {
+    if (state != State.RETURNED || external.isPresent() || !cut.read() || !cut.compared()) {
       return this;
     }
-    Impact now = impact.get();
-    Impact then = earlier.impact.get();
-    boolean sameRecords =
-        now.loss().lost().orElse(0) > 0
-            && now.loss().lost().equals(then.loss().lost())
-            && now.fromOffset().isPresent()
-            && now.fromOffset().equals(then.fromOffset());
-    if (!sameRecords) {
-      return this;
+    List<Integer> unread = new ArrayList<>(cut.unread().keySet());
+    long lost = cut.dropped().size();
+    if (lost == 0 && cut.unread().values().stream().noneMatch(UnknownLoss.Cause::alarming)) {
+      return with(
+          result.map(code -> code == ResultCode.CAME_BACK_WITH_LOSS ? ResultCode.CAME_BACK : code),
+          Impact.of(DataLoss.NONE, unread.stream().mapToInt(Integer::intValue).findFirst()));
     }
+    boolean counted =
+        impact
+            .filter(known -> !known.loss().none() && known.loss().lost().orElse(-1) == lost)
+            .isPresent();
+    return counted
+        ? this
+        : with(result, Impact.of(new DataLoss(OptionalLong.of(lost), 0, 0, 0, unread, List.of())));
+  }
+
+  /** Returns an outage as electing this broker would leave it. */
+  static Outage ifElected(PartitionState offline, int leader) {
     return new Outage(
-        partition,
-        leaderEpoch,
-        state,
-        offlineSince,
-        backOnlineAt,
-        leader,
-        choice,
-        result,
-        detail,
-        Optional.of(Impact.of(DataLoss.NONE.withUnseen(leader.getAsInt()))),
-        external);
+        offline.id().partition(),
+        offline.leaderEpoch(),
+        State.ELECTED,
+        Instant.MAX,
+        Optional.empty(),
+        OptionalInt.of(leader),
+        Optional.of(new Choice(leader, OptionalInt.empty(), "", "")),
+        Optional.empty(),
+        "",
+        Optional.empty(),
+        Optional.empty());
   }
 }

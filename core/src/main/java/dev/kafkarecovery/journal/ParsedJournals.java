@@ -1,5 +1,6 @@
 package dev.kafkarecovery.journal;
 
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.journal.file.JournalFolder;
@@ -7,6 +8,7 @@ import dev.kafkarecovery.journal.file.JournalSeal;
 import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.journal.file.UnfinishedRun;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
+import dev.kafkarecovery.ledger.PartitionReading;
 import java.lang.ref.SoftReference;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -108,6 +110,23 @@ public final class ParsedJournals {
       }
     }
     return uptimes;
+  }
+
+  /**
+   * The last reading of each partition since this time. Much cheaper than the whole {@link
+   * #history}.
+   */
+  synchronized Map<TopicPartition, PartitionReading> lastReadings(
+      JournalStore store, Instant since) {
+    Map<TopicPartition, PartitionReading> readings = new HashMap<>();
+    for (HistoryReader.Line line : read(store).lines()) {
+      for (IncidentEvent event : line.events()) {
+        if (event instanceof IncidentEvent.Read read && line.at().isAfter(since)) {
+          readings.put(read.reading().id(), read.reading());
+        }
+      }
+    }
+    return readings;
   }
 
   /** What earlier runs saw and chose. */

@@ -22,7 +22,6 @@ import java.util.OptionalLong;
  * @param remote what is still to be copied from remote storage
  * @param intactRemote offsets that the leader has only there, in segments within its own history
  * @param untracked set if a release that did not journal it may have saved and restored records
- * @param onStoppedDisks unsaved offsets that were seen on brokers which have not served since
  */
 @JsonPropertyOrder({"partition", "fates"})
 public record SalvageBalance(
@@ -33,8 +32,7 @@ public record SalvageBalance(
     Optional<String> stoppedBy,
     @JsonIgnore List<RemoteRange> remote,
     @JsonIgnore long intactRemote,
-    @JsonIgnore Optional<IncidentEvent.Untracked> untracked,
-    @JsonIgnore List<Offsets> onStoppedDisks) {
+    @JsonIgnore Optional<IncidentEvent.Untracked> untracked) {
   /**
    * Lost offsets that no salvage directory holds. What is unknown is empty.
    *
@@ -46,6 +44,10 @@ public record SalvageBalance(
       OptionalLong toOffset,
       OptionalLong offsets,
       List<Integer> unreadBrokers) {
+    static Gone somewhere(OptionalLong offsets) {
+      return new Gone(OptionalLong.empty(), OptionalLong.empty(), offsets, List.of());
+    }
+
     static Gone of(Offsets range) {
       return new Gone(
           OptionalLong.of(range.from()),
@@ -85,16 +87,5 @@ public record SalvageBalance(
       }
     }
     return offsets;
-  }
-
-  /** How many of the others can still be saved from a disk. */
-  public long onStoppedDisks(Gone lost) {
-    if (lost.fromOffset().isEmpty() || lost.toOffset().isEmpty()) {
-      return 0;
-    }
-    Offsets range = new Offsets(lost.fromOffset().getAsLong(), lost.toOffset().getAsLong());
-    return Math.min(
-        range.asSet().intersect(Offsets.setOf(onStoppedDisks)).size(),
-        range.to() - range.from() - remote(lost));
   }
 }

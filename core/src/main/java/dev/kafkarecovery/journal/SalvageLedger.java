@@ -1,9 +1,16 @@
 package dev.kafkarecovery.journal;
 
+import dev.kafkarecovery.cluster.OffsetSet;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.Unfinished;
+import dev.kafkarecovery.ledger.LeaderQuestion;
+import dev.kafkarecovery.ledger.Observation;
+import dev.kafkarecovery.ledger.PartitionReading;
+import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.RemoteRange;
+import dev.kafkarecovery.salvage.RecordSpan;
 import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
@@ -17,35 +24,40 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What the journals say about saved and restored records. */
 public final class SalvageLedger {
-  private final Map<TopicPartition, PartitionLedger> partitions = new TreeMap<>();
+  private final Map<TopicPartition, PartitionEvents> partitions = new TreeMap<>();
 
   /**
    * Of earlier incidents, as far as their directories hold records that are still to be restored.
    */
-  private final Map<TopicPartition, PartitionLedger> earlier = new TreeMap<>();
+  private final Map<TopicPartition, PartitionEvents> earlier = new TreeMap<>();
 
   /** The directories whose records the operator does not want restored. */
   private final Set<Path> dismissed = new HashSet<>();
 
-  private final Set<Integer> collecting = new TreeSet<>();
-
-  private final Set<Integer> collectedSinceElection = new TreeSet<>();
+  private final IncidentHistory history;
+  private final Map<TopicPartition, PartitionAccount.Summary> summaries = new ConcurrentHashMap<>();
+  private ComparedDisks disks = new ComparedDisks();
   private final ApplicationLedger applications = new ApplicationLedger();
   private final KeyLedger keys = new KeyLedger();
 
-  SalvageLedger() {}
+  SalvageLedger(IncidentHistory history) {
+    this.history = history;
+  }
 
   public ApplicationLedger applications() {
     return applications;
@@ -64,14 +76,15 @@ public final class SalvageLedger {
   void take(IncidentEvent event) {
     keys.take(event);
     applications.take(event);
-    followLeader(event);
+    disks.take(event, history::lastOutageEpoch);
     if (event instanceof IncidentEvent.Saved saved) {
-      open(saved.span().partition()).add(saved);
+      open(saved.span().partition()).add(saved, history.lastOutageEpoch(saved.span().partition()));
       if (!dismissed.isEmpty()) {
         dismissed.remove(Path.of(saved.directory()));
       }
     } else if (event instanceof IncidentEvent.Restored restored) {
-      open(restored.span().partition()).add(restored);
+      open(restored.span().partition())
+          .add(restored, history.lastOutageEpoch(restored.span().partition()));
     } else if (event instanceof IncidentEvent.Accounted account) {
       account(account);
     } else if (event instanceof IncidentEvent.Remote remote) {
@@ -85,61 +98,156 @@ public final class SalvageLedger {
       restorable().stream()
           .filter(path -> path.equals(named) || root(path).equals(named))
           .forEach(dismissed::add);
-    } else if (event instanceof IncidentEvent.Decided decided && !decided.impact().loss().none()) {
-      collectedSinceElection.clear();
-      Optional.ofNullable(partitions.get(decided.id())).ifPresent(PartitionLedger::elected);
-      Optional.ofNullable(earlier.get(decided.id())).ifPresent(PartitionLedger::elected);
-      of(decided.id()).electedWithout(decided.impact().loss().unreadBrokers());
+    } else if (event instanceof IncidentEvent.FilesMissing missing) {
+      of(missing.id()).add(missing);
     } else if (event instanceof IncidentEvent.Settled settled && settled.returnedWhole()) {
-      Optional.ofNullable(partitions.get(settled.id()))
-          .ifPresent(ledger -> ledger.returnedWhole(settled.leader().orElseThrow()));
-    } else if (event instanceof IncidentEvent.Collected disk) {
-      disk.complete().forEach(id -> open(id).collected(disk.broker()));
-      if (disk.running()) {
-        collecting.add(disk.broker());
-      } else {
-        collecting.remove(disk.broker());
-        collectedSinceElection.add(disk.broker());
-      }
-    }
-  }
-
-  private void followLeader(IncidentEvent event) {
-    if (event instanceof IncidentEvent.Decided decided && partitions.containsKey(decided.id())) {
-      of(decided.id()).decided(decided.leader());
+      of(settled.id()).remote().returnedWhole();
     } else if (event instanceof IncidentEvent.Repairs repair
         && repair.event() instanceof RepairEvent.Diverged diverged
         && partitions.containsKey(diverged.divergence().id())) {
-      of(diverged.divergence().id()).leaderEndsAt(diverged.divergence().leaderEnd());
-    } else if (event instanceof IncidentEvent.Settled settled
-        && settled.leader().isPresent()
-        && partitions.containsKey(settled.id())) {
-      of(settled.id()).ledBy(settled.leader().getAsInt());
+      of(diverged.divergence().id()).add(diverged.divergence());
     }
+  }
+
+  /** Drops what was derived, since the history has taken more events. */
+  void changed() {
+    summaries.clear();
+  }
+
+  void electedByOthers() {
+    applications.lostRecords();
+    disks.mayHaveLostRecords();
+  }
+
+  ComparedDisks disks() {
+    return disks;
+  }
+
+  private PartitionAccount accountOf(TopicPartition id) {
+    return new PartitionAccount(
+        history, of(id), history.observations().of(id), history.outages(id));
+  }
+
+  PartitionAccount.Summary summary(TopicPartition id) {
+    return summaries.computeIfAbsent(id, any -> accountOf(id).sum());
   }
 
   /**
-   * @param later whether it came after the election whose records may have been restored
+   * No reading of this incident tells of an earlier one's records, but its outages may have cut
+   * them.
    */
-  void electedByOthers(TopicPartition id, boolean later) {
-    applications.lostRecords();
-    collectedSinceElection.clear();
-    if (later) {
-      Optional.ofNullable(partitions.get(id)).ifPresent(PartitionLedger::forgetCollected);
-      Optional.ofNullable(partitions.get(id)).ifPresent(PartitionLedger::mayHaveLostRestored);
-      Optional.ofNullable(earlier.get(id)).ifPresent(PartitionLedger::mayHaveLostRestored);
-    }
+  private SavedStatuses ofEarlier(PartitionEvents events) {
+    return new PartitionAccount(history, events, List.of(), summary(events.id()).outages())
+        .statuses();
   }
 
-  void wentOffline(TopicPartition id) {
-    Optional.ofNullable(partitions.get(id)).ifPresent(PartitionLedger::wentOffline);
+  private List<StatusRange> statuses(PartitionEvents events) {
+    if (events.isEmpty()) {
+      return List.of();
+    }
+    return events.equals(earlier.get(events.id()))
+        ? ofEarlier(events).all()
+        : summary(events.id()).statuses();
+  }
+
+  /**
+   * Whether an election of this partition may truncate records that are saved or counted already.
+   */
+  public boolean hasPast(TopicPartition id) {
+    return partitions.containsKey(id) || history.hadLeaderSince(id);
+  }
+
+  /** Returns what electing this broker would add to the totals. */
+  public RecordsAtRisk ifElected(PartitionState partition, int leader, DataLoss loss) {
+    TopicPartition id = partition.id();
+    Optional<PartitionReading> now =
+        hasPast(id) && loss.lost().isPresent()
+            ? PartitionReading.ofOffline(partition)
+            : Optional.empty();
+    if (now.isEmpty()) {
+      return RecordsAtRisk.of(loss);
+    }
+    List<Observation> observations = new ArrayList<>(history.observations().of(id));
+    observations.add(now.get());
+    List<Outage> outages = new ArrayList<>(history.outages(id));
+    outages.removeIf(outage -> outage.state().open());
+    outages.add(Outage.ifElected(partition, leader));
+    return RecordsAtRisk.between(
+        summary(id).totals(),
+        new PartitionAccount(history, of(id), observations, outages).sum().totals(),
+        loss);
+  }
+
+  /** Empty if nothing was read of the partition that its leader could be asked about. */
+  public Optional<LeaderQuestion> question(TopicPartition id) {
+    return summary(id).question();
+  }
+
+  /** Returns the brokers whose disks could change the partition's totals. */
+  public Set<Integer> wantedDisks(TopicPartition id) {
+    Set<Integer> brokers = summary(id).totals().unread();
+    question(id).ifPresent(question -> brokers.addAll(question.stopped()));
+    return brokers;
+  }
+
+  /**
+   * Returns the stopped brokers that may have unsaved records of any of the partition's outages.
+   */
+  public Set<Integer> toSave(TopicPartition id) {
+    Set<Integer> brokers = new TreeSet<>();
+    summary(id)
+        .toSave()
+        .forEach(
+            (broker, epoch) -> {
+              if (!disks.comparedSince(id, broker, epoch)) {
+                brokers.add(broker);
+              }
+            });
+    return brokers;
+  }
+
+  /** Whether a replica was read, and each of its records is kept, saved or given up. */
+  public boolean nothingToSave(TopicPartition id, int broker) {
+    return accountOf(id).nothingToSave(broker);
+  }
+
+  /** Returns the saved records that are never left out as abandoned. */
+  public OffsetSet current(TopicPartition id) {
+    return accountOf(id).statuses().current();
+  }
+
+  /** Returns the records that were dropped before this incident's outages. */
+  public OffsetSet abandoned(TopicPartition id) {
+    return accountOf(id).statuses().abandoned();
+  }
+
+  /**
+   * Returns an event for each partition whose saved files have vanished or come back. Reads the
+   * directories.
+   */
+  public List<IncidentEvent> testFiles() {
+    List<IncidentEvent> news = new ArrayList<>();
+    SavedRanges present = new SavedRanges(history);
+    for (PartitionEvents events : partitions.values()) {
+      Set<RecordSpan> missing = new LinkedHashSet<>();
+      for (IncidentEvent.Saved save : events.saves().keySet()) {
+        if (!present.hold(save.span(), PartitionEvents.offsets(save).lastEpoch())) {
+          missing.add(save.span());
+        }
+      }
+      if (!missing.equals(events.withoutFiles())) {
+        news.add(new IncidentEvent.FilesMissing(events.id(), List.copyOf(missing)));
+      }
+    }
+    return news;
   }
 
   /** One restore can cover the records of this incident and of earlier ones. */
   private void account(IncidentEvent.Accounted account) {
-    PartitionLedger old = earlier.get(account.id());
+    PartitionEvents old = earlier.get(account.id());
+    int outage = history.lastOutageEpoch(account.id());
     if (old == null || Collections.disjoint(old.directories(), account.directories())) {
-      open(account.id()).add(account);
+      open(account.id()).add(account, outage);
       return;
     }
     Map<Boolean, List<String>> directories =
@@ -148,9 +256,15 @@ public final class SalvageLedger {
     boolean onlyOld =
         directories.getOrDefault(false, List.of()).isEmpty()
             && Collections.disjoint(of(account.id()).directories(), account.directories());
+    List<StatusRange> held = onlyOld ? List.of() : statuses(old);
     Map<Boolean, List<StatusRange>> statuses =
         account.statuses().stream()
-            .collect(Collectors.partitioningBy(range -> onlyOld || old.holds(range)));
+            .collect(
+                Collectors.partitioningBy(
+                    range ->
+                        onlyOld
+                            || held.stream()
+                                .anyMatch(own -> StatusLayers.overlap(own, range) > 0)));
     for (boolean isOld : onlyOld ? List.of(true) : List.of(true, false)) {
       (isOld ? old : open(account.id()))
           .add(
@@ -161,18 +275,24 @@ public final class SalvageLedger {
                   statuses.getOrDefault(isOld, List.of()),
                   account.running(),
                   account.stoppedBy(),
-                  account.copies()));
+                  account.copies()),
+              outage);
     }
   }
 
   /** Forgets all but the directories with records that are still to be restored. */
   void newIncident() {
-    partitions.forEach(
-        (id, ledger) -> earlier.computeIfAbsent(id, PartitionLedger::new).addAll(ledger));
-    partitions.clear();
-    collecting.clear();
-    collectedSinceElection.clear();
     Set<Path> needed = pending().keySet();
+    Map<TopicPartition, PartitionEvents> past = new TreeMap<>();
+    for (Map<TopicPartition, PartitionEvents> incident : List.of(earlier, partitions)) {
+      incident.forEach(
+          (id, events) ->
+              past.computeIfAbsent(id, PartitionEvents::new).addAll(events, statuses(events)));
+    }
+    earlier.putAll(past);
+    partitions.clear();
+    disks = new ComparedDisks();
+    changed();
     earlier
         .values()
         .removeIf(
@@ -183,7 +303,7 @@ public final class SalvageLedger {
   List<IncidentEvent> earlierEvents() {
     List<IncidentEvent> events = new ArrayList<>(applications.events());
     events.addAll(keys.events());
-    earlier.values().forEach(ledger -> ledger.events().forEach(events::add));
+    earlier.values().forEach(ledger -> events.addAll(ledger.events()));
     for (Path directory : directories(earlier)) {
       if (dismissed.contains(directory)) {
         events.add(new IncidentEvent.Dismissed(Unfinished.RECORDS, directory.toString()));
@@ -192,45 +312,22 @@ public final class SalvageLedger {
     return List.copyOf(events);
   }
 
-  private PartitionLedger open(TopicPartition id) {
-    return partitions.computeIfAbsent(id, PartitionLedger::new);
+  private PartitionEvents open(TopicPartition id) {
+    return partitions.computeIfAbsent(id, PartitionEvents::new);
   }
 
-  PartitionLedger of(TopicPartition id) {
-    return partitions.getOrDefault(id, new PartitionLedger(id));
+  PartitionEvents of(TopicPartition id) {
+    return Objects.requireNonNullElseGet(partitions.get(id), () -> new PartitionEvents(id));
   }
 
   public Set<TopicPartition> partitions() {
     return Collections.unmodifiableSet(partitions.keySet());
   }
 
-  /** How many of these offsets were saved since the partition last went offline. */
-  public long savedOffsets(TopicPartition id, long from, long to) {
-    return of(id).savedInOutage(new Offsets(from, to));
-  }
-
-  /** Whether any of this replica's records were saved since the partition last went offline. */
-  public boolean savedInOutage(TopicPartition id, int broker) {
-    return of(id).savedInOutageFrom(broker);
-  }
-
-  /** Each once, however many replicas held it. */
-  public long savedRecords(TopicPartition id) {
-    return of(id).statuses().stream().mapToLong(StatusRange::records).sum();
-  }
-
-  /** Those of them that belong to aborted transactions. */
-  public long abortedRecords(TopicPartition id) {
-    return of(id).statuses().stream()
-        .filter(range -> range.status() == RecordStatus.ABORTED)
-        .mapToLong(StatusRange::records)
-        .sum();
-  }
-
   /** What a report cannot cover because it was not journalled. */
   List<String> unfinished() {
     List<String> unfinished = new ArrayList<>();
-    for (int broker : collecting) {
+    for (int broker : disks.unfinished()) {
       unfinished.add(
           "the end of the salvage of broker %d, which was incomplete, was killed or is still running. Save its disk again"
               .formatted(broker));
@@ -247,7 +344,7 @@ public final class SalvageLedger {
     return directories(partitions);
   }
 
-  private static List<Path> directories(Map<TopicPartition, PartitionLedger> ledgers) {
+  private static List<Path> directories(Map<TopicPartition, PartitionEvents> ledgers) {
     return ledgers.values().stream()
         .flatMap(ledger -> ledger.directories().stream())
         .distinct()
@@ -272,26 +369,25 @@ public final class SalvageLedger {
     if (segments(id).isEmpty()) {
       return Optional.empty();
     }
-    return unlessDismissed(of(id).directoryBefore(offset));
+    return unlessDismissed(of(id).directoryBefore(offset, statuses(of(id))));
   }
 
-  /** The records of a partition that were restored to a topic since its last election. */
+  /**
+   * The records of a partition that were restored to a topic and cannot have been truncated since.
+   */
   public List<StatusRange> restored(TopicPartition source, String topic) {
     List<StatusRange> restored = new ArrayList<>();
-    for (Map<TopicPartition, PartitionLedger> ledgers : List.of(earlier, partitions)) {
-      PartitionLedger ledger = ledgers.get(source);
-      if (ledger != null) {
-        restored.addAll(ledger.restoredSinceElection(topic));
-      }
-    }
+    Optional.ofNullable(earlier.get(source))
+        .ifPresent(events -> restored.addAll(ofEarlier(events).restoredForGood(topic)));
+    restored.addAll(accountOf(source).statuses().restoredForGood(topic));
     return restored;
   }
 
   /** How many records of this incident have each status, without those that are dismissed. */
   public Map<RecordStatus, Long> totals() {
     Map<RecordStatus, Long> totals = new EnumMap<>(RecordStatus.class);
-    for (PartitionLedger ledger : partitions.values()) {
-      for (StatusRange range : ledger.statuses()) {
+    for (PartitionEvents ledger : partitions.values()) {
+      for (StatusRange range : statuses(ledger)) {
         if (dismissed.isEmpty()
             || ledger.directoryOf(range).map(Path::of).filter(dismissed::contains).isEmpty()) {
           totals.merge(range.status(), range.records(), Long::sum);
@@ -301,9 +397,17 @@ public final class SalvageLedger {
     return totals;
   }
 
-  /** Whether this broker's disk was compared with the partition's leader in full, and saved. */
+  /**
+   * Whether a save has left nothing of this log unsaved, in or after the outage with this leader
+   * epoch.
+   */
+  public boolean collectedSince(TopicPartition id, int broker, int epoch) {
+    return disks.comparedSince(id, broker, epoch);
+  }
+
+  /** Whether that holds for the partition's last outage, and the broker has not served since. */
   public boolean collected(TopicPartition id, int broker) {
-    return of(id).isCollected(broker);
+    return disks.unchangedSince(id, broker, history.lastOutageEpoch(id));
   }
 
   /**
@@ -311,7 +415,7 @@ public final class SalvageLedger {
    * loss.
    */
   public boolean collectedSinceElection(int broker) {
-    return collectedSinceElection.contains(broker);
+    return disks.savedSinceLastLoss(broker);
   }
 
   /** The partitions that had offsets only in remote storage. */
@@ -395,9 +499,9 @@ public final class SalvageLedger {
 
   private Map<Path, Map<TopicPartition, Long>> pending() {
     Map<Path, Map<TopicPartition, Long>> pending = new LinkedHashMap<>();
-    for (Map<TopicPartition, PartitionLedger> ledgers : List.of(earlier, partitions)) {
+    for (Map<TopicPartition, PartitionEvents> ledgers : List.of(earlier, partitions)) {
       for (var entry : ledgers.entrySet()) {
-        for (StatusRange range : entry.getValue().statuses()) {
+        for (StatusRange range : statuses(entry.getValue())) {
           if (range.status() != RecordStatus.PENDING) {
             continue;
           }
@@ -423,8 +527,8 @@ public final class SalvageLedger {
 
   /** The directory with this partition's records that are restored only if their topic is named. */
   public Optional<Path> withheldIn(TopicPartition id) {
-    PartitionLedger ledger = of(id);
-    for (StatusRange range : ledger.statuses()) {
+    PartitionEvents ledger = of(id);
+    for (StatusRange range : statuses(ledger)) {
       if (range.status() == RecordStatus.APPLICATION_STATE) {
         return unlessDismissed(ledger.directoryOf(range));
       }

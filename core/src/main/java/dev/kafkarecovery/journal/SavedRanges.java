@@ -2,6 +2,7 @@ package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.salvage.RecordSpan;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
@@ -36,6 +37,25 @@ public final class SavedRanges {
 
   public List<SavedRange> of(TopicPartition id) {
     return ranges.getOrDefault(id, List.of());
+  }
+
+  /** Whether the records of a journalled save are still in some directory. */
+  boolean hold(RecordSpan span, int lastEpoch) {
+    for (SavedRange saved : of(span.partition())) {
+      TruncatedRange range = saved.range();
+      // Remote segments are saved again with the disk's records that continue them.
+      int epoch = saved.lastEpoch().orElse(lastEpoch);
+      boolean sameHistory =
+          lastEpoch < 0
+              || epoch == lastEpoch
+              || (epoch > lastEpoch
+                  && range.to() > span.toOffset()
+                  && range.broker() == span.broker());
+      if (sameHistory && range.from() <= span.fromOffset() && span.toOffset() <= range.to()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   public boolean hold(LogTail tail) {

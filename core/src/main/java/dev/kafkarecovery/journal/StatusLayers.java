@@ -24,13 +24,8 @@ final class StatusLayers {
     List<Offsets> covered = new ArrayList<>();
     long records = range.records();
     for (StatusRange above : ranges) {
-      long overlap =
-          Math.min(range.toOffset(), above.toOffset())
-              - Math.max(range.fromOffset(), above.fromOffset());
-      if (overlap > 0
-          && (above.leaderEpoch() == range.leaderEpoch()
-              || above.leaderEpoch() == ANY_EPOCH
-              || range.leaderEpoch() == ANY_EPOCH)) {
+      long overlap = overlap(range, above);
+      if (overlap > 0) {
         covered.add(new Offsets(above.fromOffset(), above.toOffset()));
         boolean same =
             above.status() == range.status()
@@ -58,6 +53,17 @@ final class StatusLayers {
             left.get(left.size() - 1).to(),
             Math.max(1, Math.min(room, records)),
             range.mixed() || left.size() > 1));
+  }
+
+  /** How many offsets two ranges have in common. */
+  static long overlap(StatusRange one, StatusRange other) {
+    boolean sameEpoch =
+        one.leaderEpoch() == other.leaderEpoch()
+            || one.leaderEpoch() == ANY_EPOCH
+            || other.leaderEpoch() == ANY_EPOCH;
+    long shared =
+        Math.min(one.toOffset(), other.toOffset()) - Math.max(one.fromOffset(), other.fromOffset());
+    return sameEpoch ? Math.max(0, shared) : 0;
   }
 
   List<StatusRange> toList() {

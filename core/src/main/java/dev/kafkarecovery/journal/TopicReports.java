@@ -1,59 +1,57 @@
 package dev.kafkarecovery.journal;
 
-import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.cluster.Uptimes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Builds the part of an incident report that lists outages and saved records by topic. */
 final class TopicReports {
   private TopicReports() {}
 
   /** Sorted by name. Topics with nothing to report are left out. */
-  static List<IncidentReport.Topic> of(
-      IncidentHistory history, Set<TopicPartition> seenOffline, Uptimes uptimes) {
-    Map<TopicPartition, List<LogTail>> tails = history.unsaved().checked();
-    var savable = history.unsaved().savable(history.externalElections(), uptimes);
-    Set<TopicPartition> concerned = new TreeSet<>(seenOffline);
-    concerned.addAll(history.salvage().partitions());
-    concerned.addAll(tails.keySet());
-    history.externalElections().forEach(election -> concerned.add(election.id()));
-    Map<String, IncidentReport.Topic> topics = new TreeMap<>();
-    for (TopicPartition id : concerned) {
-      PartitionLedger ledger = history.salvage().of(id);
-      List<Outage> own = history.outages(id);
-      if (!own.isEmpty()) {
-        topics.computeIfAbsent(id.topic(), TopicReports::empty).outages().addAll(own);
-      }
-      SalvageBalance balance =
-          ledger.balance(
-              own, tails.getOrDefault(id, List.of()), savable.getOrDefault(id, List.of()));
-      boolean mayHaveSavedAbandoned =
-          balance.untracked().isPresent()
-              && own.stream()
-                  .flatMap(outage -> outage.impact().stream())
-                  .anyMatch(impact -> impact.loss().abandoned() > 0);
+  static List<IncidentReport.Topic> of(IncidentHistory history) {
+    Map<String, List<TopicPartition>> partitions =
+        history.concerned().stream()
+            .collect(
+                Collectors.groupingBy(TopicPartition::topic, TreeMap::new, Collectors.toList()));
+    List<IncidentReport.Topic> topics = new ArrayList<>();
+    partitions.forEach((name, ids) -> topics.add(topic(name, ids, history.salvage())));
+    topics.removeIf(
+        topic ->
+            topic.outages().isEmpty()
+                && topic.balances().isEmpty()
+                && !history
+                    .observations()
+                    .anyWithoutCluster(partitions.getOrDefault(topic.topic(), List.of())));
+    return List.copyOf(topics);
+  }
+
+  private static IncidentReport.Topic topic(
+      String name, List<TopicPartition> ids, SalvageLedger salvage) {
+    List<Outage> outages = new ArrayList<>();
+    List<IncidentEvent.Saved> saved = new ArrayList<>();
+    List<IncidentEvent.Restored> restored = new ArrayList<>();
+    List<SalvageBalance> balances = new ArrayList<>();
+    List<RecordTotals> totals = new ArrayList<>();
+    for (TopicPartition id : ids) {
+      PartitionAccount.Summary account = salvage.summary(id);
+      SalvageBalance balance = account.balance();
+      outages.addAll(account.outages());
+      totals.add(account.totals());
       if (!balance.statuses().isEmpty()
           || !balance.gone().isEmpty()
           || !balance.remote().isEmpty()
           || balance.intactRemote() > 0
-          || mayHaveSavedAbandoned) {
-        IncidentReport.Topic topic = topics.computeIfAbsent(id.topic(), TopicReports::empty);
-        topic.saved().addAll(ledger.saved());
-        topic.restored().addAll(ledger.restored());
-        topic.balances().add(balance);
+          || account.totals().untracked() > 0) {
+        saved.addAll(salvage.of(id).saved());
+        restored.addAll(account.restored());
+        balances.add(balance);
       }
     }
-    return List.copyOf(topics.values());
-  }
-
-  private static IncidentReport.Topic empty(String name) {
     return new IncidentReport.Topic(
-        name, new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        name, outages, saved, restored, balances, RecordTotals.sum(totals));
   }
 }

@@ -5,17 +5,16 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.journal.repairs.Unfinished;
 import dev.kafkarecovery.plan.ExternalElection;
-import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
 /** The records on stopped brokers that were seen to be unsaved. They outlast their incident. */
@@ -33,9 +32,14 @@ public final class UnsavedLedger {
   /** The folders that saves of whole logs have left, by their subjects. */
   private final Map<String, UnsavedFolder> folders = new TreeMap<>();
 
+  /** The tails of each of the collections above by partition, once they are asked for. */
+  private final Map<String, Map<TopicPartition, List<LogTail>>> byPartition =
+      new ConcurrentHashMap<>();
+
   UnsavedLedger() {}
 
   void take(IncidentEvent event) {
+    byPartition.clear();
     if (event instanceof IncidentEvent.Unsaved unsaved) {
       open.addAll(unsaved.found());
       unsaved.saved().forEach(open::remove);
@@ -67,37 +71,43 @@ public final class UnsavedLedger {
 
   void newIncident() {
     checked.clear();
+    byPartition.clear();
   }
 
   /** What the checks of this incident found unsaved, also if it was dismissed since. */
   Map<TopicPartition, List<LogTail>> checked() {
-    return checked.stream().collect(Collectors.groupingBy(LogTail::id));
+    return grouped("checked", checked);
+  }
+
+  List<LogTail> checked(TopicPartition id) {
+    return checked().getOrDefault(id, List.of());
+  }
+
+  List<LogTail> dismissed(TopicPartition id) {
+    return grouped("dismissed", dismissed.values()).getOrDefault(id, List.of());
+  }
+
+  private Map<TopicPartition, List<LogTail>> grouped(String name, Collection<LogTail> tails) {
+    return byPartition.computeIfAbsent(
+        name, any -> tails.stream().collect(Collectors.groupingBy(LogTail::id)));
   }
 
   /**
-   * The offsets that were seen on disks, unless they are dismissed or their brokers serve again.
+   * Returns the tails that were seen on disks, unless they are dismissed or their brokers serve
+   * again.
    */
-  Map<TopicPartition, List<Offsets>> savable(
-      Collection<ExternalElection> elections, Uptimes uptimes) {
-    List<LogTail> tails = new ArrayList<>(open);
-    for (ExternalElection election : elections) {
+  List<LogTail> savable(TopicPartition id, List<Outage> outages, Uptimes uptimes) {
+    List<LogTail> tails = new ArrayList<>(grouped("open", open).getOrDefault(id, List.of()));
+    for (ExternalElection election :
+        outages.stream().flatMap(outage -> outage.external().stream()).toList()) {
       for (ExternalElection.Tail tail : election.tails()) {
         if (!tail.truncated()) {
-          tails.add(
-              new LogTail(
-                  election.id(), election.topicId(), tail.broker(), tail.from(), tail.to()));
+          tails.add(new LogTail(id, election.topicId(), tail.broker(), tail.from(), tail.to()));
         }
       }
     }
-    Map<TopicPartition, List<Offsets>> savable = new HashMap<>();
-    for (LogTail tail : tails) {
-      if (!isDismissed(tail) && !uptimes.serving(tail.broker())) {
-        savable
-            .computeIfAbsent(tail.id(), id -> new ArrayList<>())
-            .add(new Offsets(tail.from(), tail.to()));
-      }
-    }
-    return savable;
+    tails.removeIf(tail -> isDismissed(tail) || uptimes.serving(tail.broker()));
+    return tails;
   }
 
   /** Whether some are open, and the checks of this incident saw none of them. */

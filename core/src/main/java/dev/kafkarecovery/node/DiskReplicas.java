@@ -180,9 +180,13 @@ public final class DiskReplicas {
   public DiskDifferences differences() {
     List<LogTail> tails = new ArrayList<>();
     Set<Integer> unread = new TreeSet<>();
+    List<PartitionState> differing = new ArrayList<>();
     for (PartitionState partition : partitions) {
       ReplicaDifferences found = ReplicaDifferences.of(partition);
       tails.addAll(found.tails());
+      if (!found.tails().isEmpty()) {
+        differing.add(partition);
+      }
       unread.addAll(found.unread());
     }
     String clusterId =
@@ -191,7 +195,7 @@ public final class DiskReplicas {
             .sorted()
             .max(Comparator.comparingInt(id -> Collections.frequency(clusterIds, id)))
             .orElse("");
-    return new DiskDifferences(clusterId, tails, unread, Optional.empty());
+    return new DiskDifferences(clusterId, tails, unread, Optional.empty(), differing);
   }
 
   /**

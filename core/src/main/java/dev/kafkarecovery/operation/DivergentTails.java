@@ -13,18 +13,22 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.plan.ExternalElection.Tail;
 import dev.kafkarecovery.plan.Truncation;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Finds what the disks of stopped brokers hold beyond their leaders' logs, comparing each once per
@@ -38,7 +42,8 @@ final class DivergentTails {
   record Compared(int broker, ReplicaLog log, long from, boolean intact) {}
 
   /** The disks of one partition, as compared in this leader epoch. */
-  private record Comparison(int leaderEpoch, Set<Integer> brokers, List<Compared> logs) {}
+  private record Comparison(
+      int leaderEpoch, Set<Integer> brokers, List<Compared> logs, PartitionState partition) {}
 
   private final RecoveryContext context;
   private final ElectionSources sources;
@@ -74,7 +79,8 @@ final class DivergentTails {
           logs.add(new Compared(replica.broker(), log, from, intact));
         }
       }
-      comparisons.put(partition.id(), new Comparison(partition.leaderEpoch(), brokers, logs));
+      comparisons.put(
+          partition.id(), new Comparison(partition.leaderEpoch(), brokers, logs, partition));
     }
   }
 
@@ -85,10 +91,15 @@ final class DivergentTails {
       Map<Integer, Set<TopicPartition>> differing)
       throws InterruptedException {
     List<Searched> searched = new ArrayList<>();
+    // A broker that has run since has another log.
+    Set<Integer> live = health.liveBrokers();
+    comparisons
+        .values()
+        .removeIf(last -> !Collections.disjoint(last.partition().brokers(Replica::onDisk), live));
     Set<TopicPartition> wanted = new HashSet<>();
     for (Map.Entry<Integer, Set<TopicPartition>> disk : sources.onDisks().entrySet()) {
       int broker = disk.getKey();
-      if (health.liveBrokers().contains(broker)) {
+      if (live.contains(broker)) {
         continue;
       }
       searched.add(new Searched(Source.DISK, broker, Optional.empty(), Optional.empty(), ""));
@@ -112,6 +123,18 @@ final class DivergentTails {
     return last != null
         && last.leaderEpoch() == partition.leaderEpoch()
         && last.brokers().contains(broker);
+  }
+
+  /** Returns the readings of these partitions, which {@link #disks} has listed. */
+  List<PartitionReading> readings(Set<TopicPartition> ids) {
+    List<PartitionReading> readings = new ArrayList<>();
+    for (TopicPartition id : new TreeSet<>(ids)) {
+      PartitionState partition = Objects.requireNonNull(comparisons.get(id)).partition();
+      if (!partition.brokers(Replica::onDisk).isEmpty()) {
+        readings.add(PartitionReading.besideLeader(partition, sources));
+      }
+    }
+    return readings;
   }
 
   /** A log without a tail matters only where an election is known. */

@@ -19,6 +19,7 @@ import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.SavedRanges;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
+import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.operation.DivergentTails.Compared;
 import dev.kafkarecovery.plan.ExternalElection;
 import dev.kafkarecovery.plan.ExternalElection.Tail;
@@ -28,6 +29,7 @@ import dev.kafkarecovery.store.FileException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -127,6 +129,7 @@ public final class ElectionSearch {
     List<ReplacedLeader> replaced = replacedLeaders(traced);
     Set<TopicPartition> elected = new HashSet<>(recorded);
     replaced.forEach(leader -> elected.add(leader.id()));
+    elected.addAll(wantedFromDisks(history, health));
     searched.addAll(tails.compareDisks(health, elected, differing));
     sources.testDisks(replaced);
     Map<TopicPartition, List<Compared>> disks = tails.disks(health, recorded);
@@ -159,8 +162,17 @@ public final class ElectionSearch {
 
     List<RepairEvent> news = news(traced, leaders, groups, now);
     epochs.keySet().removeAll(leaders.keySet());
+    List<IncidentEvent> events = new ArrayList<>(IncidentEvent.Repairs.of(news));
+    if (!news.isEmpty()) {
+      events.add(new IncidentEvent.Repairs(new RepairEvent.SourcesSearched(searched)));
+    }
+    for (PartitionReading reading : tails.readings(tails.disks(health, elected).keySet())) {
+      if (history.observations().isNews(reading)) {
+        events.add(new IncidentEvent.Read(reading));
+      }
+    }
     return new Result(
-        record(history, news, searched, notJournalled), searched, List.copyOf(epochs.keySet()));
+        context.withEvents(history, events, notJournalled), searched, List.copyOf(epochs.keySet()));
   }
 
   /**
@@ -290,25 +302,18 @@ public final class ElectionSearch {
     return commits;
   }
 
-  private IncidentHistory record(
-      IncidentHistory history,
-      List<RepairEvent> news,
-      List<Searched> searched,
-      Consumer<FileException> notJournalled) {
-    if (news.isEmpty()) {
-      return history;
-    }
-    List<IncidentEvent> events = new ArrayList<>(IncidentEvent.Repairs.of(news));
-    events.add(new IncidentEvent.Repairs(new RepairEvent.SourcesSearched(searched)));
-    if (context.readOnly().isEmpty()) {
-      try {
-        context.log().record(events);
-        return context.history();
-      } catch (FileException e) {
-        notJournalled.accept(e);
-      }
-    }
-    history.addUnjournalled(context.log().now(), events);
-    return history;
+  /**
+   * Returns the partitions of which a supplied disk has, or may have, records that the totals
+   * count.
+   */
+  private Set<TopicPartition> wantedFromDisks(IncidentHistory history, ClusterHealth health) {
+    Set<Integer> supplied = new HashSet<>(sources.onDisks().keySet());
+    supplied.removeAll(health.liveBrokers());
+    Set<TopicPartition> ids = supplied.isEmpty() ? new HashSet<>() : history.concerned();
+    ids.removeIf(
+        id ->
+            health.partition(id).filter(partition -> !partition.offline()).isEmpty()
+                || Collections.disjoint(history.salvage().wantedDisks(id), supplied));
+    return ids;
   }
 }

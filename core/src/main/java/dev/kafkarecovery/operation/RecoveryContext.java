@@ -105,7 +105,32 @@ public final class RecoveryContext {
 
   /** Brings the journal up to date with the cluster, and computes the report. */
   public Optional<IncidentReport> report() {
-    return readOnly.isPresent() ? log.report() : log.catchUp(cluster, settings.readTimeout());
+    IncidentHistory history =
+        readOnly.isPresent() ? log.history() : log.catchUp(cluster, settings.readTimeout());
+    return new LedgerUpdate(this).withOpenAnswers(history).report();
+  }
+
+  /**
+   * Returns the history with what was just seen, which is journalled unless the context is
+   * read-only.
+   */
+  IncidentHistory withEvents(
+      IncidentHistory history,
+      List<? extends IncidentEvent> events,
+      Consumer<FileException> notJournalled) {
+    if (events.isEmpty()) {
+      return history;
+    }
+    if (readOnly.isEmpty()) {
+      try {
+        log.record(events);
+        return history();
+      } catch (FileException e) {
+        notJournalled.accept(e);
+      }
+    }
+    history.addUnjournalled(log.now(), List.copyOf(events));
+    return history;
   }
 
   /** Why nothing may be changed or journalled; empty if it may. */
@@ -155,6 +180,7 @@ public final class RecoveryContext {
       List<IncidentEvent> events =
           new ArrayList<>(
               log.sightings(returned.stream().flatMap(result -> result.seen().stream()).toList()));
+      events.addAll(log.lastSeen().takeReadings(List.of()));
       returned.forEach(
           result -> events.add(IncidentEvent.Settled.of(result, at, AffectedClients.UNKNOWN)));
       events.addAll(

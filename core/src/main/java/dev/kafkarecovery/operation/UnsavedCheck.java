@@ -210,7 +210,20 @@ public record UnsavedCheck(
     for (Map.Entry<TopicPartition, Outage> entry : history.outages().entrySet()) {
       Outage outage = entry.getValue();
       if (outage.impact().isPresent() && outage.backOnlineAt().orElse(Instant.MAX).isAfter(since)) {
-        addUnsaved(logs, history, entry.getKey(), outage.impact().get().loss().unreadBrokers());
+        addUnsaved(
+            logs,
+            history,
+            entry.getKey(),
+            outage.leaderEpoch(),
+            outage.impact().get().loss().unreadBrokers());
+      }
+      if (history.hadLeaderSince(entry.getKey())
+          && outage.backOnlineAt().orElse(Instant.MAX).isAfter(since)) {
+        history
+            .salvage()
+            .toSave(entry.getKey())
+            .forEach(
+                broker -> logs.computeIfAbsent(broker, any -> new HashSet<>()).add(entry.getKey()));
       }
     }
     for (ExternalElection election : history.externalElections()) {
@@ -223,7 +236,7 @@ public record UnsavedCheck(
           }
         }
         election.elected().ifPresent(elected -> unread.removeAll(elected.rejoined()));
-        addUnsaved(logs, history, election.id(), unread);
+        addUnsaved(logs, history, election.id(), election.epoch(), unread);
       }
     }
     return logs;
@@ -233,9 +246,10 @@ public record UnsavedCheck(
       Map<Integer, Set<TopicPartition>> logs,
       IncidentHistory history,
       TopicPartition id,
+      int epoch,
       List<Integer> brokers) {
     for (int broker : brokers) {
-      if (!history.salvage().collected(id, broker)) {
+      if (!history.salvage().collectedSince(id, broker, epoch)) {
         logs.computeIfAbsent(broker, any -> new HashSet<>()).add(id);
       }
     }

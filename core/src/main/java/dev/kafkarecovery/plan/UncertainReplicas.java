@@ -13,7 +13,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /** Finds the replicas whose logs were not read, or may lack records that they once had. */
-final class UncertainReplicas {
+public final class UncertainReplicas {
   /** Too short for a host to boot and its broker to serve again. */
   private static final Duration SAME_OUTAGE = Duration.ofSeconds(20);
 
@@ -46,6 +46,14 @@ final class UncertainReplicas {
     List<Integer> unread = likely.isEmpty() ? stale : likely;
     Collections.sort(unread);
     return unread;
+  }
+
+  /** Whether a log that was read is seen to be damaged, or to lack records that it had. */
+  public static boolean mayHaveHadMore(PartitionState partition, Replica replica) {
+    boolean shrunk =
+        partition.offline()
+            && (lostRecords(partition, replica) || restartedWithLess(partition, replica));
+    return shrunk || replica.state() == Replica.State.ON_DISK_DAMAGED;
   }
 
   private static boolean uncertain(PartitionState partition, int broker, Replica replica) {

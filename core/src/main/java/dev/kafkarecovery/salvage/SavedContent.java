@@ -1,10 +1,13 @@
 package dev.kafkarecovery.salvage;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
@@ -20,8 +23,14 @@ public record SavedContent(RecordSpan span, Detail detail) {
    *
    * @param covered the offsets of the partition's lost history that are saved, markers included
    * @param statuses the records, as far as the range alone tells what they are
+   * @param epochs those of its batches, oldest first; empty before release 0.7.0
+   * @param offsets all that are saved, abandoned ones included; empty before release 0.7.0
    */
-  public record Detail(List<Offsets> covered, @JsonProperty("fates") List<StatusRange> statuses) {}
+  public record Detail(
+      List<Offsets> covered,
+      @JsonProperty("fates") List<StatusRange> statuses,
+      Optional<List<EpochRange>> epochs,
+      Optional<List<Offsets>> offsets) {}
 
   static SavedContent read(Path salvage, SavedRange saved) {
     try (Reader reader = new Reader(salvage, saved)) {
@@ -36,6 +45,7 @@ public record SavedContent(RecordSpan span, Detail detail) {
     private final TruncatedRange range;
     private final RangeKinds kinds;
     private final StatusRanges statuses = new StatusRanges();
+    private final List<EpochRange> epochs = new ArrayList<>();
     private @Nullable RecordSpan span;
 
     Reader(Path salvage, SavedRange saved) {
@@ -57,6 +67,9 @@ public record SavedContent(RecordSpan span, Detail detail) {
     }
 
     void add(RecordBatch batch) {
+      if (batch.lastOffset() >= range.from() && batch.baseOffset() < range.to()) {
+        SavedBatches.extend(epochs, batch);
+      }
       if (batch.isControlBatch()
           || batch.lastOffset() < range.from()
           || batch.baseOffset() >= range.to()) {
@@ -105,7 +118,9 @@ public record SavedContent(RecordSpan span, Detail detail) {
               : RecordSpan.of(range.partition(), range.broker(), range.from(), range.to(), 0, -1),
           new Detail(
               new Offsets(range.from(), saved.abandonedFrom()).without(saved.deleted()),
-              statuses.toList()));
+              statuses.toList(),
+              Optional.of(List.copyOf(epochs)),
+              Optional.of(new Offsets(range.from(), range.to()).without(saved.deleted()))));
     }
 
     @Override

@@ -44,7 +44,8 @@ final class WriteAccessTest {
             Optional.empty(),
             Optional.empty());
     IncidentReport.Topic topic =
-        new IncidentReport.Topic("pay", List.of(outage), List.of(), List.of(), List.of());
+        new IncidentReport.Topic(
+            "pay", List.of(outage), List.of(), List.of(), List.of(), RecordTotals.NONE);
     IncidentReport report =
         new IncidentReport(
             1,

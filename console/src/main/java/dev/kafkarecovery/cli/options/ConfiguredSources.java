@@ -49,7 +49,8 @@ public record ConfiguredSources(
   public void readStopped(Collector collector) throws InterruptedException {
     collector.readJournals(
         connection.stopped(disks, Targets.Disks.IN_BACKGROUND),
-        Journals.store(journal, environment));
+        Journals.store(journal, environment),
+        connection::mayJournal);
   }
 
   @Override

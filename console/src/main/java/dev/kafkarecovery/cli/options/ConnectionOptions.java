@@ -50,6 +50,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -406,6 +407,18 @@ public final class ConnectionOptions {
         hosts::logs,
         missingJournal,
         salvage.filter(directory -> !directory.toString().equals("none")));
+  }
+
+  /**
+   * Whether this command may journal what it sees of a cluster that does not answer, and so has no
+   * context.
+   */
+  public boolean mayJournal(String clusterId) {
+    CommandSpec command = Objects.requireNonNull(spec).commandLine().getCommandSpec();
+    return ConfigFile.of(command).readOnly(clusterId).isEmpty()
+        && Stream.of("--read-only", "--dry-run")
+            .map(command::findOption)
+            .noneMatch(option -> option != null && option.<Boolean>getValue());
   }
 
   public HostOptions hosts() {

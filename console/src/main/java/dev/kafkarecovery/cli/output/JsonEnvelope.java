@@ -2,7 +2,6 @@ package dev.kafkarecovery.cli.output;
 
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
-import dev.kafkarecovery.advice.RecordsAtRisk;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.elections.ElectionCheck;
@@ -11,7 +10,10 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.journal.IncidentReport;
+import dev.kafkarecovery.journal.NetResult;
 import dev.kafkarecovery.journal.RecordTotals;
+import dev.kafkarecovery.journal.RecordsAtRisk;
+import dev.kafkarecovery.ledger.UnknownLoss;
 import dev.kafkarecovery.node.log.ServerLogSources;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.StartAdvice;
@@ -71,7 +73,13 @@ public final class JsonEnvelope {
   /**
    * @param complete whether nothing can be missing from the counts
    */
-  record Net(String text, boolean complete, boolean upperBound, Counted counted) {}
+  record Net(
+      String text,
+      boolean complete,
+      boolean upperBound,
+      Counted counted,
+      List<UnknownLoss> unknown,
+      boolean unflushedUnknown) {}
 
   /** A term is empty if nothing was counted and there may be something. */
   record Counted(
@@ -235,41 +243,32 @@ public final class JsonEnvelope {
   }
 
   private Net net(IncidentReport incident) {
-    RecordTotals net = incident.net();
-    RecordTotals internal = RecordTotals.of(incident.topics(/* internal= */ true));
-    boolean anyOffline = net.open() || internal.open();
-    RecordsAtRisk offline =
-        advice
-            .map(Advice::atRisk)
-            .orElse(new RecordsAtRisk(0, 0, 0, /* upperBound= */ false, /* unknown= */ anyOffline));
-    boolean complete =
-        net.allCounted()
-            && internal.allCounted()
-            && !offline.unknown()
-            && incident.unread().isEmpty()
-            && advice.filter(Advice::allRead).isPresent()
-            && advice.filter(JsonEnvelope::allSearched).isPresent();
+    RecordsAtRisk offline = advice.map(Advice::atRisk).orElseGet(incident::atRiskUnread);
+    NetResult sum =
+        NetResult.of(
+            incident,
+            offline,
+            advice.filter(Advice::allRead).filter(JsonEnvelope::allSearched).isPresent());
     return new Net(
-        new RecordTotalsText(net).brief(internal, offline),
-        complete,
-        net.upperBound() || internal.upperBound() || offline.upperBound(),
+        new RecordTotalsText(incident.net())
+            .brief(RecordTotals.of(incident.topics(/* internal= */ true)), offline),
+        sum.allCounted(),
+        sum.upperBound(),
         new Counted(
-            term(net.atRisk() + offline.unsaved(), complete),
-            net.restorable() + offline.saved(),
-            net.restored(),
-            net.leftOut() + offline.leftOut(),
-            term(net.lost(), complete),
-            term(internal.truncated(), complete),
-            net.untracked()));
+            sum.atRisk(),
+            sum.restorable(),
+            sum.putBack(),
+            sum.leftOut(),
+            sum.lostForGood(),
+            sum.lostInInternalTopics(),
+            sum.notJournalled()),
+        sum.unknown(),
+        sum.unflushedUnknown());
   }
 
   /** Whether no election by others and no remote segment can add to the counts. */
   private static boolean allSearched(Advice known) {
     return known.findings().filter(found -> !ElectionCheck.unsearched(found)).isPresent()
         && known.partitions().decisions().values().stream().noneMatch(Decision::risksRemote);
-  }
-
-  private static OptionalLong term(long count, boolean complete) {
-    return count > 0 || complete ? OptionalLong.of(count) : OptionalLong.empty();
   }
 }

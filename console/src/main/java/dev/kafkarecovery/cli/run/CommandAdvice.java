@@ -291,7 +291,10 @@ public final class CommandAdvice {
     collector.forgetCluster();
     try (RecoveryWatch watch = watch(known -> {})) {
       if (watch != null) {
-        collector.readJournals(connection.stopped(disks), Journals.store(journal, environment));
+        collector.readJournals(
+            connection.stopped(disks),
+            Journals.store(journal, environment),
+            id -> !environment.released() && connection.mayJournal(id));
         collector.readNodes(watch, Collector.Patience.ESTIMATES);
       }
     }

@@ -129,7 +129,7 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
       advice.add(
           "To do: ask the Kafka operators whether they will restore the saved records, before you send those again.");
     }
-    if (net.remote() > 0) {
+    if (net.count(RecordTotals.Term.IN_REMOTE_STORAGE) > 0) {
       advice.add(
           "To do: ask the Kafka operators whether they could copy the records from remote storage.");
     }
@@ -147,6 +147,10 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
     if (!net.unreadLeaders().isEmpty()) {
       advice.add(
           "To do: if every record matters, compare the last ones before the outage with their source. A broker that crashed can return without them.");
+    }
+    if (net.has(RecordTotals.Flag.UNFLUSHED)) {
+      advice.add(
+          "If the brokers lost power, the last records before the outage may have reached no disk, and are in no count.");
     }
     if (net.anyLoss()) {
       advice.add(

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.text.results;
 
-import dev.kafkarecovery.advice.RecordsAtRisk;
 import dev.kafkarecovery.journal.RecordTotals;
+import dev.kafkarecovery.journal.RecordsAtRisk;
 import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.partitions.BalanceText;
@@ -33,9 +33,13 @@ public record RecordTotalsText(RecordTotals net) {
 
   /** {@code 1,945 records were truncated}, without a full stop. */
   public String headline() {
-    String scope = net.internalLoss() ? " outside Kafka's internal topics" : "";
+    String scope =
+        net.has(RecordTotals.Flag.INTERNAL_LOSS) ? " outside Kafka's internal topics" : "";
     if (net.nothingLost()) {
-      return (net.open() ? "No record is known to be lost so far" : "No record was lost") + scope;
+      return (net.open()
+              ? "No record is known to be lost so far"
+              : "No record%s was lost".formatted(onDisks()))
+          + scope;
     }
     long all = net.truncated();
     if (!net.anyLoss()) {
@@ -58,6 +62,11 @@ public record RecordTotalsText(RecordTotals net) {
             net.unknown() ? "counted as truncated" : "truncated");
   }
 
+  /** Limits an all-clear to what a power cut has left. */
+  private String onDisks() {
+    return net.has(RecordTotals.Flag.UNFLUSHED) ? " found on a disk" : "";
+  }
+
   /** The whole sum, and what is not in it. */
   public String sentence() {
     if (net.truncated() == 0) {
@@ -70,8 +79,8 @@ public record RecordTotalsText(RecordTotals net) {
     boolean allSaved = net.atRisk() + net.lost() + net.untracked() == 0 && !net.unknown();
     if (allSaved && !net.salvaged().containsKey(RecordStatus.OUT_OF_ORDER)) {
       terms.add(
-          (net.internalLoss() ? "none of these" : "none")
-              + (net.allSeen() ? " lost" : " known to be lost"));
+          (net.has(RecordTotals.Flag.INTERNAL_LOSS) ? "none of these" : "none")
+              + (net.allSeen() ? onDisks() + " lost" : " known to be lost"));
     }
     return "%s: %s.".formatted(headline(), String.join(", ", terms))
         + (net.unknown() ? " How many more were lost is unknown" + unknownCause() + "." : "")
@@ -88,6 +97,7 @@ public record RecordTotalsText(RecordTotals net) {
     } else if (offline.unknown()) {
       terms.add("an unknown number at risk");
     }
+    addTerm(terms, offline.abandoned(), offline.upperBound(), "abandoned");
     addTerm(terms, net.restorable() + offline.saved(), net.interrupted(), "saved");
     if (net.restored() > 0) {
       terms.add(
@@ -123,12 +133,12 @@ public record RecordTotalsText(RecordTotals net) {
 
   /** What tiered storage may lose besides the sum. */
   Optional<String> unverified() {
-    if (net.unverified() == 0) {
+    if (net.count(RecordTotals.Term.UNVERIFIED) == 0) {
       return Optional.empty();
     }
     return Optional.of(
         "Not verified: %s that the new leaders have only in tiered storage. Kafka may have deleted some of them too."
-            .formatted(Words.count(net.unverified(), "offset")));
+            .formatted(Words.count(net.count(RecordTotals.Term.UNVERIFIED), "offset")));
   }
 
   private String unreadLeaders() {
@@ -160,8 +170,8 @@ public record RecordTotalsText(RecordTotals net) {
     String upTo = net.upperBound() ? "up to " : "";
     if (net.atRisk() > 0) {
       Map<String, Long> places = new LinkedHashMap<>();
-      places.put("only on a stopped broker's disk", net.onDisks());
-      places.put("may still be in remote storage", net.remote());
+      places.put("only on a stopped broker's disk", net.count(RecordTotals.Term.ON_DISKS));
+      places.put("may still be in remote storage", net.count(RecordTotals.Term.IN_REMOTE_STORAGE));
       parts.add(
           new Part(
               upTo + Words.number(net.atRisk()),
@@ -189,9 +199,10 @@ public record RecordTotalsText(RecordTotals net) {
       String detail =
           " from "
               + Words.few(net.lostFrom(), 3)
-              + (net.abandoned() == 0
+              + (net.count(RecordTotals.Term.ABANDONED) == 0
                   ? ""
-                  : "; %s were of an older history".formatted(Words.number(net.abandoned())));
+                  : "; %s were of an older history"
+                      .formatted(Words.number(net.count(RecordTotals.Term.ABANDONED))));
       parts.add(new Part(upTo + Words.number(net.lost()), "lost", detail, Part.Kind.MISSING));
     }
     if (net.untracked() > 0) {
@@ -215,16 +226,16 @@ public record RecordTotalsText(RecordTotals net) {
   private String unknownCause() {
     return net.unread().isEmpty()
         ? ": a loss could not be counted"
-        : ": the replicas on %s were not read".formatted(Words.brokers(net.unread()));
+        : ": the replicas on %s may have had more".formatted(Words.brokers(net.unread()));
   }
 
   /** Why fewer records were salvaged than the elections counted; empty if there is no such gap. */
   Optional<String> gap() {
-    if (net.empty() == 0) {
+    if (net.count(RecordTotals.Term.WITHOUT_RECORD) == 0) {
       return Optional.empty();
     }
     return Optional.of(
         "That count is of offsets. %s of them held no record, only transaction markers or gaps left by compaction."
-            .formatted(Words.number(net.empty())));
+            .formatted(Words.number(net.count(RecordTotals.Term.WITHOUT_RECORD))));
   }
 }

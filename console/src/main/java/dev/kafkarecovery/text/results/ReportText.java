@@ -7,6 +7,7 @@ import dev.kafkarecovery.journal.IncidentReport;
 import dev.kafkarecovery.journal.IncidentReport.Topic;
 import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.journal.RecordTotals;
+import dev.kafkarecovery.journal.SalvageBalance;
 import dev.kafkarecovery.journal.WriteAccess;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.journal.repairs.RepairResult;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * The incident report for people: the sum, what is left to do, each topic, and the notes.
@@ -102,7 +104,7 @@ public record ReportText(IncidentReport report, String cluster) {
 
   /** What the sums do not cover. */
   public List<String> limits(RecordTotals net) {
-    List<String> limits = new ArrayList<>();
+    List<String> limits = new ArrayList<>(UnknownLossText.of(RecordTotals.of(report.topics())));
     recreated().ifPresent(limits::add);
     internalLoss().ifPresent(limits::add);
     new RecordTotalsText(net).unverified().ifPresent(limits::add);
@@ -116,8 +118,14 @@ public record ReportText(IncidentReport report, String cluster) {
   private Optional<String> recreated() {
     Set<String> names = new LinkedHashSet<>();
     for (Topic topic : report.topics()) {
+      Set<Integer> withUnsaved =
+          topic.balances().stream()
+              .filter(balance -> !balance.gone().isEmpty())
+              .map(SalvageBalance::partition)
+              .collect(Collectors.toSet());
       for (Outage outage : topic.outages()) {
-        if (outage.state() == Outage.State.RECREATED_EMPTY) {
+        if (outage.state() == Outage.State.RECREATED_EMPTY
+            && withUnsaved.contains(outage.partition())) {
           names.add(new TopicPartition(topic.topic(), outage.partition()).toString());
         }
       }
@@ -134,10 +142,13 @@ public record ReportText(IncidentReport report, String cluster) {
         .silence()
         .map(
             silence ->
-                "No broker answered from %s or earlier until %s. Only the partitions still offline afterwards were checked for a loss."
+                "No broker answered from %s or earlier until %s. %s"
                     .formatted(
                         Words.time(silence.since(), report.begunAt()),
-                        Words.time(silence.until(), report.begunAt())));
+                        Words.time(silence.until(), report.begunAt()),
+                        silence.disksCompared().isPresent()
+                            ? "The stopped brokers' disks were compared meanwhile."
+                            : "Only the partitions still offline afterwards were checked for a loss."));
   }
 
   private Optional<String> internalLoss() {
@@ -284,6 +295,7 @@ public record ReportText(IncidentReport report, String cluster) {
     List<String> lines = new ArrayList<>(List.of("# " + escaped(title(), markdown)));
     topics(lines, report.topics(), Integer.MAX_VALUE, markdown);
     List<String> advice = new ArrayList<>(new RecordTotalsText(report.net()).details());
+    advice.addAll(UnknownLossText.of(report.net()));
     advice.addAll(OwnerText.advice(report.net()));
     section(lines, "## For the owners", advice, markdown);
     List<String> notes = new ArrayList<>(List.of(TIMES));

@@ -69,10 +69,10 @@ record TopicDetails(IncidentReport report) {
           "Counted when the leaders were elected, before any restore: %s.%s"
               .formatted(amount, new RecordTotalsText(net).gap().map(gap -> " " + gap).orElse("")));
     }
-    if (net.others() > 0) {
+    if (net.count(RecordTotals.Term.NOT_LOST) > 0) {
       facts.add(
           "Also saved, but not lost: %s (duplicate or still in the log)."
-              .formatted(Words.number(net.others())));
+              .formatted(Words.number(net.count(RecordTotals.Term.NOT_LOST))));
     }
   }
 

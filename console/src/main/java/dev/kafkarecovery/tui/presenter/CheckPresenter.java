@@ -2,7 +2,6 @@ package dev.kafkarecovery.tui.presenter;
 
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Collector;
-import dev.kafkarecovery.advice.RecordsAtRisk;
 import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.Findings;
@@ -13,6 +12,7 @@ import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.common.Ticker;
 import dev.kafkarecovery.journal.IncidentReport;
 import dev.kafkarecovery.journal.RecordTotals;
+import dev.kafkarecovery.journal.RecordsAtRisk;
 import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.text.findings.FindingText;
 import dev.kafkarecovery.text.results.RecordTotalsText;
@@ -210,9 +210,9 @@ public final class CheckPresenter {
             .isEmpty()) {
       return "counting ...";
     }
-    RecordTotals none = RecordTotals.of(List.of());
-    return new RecordTotalsText(result().map(Result::net).orElse(none))
-            .brief(result().map(Result::internal).orElse(none), offline)
+
+    return new RecordTotalsText(result().map(Result::net).orElse(RecordTotals.NONE))
+            .brief(result().map(Result::internal).orElse(RecordTotals.NONE), offline)
         + (last.filter(Checked::salvageMissing).isPresent() ? "; A SALVAGE FOLDER IS MISSING" : "");
   }
 

@@ -37,6 +37,7 @@ public final class ReportKeeper {
   private Optional<IncidentEvent.Silence> silence = Optional.empty();
 
   private boolean refused;
+  private boolean disksCompared;
   private final Set<Integer> seenStarting = new HashSet<>();
   private volatile boolean written;
 
@@ -89,6 +90,7 @@ public final class ReportKeeper {
   public void unanswered(Instant since, boolean refused) {
     silentSince = Optional.of(since);
     this.refused |= refused;
+    disksCompared |= console.state().advice().stopped().behind().size() > 1;
     for (BrokerRecovery broker : console.state().recovery().values()) {
       if (broker.comingBack()) {
         seenStarting.add(broker.broker());
@@ -104,11 +106,14 @@ public final class ReportKeeper {
         snapshot.brokers().stream().filter(Broker::serving).map(Broker::id).toList();
     boolean confirmed = refused || (!live.isEmpty() && seenStarting.containsAll(live));
     if (silentSince.isPresent() && confirmed) {
-      IncidentEvent.Silence ended = new IncidentEvent.Silence(silentSince.get(), now);
+      IncidentEvent.Silence ended =
+          new IncidentEvent.Silence(
+              silentSince.get(), now, Optional.of(true).filter(any -> disksCompared));
       silence = Optional.of(silence.map(ended::with).orElse(ended));
     }
     silentSince = Optional.empty();
     refused = false;
+    disksCompared = false;
     seenStarting.clear();
     List<IncidentEvent> news = new ArrayList<>(console.context().log().observe(snapshot));
     if (!news.isEmpty()) {

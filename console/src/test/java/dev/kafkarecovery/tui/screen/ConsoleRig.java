@@ -171,7 +171,7 @@ class ConsoleRig implements Display {
               @Override
               public void readStopped(Collector collector) {
                 collector.readJournals(
-                    stopped, new JournalStore(Optional.empty(), folder, folder, clock));
+                    stopped, new JournalStore(Optional.empty(), folder, folder, clock), id -> true);
               }
             },
             Optional.of(

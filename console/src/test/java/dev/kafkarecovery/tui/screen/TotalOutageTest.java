@@ -263,7 +263,8 @@ final class TotalOutageTest {
               List.of(),
               DiskDifferences.NONE,
               beingRead),
-          new JournalStore(Optional.empty(), folder, folder, Clock.systemUTC()));
+          new JournalStore(Optional.empty(), folder, folder, Clock.systemUTC()),
+          id -> true);
       first.add(
           Advisor.advise(collector.evidence(), OperatorChoices.ofLost(Set.of()))
               .steps()

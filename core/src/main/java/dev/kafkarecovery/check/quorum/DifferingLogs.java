@@ -1,9 +1,12 @@
 package dev.kafkarecovery.check.quorum;
 
 import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentLog;
+import dev.kafkarecovery.journal.Observations;
 import dev.kafkarecovery.journal.SavedRanges;
+import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.node.DiskDifferences;
 import dev.kafkarecovery.node.DiskReplicas;
 import dev.kafkarecovery.node.disk.BrokerDisks;
@@ -12,6 +15,7 @@ import dev.kafkarecovery.operation.SalvageTarget;
 import dev.kafkarecovery.operation.salvage.WholeLogs;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.Salvager;
+import dev.kafkarecovery.store.FileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -39,7 +43,31 @@ public record DifferingLogs(Function<String, IncidentLog> logs) {
         all.clusterId(),
         all.tails().stream().filter(tail -> !saved.hold(tail)).toList(),
         all.unread(),
-        Optional.of(SalvageTarget.next(log, log.history(), Optional.empty())));
+        Optional.of(SalvageTarget.next(log, log.history(), Optional.empty())),
+        all.differing());
+  }
+
+  /**
+   * Journals the logs that differ, so that the next leaders can be asked which of their records
+   * they have.
+   */
+  public void journal(DiskDifferences found) {
+    if (found.differing().isEmpty()) {
+      return;
+    }
+    IncidentLog log = logs.apply(found.clusterId());
+    Observations known = log.history().observations();
+    try {
+      log.record(
+          found.differing().stream()
+              .map(PartitionReading::withoutCluster)
+              .filter(known::isNews)
+              .map(IncidentEvent.Read::new)
+              .toList());
+    } catch (FileException e) {
+      // A save fails for the same reason, and says so.
+      DebugLog.failure("journalling the logs that differ", e);
+    }
   }
 
   /**
@@ -81,6 +109,7 @@ public record DifferingLogs(Function<String, IncidentLog> logs) {
         new Salvager(directory, found.clusterId(), BrokerDisks.of(read)::readLog)) {
       if (write) {
         SalvageTarget.remember(directory, logs.apply(found.clusterId()));
+        journal(found);
       }
       WholeLogs.Result result = WholeLogs.copy(found.tails(), salvager, write, stop);
       String place = directory.toAbsolutePath().toString();

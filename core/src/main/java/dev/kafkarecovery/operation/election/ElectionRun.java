@@ -104,6 +104,11 @@ final class ElectionRun implements AutoCloseable {
             .log()
             .sightings(
                 proposal.snapshot().only(partition -> ids.contains(partition.id())).partitions()));
+    change.add(
+        context
+            .log()
+            .lastSeen()
+            .takeReadings(proposal.plan().elections().stream().map(proposal::state).toList()));
     change.add(IncidentEvent.Declared.lost(proposal.plan().declaredLost()));
     change.add(proposal.decided());
     change.add(proposal.remote().stream().map(IncidentEvent.Remote::new).toList());
@@ -169,6 +174,8 @@ final class ElectionRun implements AutoCloseable {
       @Override
       public void onResult(ElectionResult result) {
         results.put(result.id(), result);
+        // The logs may have been read again since the review.
+        change.add(context.log().lastSeen().takeReadings(List.of()));
         add(
             IncidentEvent.Settled.of(
                 result,

@@ -127,6 +127,7 @@ public final class SaveOperation
       SalvageTarget.remember(directory, context.log());
       // The outages tell which incident the records belong to.
       journal(context.log().sightings(before.partitions()));
+      journal(context.log().lastSeen().takeReadings(before.partitions()));
       findElections(before);
       journalAsOpen();
       // What an offline partition lacks depends on its leader, so its election journals that.
@@ -238,19 +239,22 @@ public final class SaveOperation
             .map(removal -> removal.partition().id())
             .collect(Collectors.toSet());
     List<TopicPartition> complete = new ArrayList<>();
+    List<Integer> epochs = new ArrayList<>();
     for (PartitionState partition : after.snapshot().partitions()) {
       TopicPartition id = partition.id();
       boolean onDisk =
           partition.replica(broker).map(Replica::state).equals(Optional.of(Replica.State.ON_DISK));
       if (intact && onDisk && compared.contains(id) && !saved.failed().containsKey(id)) {
         complete.add(id);
+        epochs.add(partition.leaderEpoch());
       }
     }
     boolean unfinished =
         after.unlisted().containsKey(broker)
             || after.unsaved().stream().anyMatch(tail -> tail.broker() == broker)
             || after.unreadable().stream().anyMatch(log -> log.replica().broker() == broker);
-    return new IncidentEvent.Collected(broker, /* running= */ unfinished, List.copyOf(complete));
+    return new IncidentEvent.Collected(
+        broker, /* running= */ unfinished, List.copyOf(complete), Optional.of(epochs));
   }
 
   /** Saving the records matters more than reporting it. */

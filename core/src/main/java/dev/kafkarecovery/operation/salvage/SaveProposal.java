@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.MissingEvidence;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
@@ -15,8 +16,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -210,22 +211,12 @@ public record SaveProposal(
     snapshot().partitions().forEach(partition -> partitions.put(partition.id(), partition));
     List<LogTail> tails = new ArrayList<>();
     for (Tail tail : unsaved()) {
-      Optional<ReplicaLog> log =
-          Optional.ofNullable(partitions.get(tail.id()))
-              .flatMap(partition -> partition.log(tail.broker()));
-      long start =
-          log.map(known -> known.localStartOffset().orElse(known.startOffset())).orElse(0L);
-      OptionalInt epoch =
-          log.isPresent() ? OptionalInt.of(log.get().lastEpoch()) : OptionalInt.empty();
-      tails.add(
-          new LogTail(
-              tail.id(),
-              "",
-              tail.broker(),
-              Math.max(start, tail.from().orElse(0)),
-              tail.to(),
-              epoch,
-              OptionalLong.empty()));
+      PartitionState partition = Objects.requireNonNull(partitions.get(tail.id()));
+      Replica replica = partition.replica(tail.broker()).orElseThrow();
+      if (replica.log() instanceof Observed.Known<ReplicaLog> log) {
+        long start = log.value().localStartOffset().orElse(log.value().startOffset());
+        tails.add(LogTail.of(partition, replica, Math.max(start, tail.from().orElse(0))));
+      }
     }
     return LogTail.offsets(tails);
   }

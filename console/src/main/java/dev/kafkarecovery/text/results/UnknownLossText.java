@@ -1,0 +1,55 @@
+package dev.kafkarecovery.text.results;
+
+import dev.kafkarecovery.journal.RecordTotals;
+import dev.kafkarecovery.ledger.UnknownLoss;
+import dev.kafkarecovery.text.Words;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
+
+/** Names what the sum could not count, and what would settle it. */
+final class UnknownLossText {
+  private static final String BY_SOURCE =
+      "Only a comparison with the records' source can settle that.";
+
+  private UnknownLossText() {}
+
+  /** Returns a few sentences for each cause. */
+  static List<String> of(RecordTotals totals) {
+    Map<UnknownLoss.Cause, UnknownLoss> byCause = new EnumMap<>(UnknownLoss.Cause.class);
+    for (UnknownLoss loss : totals.unknowns()) {
+      UnknownLoss all =
+          byCause.computeIfAbsent(
+              loss.cause(), cause -> new UnknownLoss(cause, new TreeSet<>(), new TreeSet<>()));
+      all.topics().addAll(loss.topics());
+      all.brokers().addAll(loss.brokers());
+    }
+    return byCause.values().stream()
+        .map(loss -> "Unknown for %s: %s".formatted(Words.few(loss.topics(), 3), explanation(loss)))
+        .toList();
+  }
+
+  private static String explanation(UnknownLoss loss) {
+    String brokers = loss.brokers().isEmpty() ? "" : Words.brokers(loss.brokers());
+    return switch (loss.cause()) {
+      case DISK_NOT_READ ->
+          "what only %s had. Reading the disk before a start would settle that.".formatted(brokers);
+      case READ_TOO_LATE ->
+          "what only %s had, since no disk was read before it could truncate. A copy of the disk from before the start would settle that."
+              .formatted(brokers);
+      case LOG_DAMAGED ->
+          "what only %s had, since a log is damaged, gone or perhaps an old copy. An intact, current copy would settle that."
+              .formatted(brokers);
+      case LEADER_NOT_ASKED -> "which records the leaders have. A check asks them.";
+      case NOT_COMPARABLE ->
+          "which records the leaders kept, since their logs no longer tell. " + BY_SOURCE;
+      case NOT_COUNTED -> "what a change of leader truncated, since no log shows it. " + BY_SOURCE;
+      case RETURNED_UNREAD ->
+          "whether %s led again with all records. A check with --broker-shell or --metadata-log may settle that."
+              .formatted(brokers);
+      case FILES_MISSING ->
+          "where their saved files are, so those records count as unsaved. Put the salvage directory back, or restore from its new place.";
+    };
+  }
+}

@@ -1,0 +1,102 @@
+package dev.kafkarecovery.journal;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.ledger.Observation;
+import dev.kafkarecovery.ledger.PartitionReading;
+import dev.kafkarecovery.ledger.RecordLedger;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The journalled readings and leaders' answers of one incident, by partition. */
+public final class Observations {
+  private record Seen(Instant at, Observation observation) {}
+
+  private final Map<TopicPartition, List<Seen>> partitions = new HashMap<>();
+  private final Set<TopicPartition> recreated = new HashSet<>();
+  private boolean quorumRebuilt;
+
+  Observations() {}
+
+  void take(IncidentEvent event, Instant at) {
+    quorumRebuilt |= event instanceof IncidentEvent.QuorumRebuilt;
+    if (event instanceof IncidentEvent.Read read) {
+      add(read.reading(), at);
+    } else if (event instanceof IncidentEvent.Answered answered) {
+      add(answered.answer(), at);
+    }
+  }
+
+  private void add(Observation next, Instant at) {
+    List<Seen> all = partitions.computeIfAbsent(next.id(), any -> new ArrayList<>(2));
+    if (all.removeIf(
+        seen -> !RecordLedger.sameTopic(seen.observation().topicId(), next.topicId()))) {
+      recreated.add(next.id());
+    }
+    all.add(new Seen(at, next));
+  }
+
+  /** What was seen before this time belongs to an earlier incident. */
+  void forget(Instant before) {
+    partitions.values().forEach(all -> all.removeIf(seen -> !seen.at().isAfter(before)));
+    partitions.values().removeIf(List::isEmpty);
+    recreated.clear();
+    quorumRebuilt = false;
+  }
+
+  /** Returns those of the partition's latest topic ID, oldest first. */
+  List<Observation> of(TopicPartition id) {
+    return partitions.getOrDefault(id, List.of()).stream().map(Seen::observation).toList();
+  }
+
+  /** Whether the journals lack this observation. */
+  public boolean isNews(Observation next) {
+    List<Observation> all = of(next.id());
+    if (next instanceof PartitionReading reading) {
+      return all.stream()
+          .filter(PartitionReading.class::isInstance)
+          .reduce((older, newer) -> newer)
+          .filter(reading::repeats)
+          .isEmpty();
+    }
+    return all.isEmpty() || !all.get(all.size() - 1).equals(next);
+  }
+
+  /** Returns the partitions whose logs were read while they had no leader. */
+  Set<TopicPartition> readOffline() {
+    Set<TopicPartition> ids = new HashSet<>();
+    partitions.forEach(
+        (id, all) -> {
+          if (all.stream()
+              .anyMatch(
+                  seen ->
+                      seen.observation() instanceof PartitionReading reading
+                          && reading.leader().isEmpty())) {
+            ids.add(id);
+          }
+        });
+    return ids;
+  }
+
+  /** Whether the disks of any of these partitions were compared while no broker answered. */
+  boolean anyWithoutCluster(List<TopicPartition> ids) {
+    return ids.stream().flatMap(id -> of(id).stream()).anyMatch(seen -> seen.leaderEpoch() < 0);
+  }
+
+  /** Whether two topics of this name were seen. */
+  boolean recreated(TopicPartition id) {
+    return recreated.contains(id);
+  }
+
+  /**
+   * Whether an epoch and an offset may stand for two records, as after the metadata went back in
+   * time.
+   */
+  boolean reusesPositions(TopicPartition id) {
+    return quorumRebuilt || recreated(id);
+  }
+}

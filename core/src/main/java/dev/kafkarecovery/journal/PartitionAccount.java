@@ -1,0 +1,481 @@
+package dev.kafkarecovery.journal;
+
+import dev.kafkarecovery.cluster.EpochRange;
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.OffsetSet;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.IncidentEvent.Restored;
+import dev.kafkarecovery.journal.IncidentEvent.Saved;
+import dev.kafkarecovery.journal.SalvageBalance.Gone;
+import dev.kafkarecovery.ledger.CutCopies;
+import dev.kafkarecovery.ledger.LeaderChange;
+import dev.kafkarecovery.ledger.LeaderQuestion;
+import dev.kafkarecovery.ledger.Observation;
+import dev.kafkarecovery.ledger.RecordLedger;
+import dev.kafkarecovery.ledger.SavedOffsets;
+import dev.kafkarecovery.ledger.UnknownLoss;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.plan.RemoteRange;
+import dev.kafkarecovery.salvage.RecordStatus;
+import dev.kafkarecovery.salvage.RestoredCopy;
+import dev.kafkarecovery.salvage.SavedRange.Offsets;
+import dev.kafkarecovery.salvage.StatusRange;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Works out where the records that one partition lost are now. Every total is a sum of these. */
+final class PartitionAccount {
+  /**
+   * What is kept of an account, since an incident can have 100,000.
+   *
+   * @param statuses also of the records whose files are missing
+   * @param toSave the stopped brokers that may have unsaved records, each with the epoch of its
+   *     outage
+   */
+  record Summary(
+      List<Outage> outages,
+      List<StatusRange> statuses,
+      List<Restored> restored,
+      SalvageBalance balance,
+      RecordTotals totals,
+      Optional<LeaderQuestion> question,
+      Map<Integer, Integer> toSave) {}
+
+  private final IncidentHistory history;
+  private final PartitionEvents events;
+  private final TopicPartition id;
+  private final RecordLedger ledger;
+  private final List<Outage> outages = new ArrayList<>();
+  private final List<RecordLedger.Cut> cuts = new ArrayList<>();
+  private final SavedStatuses statuses;
+  private final Optional<UnknownLoss.Cause> notCompared;
+
+  /** The offsets that were ever saved, and those whose files are still there. */
+  private OffsetSet saved = OffsetSet.EMPTY;
+
+  private OffsetSet filed = OffsetSet.EMPTY;
+
+  /** The offsets that a save has found damaged or deleted. */
+  private OffsetSet unreadable = OffsetSet.EMPTY;
+
+  private final List<Gone> gone = new ArrayList<>();
+  private final List<UnknownLoss> unknown = new ArrayList<>();
+  private final Map<Integer, Integer> toSave = new TreeMap<>();
+  private final Map<RecordTotals.Term, Long> terms = new EnumMap<>(RecordTotals.Term.class);
+  private final Set<RecordTotals.Flag> flags = EnumSet.noneOf(RecordTotals.Flag.class);
+
+  PartitionAccount(
+      IncidentHistory history,
+      PartitionEvents events,
+      List<Observation> observations,
+      List<Outage> seen) {
+    this.history = history;
+    this.events = events;
+    id = events.id();
+    Set<RestoredCopy> copies = observations.isEmpty() ? Set.of() : events.copies();
+    List<LeaderChange> changes = seen.stream().map(Outage::change).toList();
+    ledger =
+        new RecordLedger(
+            observations,
+            changes,
+            events.saves().keySet().stream().map(PartitionEvents::offsets).toList(),
+            new OffsetSet(copies.stream().map(RestoredCopy::copy).toList()));
+    for (Saved save : events.saves().keySet()) {
+      SavedOffsets offsets = PartitionEvents.offsets(save);
+      OffsetSet records = ledger.records(offsets);
+      saved = saved.union(records);
+      filed = events.withoutFiles().contains(save.span()) ? filed : filed.union(records);
+      unreadable =
+          unreadable.union(
+              ledger
+                  .records(
+                      new SavedOffsets(
+                          offsets.epochs(),
+                          OffsetSet.plain(save.span().fromOffset(), save.span().toOffset())))
+                  .minus(records));
+    }
+    notCompared = ledger.notCompared(saved);
+    for (int i = 0; i < seen.size(); i++) {
+      cuts.add(ledger.cut(changes.get(i)));
+      outages.add(notCompared.isPresent() ? seen.get(i) : seen.get(i).judgedBy(cuts.get(i)));
+    }
+    OffsetSet served =
+        ledger.anyReading() ? ledger.served() : CountedLosses.keptByLeader(events, seen, ledger);
+    if (history.observations().reusesPositions(id)) {
+      served = OffsetSet.EMPTY;
+    }
+    statuses =
+        new SavedStatuses(
+            events,
+            ledger,
+            served,
+            CutCopies.of(copies, ledger.dropped(), filed.union(served)),
+            outages);
+  }
+
+  SavedStatuses statuses() {
+    return statuses;
+  }
+
+  /** Whether a replica was read, and each of its records is kept, saved or given up. */
+  boolean nothingToSave(int broker) {
+    return ledger
+        .heldBy(broker)
+        .filter(
+            held ->
+                held.minus(ledger.kept())
+                    .minus(filed)
+                    .minus(unreadable)
+                    .minus(records(history.unsaved().dismissed(id)))
+                    .isEmpty())
+        .isPresent();
+  }
+
+  /** Counts the records. To be called once. */
+  Summary sum() {
+    List<StatusRange> all = statuses.all();
+    OffsetSet vanished = vanished(all);
+    List<StatusRange> left = without(all, vanished);
+    // A restore can account for records that another user's journal has saved.
+    OffsetSet accounted = saved.union(SavedStatuses.offsets(all).minus(unreadable));
+    OffsetSet suspected =
+        ledger.anyReading() && !awaitsLeader()
+            ? records(history.unsaved().checked(id)).minus(statuses.served())
+            : OffsetSet.EMPTY;
+    OffsetSet missing = ledger.dropped().union(suspected);
+    OffsetSet unsaved =
+        missing
+            .minus(accounted)
+            .minusOffsets(accounted.inEpochs(epoch -> epoch < 0))
+            .union(vanished.minus(precautions(accounted)))
+            .minus(statuses.copies().redundant());
+    List<RemoteRange> remote = events.remote().open(leader());
+    OffsetSet inRemoteStorage = OffsetSet.EMPTY;
+    for (RemoteRange range : remote) {
+      inRemoteStorage =
+          range.lost()
+              ? inRemoteStorage.union(OffsetSet.plain(range.from(), range.to()))
+              : inRemoteStorage;
+    }
+    countUnsaved(unsaved, inRemoteStorage);
+    flag(
+        RecordTotals.Flag.UPPER_BOUND,
+        ledger.mayOvercount(unsaved, saved)
+            || !unsaved.minus(ledger.dropped()).isEmpty()
+            || !statuses.copies().exact());
+    countCarried(accounted.union(missing).union(ledger.everDropped()), all, inRemoteStorage);
+    addUnknown(accounted.union(missing));
+    if (!vanished.isEmpty()) {
+      addUnknown(UnknownLoss.Cause.FILES_MISSING, Set.of());
+      ledger.holders().forEach(broker -> toSave.put(broker, Integer.MAX_VALUE));
+    }
+    Map<RecordStatus, Long> salvaged = countSaved(left, accounted.minus(vanished));
+    long intact = Offsets.setOf(events.remote().intact(leader())).size();
+    long offloaded =
+        outages.stream()
+            .flatMap(outage -> outage.impact().stream())
+            .mapToLong(impact -> impact.atRisk().orElse(0))
+            .sum();
+    count(RecordTotals.Term.UNVERIFIED, offloaded - intact);
+    flag(RecordTotals.Flag.NEEDS_REMOTE_COPY, !remote.isEmpty());
+    flag(RecordTotals.Flag.INTERRUPTED, events.interrupted());
+    flag(RecordTotals.Flag.OPEN, last().filter(outage -> outage.state().open()).isPresent());
+    flag(RecordTotals.Flag.UNFLUSHED, ledger.mayLackUnflushed());
+    SalvageBalance balance =
+        new SalvageBalance(
+            id.partition(),
+            left,
+            List.copyOf(gone),
+            events.interrupted(),
+            events.stoppedBy(),
+            remote,
+            intact,
+            events.untracked());
+    return new Summary(
+        List.copyOf(outages),
+        all,
+        statuses.restored(),
+        balance,
+        RecordTotals.ofPartition(id, salvaged, terms, unknown, flags),
+        ledger.question(
+            toSave.keySet(),
+            unknown.stream().anyMatch(loss -> loss.cause() == UnknownLoss.Cause.RETURNED_UNREAD)),
+        Map.copyOf(toSave));
+  }
+
+  private Optional<Outage> last() {
+    return outages.isEmpty() ? Optional.empty() : Optional.of(outages.get(outages.size() - 1));
+  }
+
+  private OptionalInt leader() {
+    return last().map(Outage::leader).orElse(OptionalInt.empty());
+  }
+
+  private boolean awaitsLeader() {
+    return ledger.awaitsLeader()
+        && last().filter(outage -> outage.state() == Outage.State.DELETED).isEmpty();
+  }
+
+  private OffsetSet records(List<LogTail> tails) {
+    return tails.stream().map(ledger::records).reduce(OffsetSet.EMPTY, OffsetSet::union);
+  }
+
+  /** Returns the offsets that are still to be restored or decided on, and whose files are gone. */
+  private OffsetSet vanished(List<StatusRange> all) {
+    OffsetSet withoutFiles = saved.minus(filed);
+    return withoutFiles.isEmpty()
+        ? withoutFiles
+        : withoutFiles.intersect(
+            SavedStatuses.offsets(
+                all.stream()
+                    .filter(
+                        range ->
+                            range.status() == RecordStatus.PENDING
+                                || RecordStatus.OPTIONAL.contains(range.status()))
+                    .toList()));
+  }
+
+  private static List<StatusRange> without(List<StatusRange> ranges, OffsetSet records) {
+    if (records.isEmpty()) {
+      return ranges;
+    }
+    List<StatusRange> left = new ArrayList<>();
+    for (StatusRange range : ranges) {
+      left.addAll(range.split(range.offsets().minus(records), range.status(), range.status()));
+    }
+    left.removeIf(range -> records.contains(range.leaderEpoch(), range.fromOffset()));
+    return left;
+  }
+
+  /** Returns the records that were saved ahead of the next leader, and that no leader lacks yet. */
+  private OffsetSet precautions(OffsetSet accounted) {
+    if (!awaitsLeader()) {
+      return OffsetSet.EMPTY;
+    }
+    int lastUnread = Integer.MIN_VALUE;
+    for (int i = 0; i < outages.size(); i++) {
+      if (outages.get(i).impact().isPresent() && !ledger.anyReading()) {
+        lastUnread = Integer.MAX_VALUE;
+      } else if (outages.get(i).impact().isPresent() && !cuts.get(i).read()) {
+        lastUnread = outages.get(i).leaderEpoch();
+      }
+    }
+    int counted = lastUnread;
+    return accounted
+        .minus(ledger.dropped())
+        .minus(statuses.copies().back())
+        .inEpochs(epoch -> epoch > counted);
+  }
+
+  private Map<RecordStatus, Long> countSaved(List<StatusRange> all, OffsetSet accounted) {
+    Map<RecordStatus, Long> salvaged = new EnumMap<>(RecordStatus.class);
+    boolean leaderSeen =
+        outages.stream()
+            .anyMatch(
+                outage ->
+                    outage.impact().isPresent()
+                        && (outage.state() != Outage.State.RETURNED
+                            || !outage.impact().get().loss().equals(DataLoss.UNKNOWN)));
+    long records = all.stream().mapToLong(StatusRange::records).sum();
+    long truncated = 0;
+    for (StatusRange range : without(all, precautions(accounted))) {
+      if (range.status() != RecordStatus.NOT_TRUNCATED
+          && range.status() != RecordStatus.DUPLICATE) {
+        salvaged.merge(range.status(), range.records(), Long::sum);
+        truncated += range.records();
+      }
+      // Only a restore can tell whether a leader that was not compared with them has them.
+      boolean proven =
+          ledger.anyReading()
+              ? range.offsets().intersect(saved).minus(ledger.dropped()).isEmpty()
+              : leaderSeen;
+      flag(RecordTotals.Flag.UPPER_BOUND, range.status() == RecordStatus.PENDING && !proven);
+    }
+    count(RecordTotals.Term.NOT_LOST, records - truncated);
+    count(RecordTotals.Term.WITHOUT_RECORD, truncated == records ? accounted.size() - records : 0);
+    return salvaged;
+  }
+
+  /** Divides the missing offsets that the ledger knows by where they still are. */
+  private void countUnsaved(OffsetSet unsaved, OffsetSet inRemoteStorage) {
+    if (unsaved.isEmpty()) {
+      return;
+    }
+    OffsetSet abandoned = statuses.abandoned();
+    OffsetSet held = OffsetSet.EMPTY;
+    for (int broker : ledger.holders()) {
+      held = held.union(ledger.heldBy(broker).orElseThrow());
+    }
+    // A tail that no leader is shown to lack has no holder in the ledger.
+    held =
+        held.union(
+            records(history.unsaved().savable(id, outages, history.uptimes()))
+                .minus(ledger.dropped()));
+    OffsetSet remote = unsaved.minus(abandoned).atOffsets(inRemoteStorage);
+    OffsetSet onDisks =
+        unsaved
+            .minus(remote)
+            .intersect(held)
+            .minus(unreadable)
+            .minus(records(history.unsaved().dismissed(id)));
+    OffsetSet lost = unsaved.minus(remote).minus(onDisks);
+    count(RecordTotals.Term.IN_REMOTE_STORAGE, remote.size());
+    count(RecordTotals.Term.ON_DISKS, onDisks.size());
+    count(RecordTotals.Term.UNSAVED, lost.size());
+    count(RecordTotals.Term.ABANDONED, lost.intersect(abandoned).size());
+    count(RecordTotals.Term.ABANDONED_ON_DISKS, onDisks.intersect(abandoned).size());
+    for (EpochRange range : unsaved.minus(abandoned).ranges()) {
+      boolean continues =
+          !gone.isEmpty() && gone.get(gone.size() - 1).toOffset().orElseThrow() == range.from();
+      gone.add(
+          Gone.of(
+              new Offsets(
+                  continues
+                      ? gone.remove(gone.size() - 1).fromOffset().orElseThrow()
+                      : range.from(),
+                  range.to())));
+    }
+  }
+
+  /** Adds the counts that have no reading. */
+  private void countCarried(OffsetSet known, List<StatusRange> all, OffsetSet inRemoteStorage) {
+    List<StatusRange> abandoned =
+        all.stream().filter(range -> range.status() == RecordStatus.ABANDONED).toList();
+    CountedLosses carried =
+        new CountedLosses(
+            known.minus(SavedStatuses.offsets(abandoned)),
+            abandoned.stream().mapToLong(StatusRange::records).sum());
+    for (int i = 0; i < outages.size(); i++) {
+      carried.add(
+          outages.get(i),
+          cuts.get(i).read(),
+          outages.size() == 1 ? events.remote().lostEnd(leader()) : 0);
+    }
+    if (!ledger.anyReading() && !awaitsLeader()) {
+      carried.addUnsaved(history.unsaved().checked(id), leader());
+    }
+    boolean untracked = events.untracked().isPresent();
+    for (Offsets range : carried.located) {
+      OffsetSet local = range.asSet().minus(inRemoteStorage);
+      long onDisks =
+          local
+              .atOffsets(records(history.unsaved().savable(id, outages, history.uptimes())))
+              .size();
+      count(RecordTotals.Term.IN_REMOTE_STORAGE, range.asSet().size() - local.size());
+      count(RecordTotals.Term.ON_DISKS, onDisks);
+      count(RecordTotals.Term.UNSAVED, local.size() - onDisks);
+      gone.add(Gone.of(range));
+    }
+    count(
+        untracked ? RecordTotals.Term.UNTRACKED : RecordTotals.Term.UNSAVED,
+        carried.unlocated + carried.abandoned);
+    count(RecordTotals.Term.ABANDONED, untracked ? 0 : carried.abandoned);
+    flag(
+        RecordTotals.Flag.UPPER_BOUND,
+        carried.sparse
+            && (!carried.located.isEmpty() || carried.unlocated + carried.abandoned > 0));
+    boolean explained =
+        cuts.stream().anyMatch(cut -> !cut.read() && !cut.unread().isEmpty())
+            && ledger.anyReading();
+    if (carried.uncounted && !explained) {
+      addUnknown(UnknownLoss.Cause.NOT_COUNTED, Set.of());
+    }
+    if (carried.unlocated > 0) {
+      gone.add(
+          Gone.somewhere(untracked ? OptionalLong.empty() : OptionalLong.of(carried.unlocated)));
+    }
+  }
+
+  /** Names the brokers that may have had more than is known. */
+  private void addUnknown(OffsetSet known) {
+    for (int i = 0; i < outages.size(); i++) {
+      Outage outage = outages.get(i);
+      Map<Integer, UnknownLoss.Cause> unread = new TreeMap<>(cuts.get(i).unread());
+      if (!ledger.anyReading()) {
+        // Earlier releases journalled only that a disk was saved.
+        unread
+            .keySet()
+            .removeIf(
+                broker ->
+                    history.salvage().disks().comparedSince(id, broker, outage.leaderEpoch()));
+      }
+      if (!cuts.get(i).read()) {
+        outage
+            .impact()
+            .map(Impact::unreadLeader)
+            .orElse(OptionalInt.empty())
+            .ifPresent(broker -> unread.put(broker, UnknownLoss.Cause.RETURNED_UNREAD));
+      }
+      OptionalLong from = outage.impact().map(Impact::fromOffset).orElse(OptionalLong.empty());
+      if (from.isPresent() && !unread.isEmpty()) {
+        DataLoss loss = outage.impact().orElseThrow().loss();
+        long end =
+            known
+                .inEpochs(epoch -> epoch <= outage.leaderEpoch())
+                .newest()
+                .map(EpochRange::to)
+                .orElse(0L);
+        from =
+            OptionalLong.of(
+                Math.max(
+                    Math.max(end, events.remote().lostEnd(leader())),
+                    from.getAsLong() + loss.lost().orElse(0) - loss.older()));
+      }
+      addUnread(unread, from);
+      cuts.get(i).stillStopped().stream()
+          .filter(unread::containsKey)
+          .forEach(broker -> toSave.put(broker, outage.leaderEpoch()));
+    }
+    for (RecordLedger.Cut cut : ledger.otherCuts()) {
+      addUnread(cut.unread(), OptionalLong.empty());
+      cut.stillStopped()
+          .forEach(broker -> toSave.putIfAbsent(broker, last().map(Outage::leaderEpoch).orElse(0)));
+    }
+    notCompared.ifPresent(cause -> addUnknown(cause, Set.of()));
+    if (history.observations().recreated(id) && !saved.isEmpty()) {
+      addUnknown(UnknownLoss.Cause.NOT_COUNTED, Set.of());
+    }
+  }
+
+  private void addUnread(Map<Integer, UnknownLoss.Cause> unread, OptionalLong from) {
+    List<Integer> brokers = new ArrayList<>();
+    unread.forEach(
+        (broker, cause) -> {
+          addUnknown(cause, Set.of(broker));
+          if (cause.alarming()) {
+            brokers.add(broker);
+          }
+        });
+    if (!brokers.isEmpty()) {
+      gone.add(new Gone(from, OptionalLong.empty(), OptionalLong.empty(), brokers));
+    }
+  }
+
+  private void addUnknown(UnknownLoss.Cause cause, Set<Integer> brokers) {
+    unknown.add(new UnknownLoss(cause, Set.of(id.topic()), brokers));
+    if (cause.alarming() && brokers.isEmpty()) {
+      gone.add(Gone.somewhere(OptionalLong.empty()));
+    }
+  }
+
+  private void count(RecordTotals.Term term, long offsets) {
+    if (offsets > 0) {
+      terms.merge(term, offsets, Long::sum);
+    }
+  }
+
+  private void flag(RecordTotals.Flag flag, boolean holds) {
+    if (holds) {
+      flags.add(flag);
+    }
+  }
+}

@@ -1,0 +1,58 @@
+package dev.kafkarecovery.journal;
+
+import dev.kafkarecovery.plan.DataLoss;
+
+/**
+ * What electing a leader for every offline partition would add to the totals.
+ *
+ * @param unsaved offsets of the current history
+ * @param abandoned unsaved offsets that an earlier election had dropped
+ * @param saved the records that were saved ahead of that, and can be put back
+ * @param leftOut the others that were saved
+ * @param upperBound whether the unsaved offsets may hold fewer records
+ * @param unknown whether there may be more
+ */
+public record RecordsAtRisk(
+    long unsaved, long abandoned, long saved, long leftOut, boolean upperBound, boolean unknown) {
+  /** For elections that truncate nothing which the journals know. */
+  public static RecordsAtRisk of(DataLoss loss) {
+    return new RecordsAtRisk(
+        loss.lost().orElse(0),
+        loss.abandoned(),
+        0,
+        0,
+        loss.upperBound().isPresent(),
+        loss.lost().isEmpty() || !loss.unreadBrokers().isEmpty());
+  }
+
+  /**
+   * Returns by how much an election changes a partition's totals. Records of internal topics stay
+   * at risk when they are saved.
+   */
+  static RecordsAtRisk between(RecordTotals before, RecordTotals after, DataLoss loss) {
+    long abandoned = abandonedIn(after) - abandonedIn(before);
+    long unsaved = after.atRisk() + after.lost() - before.atRisk() - before.lost() - abandoned;
+    return new RecordsAtRisk(
+        Math.max(0, unsaved),
+        Math.max(0, abandoned),
+        Math.max(0, after.restorable() - before.restorable()),
+        Math.max(0, after.leftOut() - before.leftOut()),
+        after.upperBound(),
+        of(loss).unknown());
+  }
+
+  private static long abandonedIn(RecordTotals totals) {
+    return totals.count(RecordTotals.Term.ABANDONED)
+        + totals.count(RecordTotals.Term.ABANDONED_ON_DISKS);
+  }
+
+  public RecordsAtRisk plus(RecordsAtRisk other) {
+    return new RecordsAtRisk(
+        unsaved + other.unsaved,
+        abandoned + other.abandoned,
+        saved + other.saved,
+        leftOut + other.leftOut,
+        upperBound || other.upperBound,
+        unknown || other.unknown);
+  }
+}

@@ -1,0 +1,123 @@
+package dev.kafkarecovery.ledger;
+
+import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.EpochRange;
+import dev.kafkarecovery.cluster.EpochTree;
+import dev.kafkarecovery.cluster.OffsetSet;
+import dev.kafkarecovery.salvage.SavedRange.Offsets;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Which of the records that were seen a partition's leaders have kept. The latest proof about a
+ * record counts.
+ */
+final class KeptRecords {
+  private final EpochTree tree;
+  private final OffsetSet seen;
+
+  private OffsetSet kept = OffsetSet.EMPTY;
+  private OffsetSet served = OffsetSet.EMPTY;
+  private OffsetSet dropped = OffsetSet.EMPTY;
+  private OffsetSet everDropped = OffsetSet.EMPTY;
+
+  /** What an elected log had deleted and others had not. Its epochs do not show that. */
+  private OffsetSet beforeLogStart = OffsetSet.EMPTY;
+
+  /** The offsets that some log lacked although it had later ones, so that a leader may too. */
+  private OffsetSet patchy = OffsetSet.EMPTY;
+
+  KeptRecords(EpochTree tree, OffsetSet seen) {
+    this.tree = tree;
+    this.seen = seen;
+  }
+
+  /** The records in the leader's history, also those that retention has deleted. */
+  OffsetSet kept() {
+    return kept;
+  }
+
+  /** Those of them that no hole or lost segment can have taken. */
+  OffsetSet served() {
+    return served;
+  }
+
+  OffsetSet dropped() {
+    return dropped;
+  }
+
+  /** Also those that a later leader has brought back. */
+  OffsetSet everDropped() {
+    return everDropped;
+  }
+
+  void addGaps(LogReading log) {
+    patchy =
+        patchy
+            .union(OffsetSet.plain(0, log.start()))
+            .union(Offsets.setOf(log.flawed().orElse(List.of())));
+  }
+
+  /** The next leader may lack these records. */
+  void reopen(OffsetSet records) {
+    kept = kept.minus(records);
+    served = served.minus(records);
+  }
+
+  /** Takes a leader's log beside those that it was compared with. */
+  void compare(PartitionReading reading, LogReading leader) {
+    OffsetSet has =
+        tree.history(
+            leader.lastEpoch(),
+            0,
+            leader.epochs().isEmpty() && leader.start() == leader.end() ? 0 : leader.end());
+    OffsetSet lacks = seen.from(leader.end());
+    for (EpochRange range : has.ranges()) {
+      lacks = lacks.union(seen.inEpochs(epoch -> epoch == range.epoch()).from(range.to()));
+    }
+    for (LogReading log : reading.stopped()) {
+      lacks = lacks.union(log.records(tree).from(leader.divergence(log).orElse(Long.MAX_VALUE)));
+    }
+    int lastClosed = reading.leaderEpoch() - (reading.leader().isPresent() ? 1 : 0);
+    take(has, lacks.inEpochs(epoch -> epoch <= lastClosed).minus(has));
+  }
+
+  /** The followers of a stale leader delete what lies before its log start. */
+  void cutBefore(PartitionReading reading, LogReading leader) {
+    for (LogReading log : reading.logs()) {
+      beforeLogStart = beforeLogStart.union(log.records(tree).before(leader.start()));
+    }
+    take(OffsetSet.EMPTY, beforeLogStart);
+  }
+
+  void take(LeaderAnswer answer) {
+    OffsetSet has = OffsetSet.EMPTY;
+    OffsetSet lacks = OffsetSet.EMPTY;
+    for (Map.Entry<Integer, EpochEnd> entry : answer.ends().entrySet()) {
+      int asked = entry.getKey();
+      EpochEnd end = entry.getValue();
+      // For an epoch that it has forgotten, a broker answers with its log start.
+      boolean remembered = end.endOffset() > answer.start();
+      if (remembered) {
+        has = has.union(tree.history(end.epoch(), 0, end.endOffset()));
+      }
+      boolean hasNone = remembered && end.epoch() < asked && !tree.mayHide(asked, end.epoch());
+      if (asked < answer.leaderEpoch()) {
+        lacks =
+            lacks.union(
+                seen.inEpochs(epoch -> epoch == asked)
+                    .from(hasNone ? 0 : Math.max(end.endOffset(), answer.start())));
+      }
+    }
+    take(has, lacks);
+  }
+
+  private void take(OffsetSet inHistory, OffsetSet lacks) {
+    OffsetSet has = inHistory.minus(beforeLogStart);
+    kept = kept.union(has).minus(lacks);
+    // Without an epoch, equal offsets do not prove equal records.
+    served = served.union(has.inEpochs(epoch -> epoch >= 0).minusOffsets(patchy)).minus(lacks);
+    dropped = dropped.minus(has).union(lacks);
+    everDropped = everDropped.union(lacks);
+  }
+}

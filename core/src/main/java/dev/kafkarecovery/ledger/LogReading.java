@@ -1,0 +1,173 @@
+package dev.kafkarecovery.ledger;
+
+import dev.kafkarecovery.cluster.ElectionSources;
+import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.EpochTree;
+import dev.kafkarecovery.cluster.LastSeen;
+import dev.kafkarecovery.cluster.LogFlaw;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.OffsetSet;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.plan.Truncation;
+import dev.kafkarecovery.plan.UncertainReplicas;
+import dev.kafkarecovery.salvage.SavedRange.Offsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * What one replica's log held.
+ *
+ * @param epochs newest first, as in {@link ReplicaLog#epochs}
+ * @param localStart present if the offsets before it are only in tiered storage
+ * @param flawed the offsets that its broker may not serve after a start
+ * @param writtenAt when its broker last ran on the disk, if the partition had a leader
+ */
+public record LogReading(
+    int broker,
+    long start,
+    long end,
+    List<EpochEnd> epochs,
+    List<Mark> marks,
+    OptionalLong localStart,
+    Optional<List<Offsets>> flawed,
+    Optional<Instant> writtenAt) {
+  /** A disk can have hundreds of epochs, of which the shared older ones tell nothing. */
+  private static final int RECENT_EPOCHS = 4;
+
+  /** How far a reading can be trusted. */
+  public enum Mark {
+    ON_DISK,
+    /** Its broker could not be read, and this is what was last seen of it. */
+    REMEMBERED,
+    /** The directory may be an old copy. */
+    UNCONFIRMED,
+    /** It is damaged, or lacks records that it had. */
+    DAMAGED,
+    /** Its disk shows that no power cut has taken unflushed records. */
+    FLUSHED,
+    /** Offsets may outnumber records. */
+    SPARSE
+  }
+
+  /** Returns the reading of a replica; empty if it is unknown what it holds. */
+  static Optional<LogReading> of(PartitionState partition, Replica replica, ElectionSources disks) {
+    if (replica.latestLog().isEmpty() && !replica.log().isUnknown(Reason.NO_REPLICA)) {
+      return Optional.empty();
+    }
+    ReplicaLog log =
+        replica
+            .latestLog()
+            .orElseGet(() -> new ReplicaLog(0, 0, List.of(), 0, OptionalLong.empty()));
+    List<Offsets> flawed = new ArrayList<>();
+    for (LogFlaw flaw : replica.flaws()) {
+      if (flaw.seen()) {
+        flawed.add(new Offsets(flaw.from(), flaw.to()));
+      }
+    }
+    return Optional.of(
+        new LogReading(
+            replica.broker(),
+            log.startOffset(),
+            log.endOffset(),
+            telling(partition, log),
+            marks(partition, replica, disks),
+            log.localStartOffset(),
+            flawed.isEmpty() ? Optional.empty() : Optional.of(flawed),
+            replica.onDisk() ? disks.lastUsed(replica.broker()) : Optional.empty()));
+  }
+
+  /** Returns the recent epochs, and those that show where the log leaves each other one. */
+  private static List<EpochEnd> telling(PartitionState partition, ReplicaLog log) {
+    if (log.epochs().size() <= RECENT_EPOCHS) {
+      return log.epochs();
+    }
+    long shared = log.endOffset();
+    for (Replica other : partition.replicas()) {
+      shared =
+          Math.min(shared, Truncation.divergence(log, other.latestLog().orElse(log)).orElse(0));
+    }
+    int count = RECENT_EPOCHS;
+    while (count < log.epochs().size() && log.epochs().get(count).endOffset() >= shared) {
+      count++;
+    }
+    return List.copyOf(log.epochs().subList(0, count));
+  }
+
+  private static List<Mark> marks(
+      PartitionState partition, Replica replica, ElectionSources disks) {
+    List<Mark> marks = new ArrayList<>(2);
+    if (replica.onDisk() || replica.lastSeen().filter(LastSeen::onDisk).isPresent()) {
+      marks.add(Mark.ON_DISK);
+    }
+    if (replica.lastSeen().isPresent()) {
+      marks.add(Mark.REMEMBERED);
+    }
+    // Only an offline partition can confirm a directory that nobody named.
+    boolean unconfirmed =
+        partition.offline()
+            ? replica.guessed()
+            : replica.onDisk() && disks.oldCopy(replica.broker()).isPresent();
+    if (unconfirmed) {
+      marks.add(Mark.UNCONFIRMED);
+    }
+    if (UncertainReplicas.mayHaveHadMore(partition, replica)) {
+      marks.add(Mark.DAMAGED);
+    }
+    if (replica
+        .storage()
+        .filter(disk -> disk.closedCleanly().isPresent() || disk.killedAtMs().isPresent())
+        .isPresent()) {
+      marks.add(Mark.FLUSHED);
+    }
+    if (replica.latestLog().flatMap(ReplicaLog::sparse).isPresent()) {
+      marks.add(Mark.SPARSE);
+    }
+    return List.copyOf(marks);
+  }
+
+  /** Returns the log of a replica that is created empty. */
+  static LogReading empty() {
+    return new LogReading(
+        -1, 0, 0, List.of(), List.of(), OptionalLong.empty(), Optional.empty(), Optional.empty());
+  }
+
+  boolean is(Mark mark) {
+    return marks.contains(mark);
+  }
+
+  /** Whether it shows all that its broker had at that time. */
+  boolean whole() {
+    return !is(Mark.DAMAGED) && !is(Mark.UNCONFIRMED) && !is(Mark.REMEMBERED);
+  }
+
+  int lastEpoch() {
+    return epochs.isEmpty() ? ReplicaLog.NO_EPOCH : epochs.get(0).epoch();
+  }
+
+  boolean endsBefore(LogReading other) {
+    return asLog().endsBefore(other.lastEpoch(), other.end);
+  }
+
+  OptionalLong divergence(LogReading other) {
+    return Truncation.divergence(asLog(), other.asLog());
+  }
+
+  private ReplicaLog asLog() {
+    return new ReplicaLog(start, end, epochs, start, OptionalLong.empty());
+  }
+
+  OffsetSet records(EpochTree tree) {
+    return tree.history(lastEpoch(), start, end);
+  }
+
+  /** Returns the offsets that are missing between its segments. */
+  OffsetSet holes() {
+    return Offsets.setOf(
+        flawed.orElse(List.of()).stream().filter(range -> range.to() < Long.MAX_VALUE).toList());
+  }
+}

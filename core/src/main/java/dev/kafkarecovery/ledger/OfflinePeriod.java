@@ -1,0 +1,151 @@
+package dev.kafkarecovery.ledger;
+
+import dev.kafkarecovery.cluster.EpochTree;
+import dev.kafkarecovery.cluster.OffsetSet;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * One time in which a partition had no leader: what was read meanwhile, and what the next leader
+ * showed.
+ */
+final class OfflinePeriod {
+  final List<PartitionReading> readings = new ArrayList<>(1);
+
+  /** The logs that were read from its beginning on, oldest first. */
+  final List<LogReading> laterLogs = new ArrayList<>();
+
+  /** The brokers that were live under a later leader. */
+  final Set<Integer> followed = new HashSet<>();
+
+  private int firstEpoch;
+  int epoch;
+  Optional<LeaderChange> change = Optional.empty();
+
+  /** The log with which the next leader began, if it was read. */
+  Optional<LogReading> elected = Optional.empty();
+
+  /** The first answer of a leader, unless another outage came before it. */
+  Optional<LeaderAnswer> answer = Optional.empty();
+
+  /**
+   * What the leaders were shown to lack before the next outage, and had not lacked before this one.
+   */
+  OffsetSet dropped = OffsetSet.EMPTY;
+
+  /** Whether any later leader's log was compared. */
+  boolean compared;
+
+  /** Whether a metadata log was searched that would show an unclean election at its end. */
+  boolean electionsListed;
+
+  OfflinePeriod(int epoch) {
+    this.epoch = epoch;
+    firstEpoch = epoch;
+  }
+
+  /** Returns the periods of the outages and of the readings, oldest first. */
+  static List<OfflinePeriod> of(List<LeaderChange> changes, List<Observation> observations) {
+    List<OfflinePeriod> periods = new ArrayList<>(1);
+    for (LeaderChange change : changes) {
+      OfflinePeriod period = new OfflinePeriod(change.epoch());
+      period.change = Optional.of(change);
+      periods.add(period);
+    }
+    OfflinePeriod previous = null;
+    for (Observation seen : observations) {
+      if (seen instanceof PartitionReading reading && reading.leader().isEmpty()) {
+        OfflinePeriod period = find(periods, reading);
+        if (previous != null && !previous.equals(period) && previous.goesOnWith(reading)) {
+          period.readings.addAll(previous.readings);
+          period.firstEpoch = previous.firstEpoch;
+          periods.remove(previous);
+        }
+        period.readings.add(reading);
+        period.epoch = Math.max(period.epoch, reading.leaderEpoch());
+        previous = period;
+      } else {
+        previous = null;
+      }
+    }
+    periods.sort(Comparator.comparingInt(period -> period.epoch));
+    return periods;
+  }
+
+  private static OfflinePeriod find(List<OfflinePeriod> periods, PartitionReading reading) {
+    int epoch = reading.leaderEpoch();
+    OfflinePeriod found = null;
+    for (OfflinePeriod period : periods) {
+      boolean seenByCluster =
+          period.change.isPresent() || period.readings.get(0).leaderEpoch() >= 0;
+      boolean spans =
+          period.firstEpoch >= 0 && period.firstEpoch <= epoch && epoch <= period.epoch + 1;
+      found = seenByCluster && spans ? period : found;
+    }
+    if (found == null) {
+      // Without a cluster, only the logs tell which epoch the partition has reached.
+      for (LogReading log : reading.logs()) {
+        epoch = Math.max(epoch, log.lastEpoch());
+      }
+      found = new OfflinePeriod(epoch);
+      periods.add(found);
+    }
+    return found;
+  }
+
+  /** With ZooKeeper, each new controller raises the epoch of an offline partition. */
+  private boolean goesOnWith(PartitionReading next) {
+    return change.isEmpty()
+        && epoch < next.leaderEpoch()
+        && !inSync().isEmpty()
+        && inSync().equals(Set.copyOf(next.inSync()));
+  }
+
+  LeaderChange.Kind kind() {
+    return change
+        .map(LeaderChange::kind)
+        .orElse(compared ? LeaderChange.Kind.RETURNED : LeaderChange.Kind.NOT_YET);
+  }
+
+  boolean endedByUs() {
+    return change.filter(LeaderChange::byUs).isPresent();
+  }
+
+  /** A broker leaves the ELR when it registers after a crash, so every reading counts. */
+  Set<Integer> inSync() {
+    Set<Integer> brokers = new TreeSet<>();
+    readings.forEach(reading -> brokers.addAll(reading.inSync()));
+    return brokers;
+  }
+
+  List<LogReading> logs() {
+    List<LogReading> logs = new ArrayList<>();
+    readings.forEach(reading -> logs.addAll(reading.logs()));
+    return logs;
+  }
+
+  /** Returns the logs that were read whole, and had every committed record. */
+  List<LogReading> witnesses() {
+    List<LogReading> logs = logs();
+    Set<Integer> inSync = inSync();
+    logs.removeIf(log -> !log.whole() || !inSync.contains(log.broker()));
+    return logs;
+  }
+
+  /** Returns the records that one of its logs had and another's history lacked. */
+  OffsetSet differing(EpochTree tree) {
+    OffsetSet all = OffsetSet.EMPTY;
+    OffsetSet shared = null;
+    for (LogReading log : logs()) {
+      all = all.union(log.records(tree));
+      OffsetSet history = tree.history(log.lastEpoch(), 0, log.end());
+      shared = shared == null ? history : shared.intersect(history);
+    }
+    return shared == null ? all : all.minus(shared);
+  }
+}

@@ -1,0 +1,124 @@
+package dev.kafkarecovery.ledger;
+
+import dev.kafkarecovery.cluster.ElectionSources;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The logs of a partition, as they were read and compared at one time.
+ *
+ * @param leader empty while it was offline. With a leader, only that and the stopped brokers' disks
+ *     are listed
+ * @param inSync the replicas that had every committed record when it went offline
+ * @param unread the replicas of an offline partition whose logs are unknown
+ */
+public record PartitionReading(
+    TopicPartition id,
+    String topicId,
+    int leaderEpoch,
+    OptionalInt leader,
+    List<Integer> inSync,
+    List<Integer> unread,
+    List<LogReading> logs)
+    implements Observation {
+
+  /** Empty if the partition has a leader, or a log shows that its metadata are out of date. */
+  public static Optional<PartitionReading> ofOffline(PartitionState partition) {
+    if (!partition.offline()) {
+      return Optional.empty();
+    }
+    PartitionReading reading = leaderless(partition, partition.leaderEpoch());
+    for (LogReading log : reading.logs) {
+      if (log.lastEpoch() > partition.leaderEpoch()) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(reading);
+  }
+
+  /** For disks that were compared with each other while no controller answered. */
+  public static PartitionReading withoutCluster(PartitionState partition) {
+    return leaderless(partition, ReplicaLog.NO_EPOCH);
+  }
+
+  private static PartitionReading leaderless(PartitionState partition, int epoch) {
+    List<LogReading> logs = new ArrayList<>();
+    Set<Integer> unread = new TreeSet<>();
+    Set<Integer> inSync = new TreeSet<>();
+    for (Replica replica : partition.replicas()) {
+      LogReading.of(partition, replica, ElectionSources.NONE)
+          .ifPresentOrElse(logs::add, () -> unread.add(replica.broker()));
+      if (partition.wasInSync(replica.broker())) {
+        inSync.add(replica.broker());
+      }
+    }
+    // An election reorders the replicas, which is no news.
+    logs.sort(Comparator.comparingInt(LogReading::broker));
+    return new PartitionReading(
+        partition.id(),
+        partition.topicId(),
+        epoch,
+        OptionalInt.empty(),
+        List.copyOf(inSync),
+        List.copyOf(unread),
+        List.copyOf(logs));
+  }
+
+  /** For the stopped brokers' disks beside a leader whose log is known. */
+  public static PartitionReading besideLeader(PartitionState partition, ElectionSources disks) {
+    List<LogReading> logs = new ArrayList<>();
+    for (Replica replica : partition.replicas()) {
+      if (replica.onDisk() || replica.broker() == partition.leader().orElseThrow()) {
+        LogReading.of(partition, replica, disks).ifPresent(logs::add);
+      }
+    }
+    return new PartitionReading(
+        partition.id(),
+        partition.topicId(),
+        partition.leaderEpoch(),
+        partition.leader(),
+        List.of(),
+        List.of(),
+        List.copyOf(logs));
+  }
+
+  Optional<LogReading> log(int broker) {
+    for (LogReading log : logs) {
+      if (log.broker() == broker) {
+        return Optional.of(log);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Returns the logs that stand still, which a leader's does not. */
+  public List<LogReading> stopped() {
+    return leader.isEmpty()
+        ? logs
+        : logs.stream().filter(log -> log.broker() != leader.getAsInt()).toList();
+  }
+
+  /**
+   * Whether it shows the same as an earlier observation, apart from what the leader has written
+   * since.
+   */
+  public boolean repeats(Observation earlier) {
+    if (leader.isEmpty()) {
+      return equals(earlier);
+    }
+    return earlier instanceof PartitionReading other
+        && topicId.equals(other.topicId)
+        && leaderEpoch == other.leaderEpoch
+        && leader.equals(other.leader)
+        && other.stopped().containsAll(stopped());
+  }
+}

@@ -1,0 +1,57 @@
+package dev.kafkarecovery.ledger;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** A reason why the counts of these topics may be incomplete. */
+public record UnknownLoss(Cause cause, Set<String> topics, Set<Integer> brokers) {
+  /** What is missing, which also tells what would settle it. */
+  public enum Cause {
+    /** A leader was elected without the logs of these stopped brokers. */
+    DISK_NOT_READ,
+    /**
+     * These brokers may have followed the new leader, and truncated, before their logs were read.
+     */
+    READ_TOO_LATE,
+    /** The logs of these brokers were damaged or gone, or came from what may be an old copy. */
+    LOG_DAMAGED,
+    /** No leader has said yet which of the records it has. */
+    LEADER_NOT_ASKED,
+    /** The leader could not tell, as when retention had passed those offsets. */
+    NOT_COMPARABLE,
+    /** No log shows what a change of leader has truncated. */
+    NOT_COUNTED,
+    /**
+     * These in-sync brokers returned unread, and nothing rules out an unclean election before that.
+     */
+    RETURNED_UNREAD,
+    /** Saved records count as unsaved, because their files are not where they were. */
+    FILES_MISSING;
+
+    /** Whether there is a reason to think that more was lost than is counted. */
+    public boolean alarming() {
+      return this != RETURNED_UNREAD && this != FILES_MISSING;
+    }
+  }
+
+  /** Joins those of the same cause and brokers. */
+  public static List<UnknownLoss> joined(Collection<UnknownLoss> all) {
+    Map<UnknownLoss, Set<String>> topics = new LinkedHashMap<>();
+    for (UnknownLoss loss : all) {
+      topics
+          .computeIfAbsent(
+              new UnknownLoss(loss.cause, Set.of(), loss.brokers), any -> new TreeSet<>())
+          .addAll(loss.topics);
+    }
+    List<UnknownLoss> joined = new ArrayList<>();
+    topics.forEach((key, names) -> joined.add(new UnknownLoss(key.cause, names, key.brokers)));
+    joined.sort(Comparator.comparing(UnknownLoss::cause));
+    return List.copyOf(joined);
+  }
+}

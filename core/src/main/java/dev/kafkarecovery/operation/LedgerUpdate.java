@@ -1,0 +1,152 @@
+package dev.kafkarecovery.operation;
+
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.LeaderLog;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.DebugLog;
+import dev.kafkarecovery.journal.IncidentEvent;
+import dev.kafkarecovery.journal.IncidentHistory;
+import dev.kafkarecovery.ledger.LeaderAnswer;
+import dev.kafkarecovery.ledger.LeaderQuestion;
+import dev.kafkarecovery.store.FileException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/**
+ * Tests the claims of an incident's totals again: asks the leaders which records they have, and
+ * looks for the saved files.
+ */
+public record LedgerUpdate(RecoveryContext context) {
+  /**
+   * Returns the history with the news. Blocks.
+   *
+   * @param searched where this check has looked for elections by others
+   */
+  public IncidentHistory run(
+      IncidentHistory history,
+      ClusterHealth health,
+      List<ElectionTraces.Searched> searched,
+      Consumer<FileException> notJournalled)
+      throws InterruptedException {
+    Optional<Instant> begun = history.continuedBy(health.cluster());
+    if (begun.isEmpty()) {
+      return history;
+    }
+    boolean electionsListed =
+        ElectionTraces.anyCurrentMetadataLog(
+            searched.stream()
+                .filter(
+                    source ->
+                        source.since().stream()
+                            .noneMatch(first -> first.instant().isAfter(begun.get())))
+                .toList());
+    List<IncidentEvent> news = history.salvage().testFiles();
+    news.addAll(answers(history, health, electionsListed));
+    return context.withEvents(history, news, notJournalled);
+  }
+
+  /**
+   * Asks only the leaders that were not asked since their outages, for a report that no check
+   * precedes.
+   */
+  IncidentHistory withOpenAnswers(IncidentHistory history) {
+    Set<String> topics = new TreeSet<>();
+    history
+        .outages()
+        .forEach(
+            (id, outage) -> {
+              if (outage.backOnlineAt().isPresent()
+                  && history
+                      .salvage()
+                      .question(id)
+                      .filter(question -> question.answeredIn().isEmpty())
+                      .isPresent()) {
+                topics.add(id.topic());
+              }
+            });
+    try {
+      if (!topics.isEmpty()) {
+        ClusterHealth health =
+            context.cluster().repairs().assignments(topics, context.settings().readTimeout());
+        return context.withEvents(
+            history,
+            answers(history, health, /* electionsListed= */ false),
+            failure -> DebugLog.failure("journalling the leaders' answers", failure));
+      }
+    } catch (ClusterException e) {
+      // The report names the topics whose leaders were not asked.
+      DebugLog.failure("asking the leaders which records they have", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return history;
+  }
+
+  private List<IncidentEvent> answers(
+      IncidentHistory history, ClusterHealth health, boolean electionsListed)
+      throws InterruptedException {
+    Set<Integer> live = health.liveBrokers();
+    Map<TopicPartition, Set<Integer>> epochs = new TreeMap<>();
+    Map<TopicPartition, List<Integer>> following = new HashMap<>();
+    for (TopicPartition id : history.concerned()) {
+      PartitionHealth partition = health.partition(id).orElse(null);
+      LeaderQuestion question =
+          partition == null || partition.offline()
+              ? null
+              : history.salvage().question(id).orElse(null);
+      if (partition == null || question == null) {
+        continue;
+      }
+      // A broker removes a log that was moved away from it, and keeps one in a failed directory.
+      Set<Integer> brokers = new TreeSet<>(partition.replicas());
+      brokers.addAll(question.stopped());
+      brokers.retainAll(live);
+      partition.down().forEach(brokers::remove);
+      if (question.dueFor(partition, brokers, electionsListed)) {
+        epochs.put(
+            id,
+            question.epochs().stream()
+                .filter(epoch -> epoch <= partition.leaderEpoch())
+                .collect(Collectors.toSet()));
+        following.put(id, List.copyOf(brokers));
+      }
+    }
+    List<IncidentEvent> news = new ArrayList<>();
+    Map<TopicPartition, LeaderLog> logs =
+        epochs.isEmpty()
+            ? Map.of()
+            : context.cluster().repairs().logs(health, epochs, context.settings().checkTimeout());
+    new TreeMap<>(logs)
+        .forEach(
+            (id, log) -> {
+              PartitionHealth partition = health.partition(id).orElseThrow();
+              LeaderAnswer answer =
+                  new LeaderAnswer(
+                      id,
+                      partition.topicId(),
+                      partition.leaderEpoch(),
+                      partition.leader(),
+                      log.startOffset(),
+                      new TreeMap<>(log.epochs()),
+                      following.getOrDefault(id, List.of()),
+                      electionsListed);
+              boolean whole = log.epochs().keySet().containsAll(epochs.getOrDefault(id, Set.of()));
+              if (whole && history.observations().isNews(answer)) {
+                news.add(new IncidentEvent.Answered(answer));
+              }
+            });
+    return news;
+  }
+}
