@@ -68,9 +68,11 @@ public interface TopicClient extends AutoCloseable {
   /**
    * A batch that all in-sync replicas have.
    *
+   * @param leaderEpoch the one that the client knew. The same leader may have written in a later
+   *     one
    * @param throttle how long a quota makes this client wait
    */
-  record Appended(long baseOffset, Duration throttle) {}
+  record Appended(long baseOffset, int leaderEpoch, Duration throttle) {}
 
   /** A value in the user's client properties. */
   Optional<String> property(String name);

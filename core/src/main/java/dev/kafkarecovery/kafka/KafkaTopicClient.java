@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -325,6 +326,7 @@ final class KafkaTopicClient implements TopicClient {
                         new ProduceRequestData.PartitionProduceData()
                             .setIndex(partition.partition())
                             .setRecords(MemoryRecords.readableRecords(batch)))));
+    int leaderEpoch = router.route(partition).leaderEpoch();
     ProduceResponse response =
         router.ask(
             partition,
@@ -336,7 +338,8 @@ final class KafkaTopicClient implements TopicClient {
         answer.recordErrors().isEmpty()
             ? answer.errorMessage()
             : answer.recordErrors().get(0).batchIndexErrorMessage());
-    return new Appended(answer.baseOffset(), Duration.ofMillis(response.throttleTimeMs()));
+    return new Appended(
+        answer.baseOffset(), leaderEpoch, Duration.ofMillis(response.throttleTimeMs()));
   }
 
   private static <T> T only(Collection<T> answers) {

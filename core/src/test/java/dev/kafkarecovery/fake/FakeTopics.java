@@ -19,6 +19,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MutableRecordBatch;
 import org.apache.kafka.common.record.internal.Record;
@@ -189,7 +190,7 @@ public final class FakeTopics implements TopicClient {
                   old.producerId() == batch.producerId()
                       && old.baseSequence() == batch.baseSequence()
                       && old.lastSequence() == batch.lastSequence())
-          .map(old -> new Appended(old.baseOffset(), Duration.ZERO))
+          .map(old -> new Appended(old.baseOffset(), leaderEpoch, Duration.ZERO))
           .findFirst()
           .orElseThrow(
               () ->
@@ -199,7 +200,7 @@ public final class FakeTopics implements TopicClient {
     batch.setLastOffset(end(id) + batch.lastOffset());
     batch.setPartitionLeaderEpoch(leaderEpoch);
     put(id, records);
-    return new Appended(batch.baseOffset(), Duration.ZERO);
+    return new Appended(batch.baseOffset(), leaderEpoch, Duration.ZERO);
   }
 
   @Override

@@ -130,7 +130,11 @@ public final class RestoreOperation implements Operation<RestoreProgress, Restor
     for (PartitionReview review : proposal.partitions()) {
       events.addAll(
           RestoreRecorder.events(
-              review.task(), review.statuses(), /* running= */ false, review.blocker()));
+              review.task(),
+              review.statuses(),
+              review.copies(),
+              /* running= */ false,
+              review.blocker()));
     }
     return events;
   }
@@ -167,7 +171,8 @@ public final class RestoreOperation implements Operation<RestoreProgress, Restor
     Optional<RestoreBlocker> blocker = Optional.empty();
     try {
       journal.accept(
-          RestoreRecorder.events(review.task(), Map.of(), /* running= */ true, Optional.empty()));
+          RestoreRecorder.events(
+              review.task(), Map.of(), List.of(), /* running= */ true, Optional.empty()));
       blocker =
           PartitionRestorer.restore(
               client,

@@ -3,6 +3,7 @@ package dev.kafkarecovery.operation.salvage;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterRepairs;
 import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicClient.TopicInfo;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -234,6 +235,8 @@ public record RestorePlanner(RecoveryContext context) {
                       id,
                       salvage.with(own),
                       ownCluster ? history.offlineEpochs(id) : Set.of(),
+                      /* current= */ OffsetSet.EMPTY,
+                      /* abandoned= */ OffsetSet.EMPTY,
                       history.salvage().restored(id, name),
                       dismissed.containsAll(own)));
         });

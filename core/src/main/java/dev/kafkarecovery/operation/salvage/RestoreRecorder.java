@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.Ticker;
 import dev.kafkarecovery.journal.IncidentEvent;
+import dev.kafkarecovery.salvage.RestoredCopy;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.StatusRange;
 import dev.kafkarecovery.salvage.UnverifiedWrite;
@@ -13,6 +14,7 @@ import dev.kafkarecovery.salvage.restore.RestoreTask;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -27,6 +29,7 @@ final class RestoreRecorder implements PartitionRestorer.Listener {
   private final Consumer<List<IncidentEvent>> journal;
   private final RestoreTally progress;
   private final Map<TopicPartition, List<StatusRange>> unwritten = new HashMap<>();
+  private final Set<RestoredCopy> copies = new LinkedHashSet<>();
   private Deadline due;
 
   RestoreRecorder(
@@ -44,6 +47,7 @@ final class RestoreRecorder implements PartitionRestorer.Listener {
   static List<IncidentEvent> events(
       RestoreTask task,
       Map<TopicPartition, List<StatusRange>> statuses,
+      List<RestoredCopy> copies,
       boolean running,
       Optional<RestoreBlocker> blocker) {
     return task.sources().stream()
@@ -56,7 +60,9 @@ final class RestoreRecorder implements PartitionRestorer.Listener {
                     statuses.getOrDefault(source.id(), List.of()),
                     running,
                     blocker.map(RestoreBlocker::detail),
-                    Optional.empty()))
+                    source.id().equals(task.target()) && !copies.isEmpty()
+                        ? Optional.of(copies)
+                        : Optional.empty()))
         .toList();
   }
 
@@ -69,10 +75,15 @@ final class RestoreRecorder implements PartitionRestorer.Listener {
   public void acknowledged(int records, Position last, Duration throttle) {
     progress.add(records, last, throttle);
     if (due.passed()) {
-      journal.accept(events(task, unwritten, /* running= */ true, Optional.empty()));
+      journal.accept(events(task, unwritten, List.of(), /* running= */ true, Optional.empty()));
       unwritten.keySet().retainAll(Set.of(last.partition()));
       due = due.ticker().after(INTERVAL);
     }
+  }
+
+  @Override
+  public void located(List<RestoredCopy> more) {
+    copies.addAll(more);
   }
 
   @Override
@@ -96,6 +107,6 @@ final class RestoreRecorder implements PartitionRestorer.Listener {
   }
 
   void ended(Optional<RestoreBlocker> blocker) {
-    journal.accept(events(task, unwritten, /* running= */ false, blocker));
+    journal.accept(events(task, unwritten, List.copyOf(copies), /* running= */ false, blocker));
   }
 }

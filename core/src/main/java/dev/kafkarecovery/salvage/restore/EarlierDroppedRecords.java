@@ -5,24 +5,26 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
-import java.util.Set;
 import java.util.TreeSet;
 
 /**
  * Tells which salvaged records of a partition an earlier election had dropped: those that the
- * newest log at the time of their outage did not have.
+ * newest log at the time of their outage did not have. What the journal knows of a record comes
+ * first.
  */
 final class EarlierDroppedRecords {
   /** Up to which offset each epoch's records were current. */
   private final Map<Integer, Long> currentEnds = new HashMap<>();
 
+  private final RestoreTask.Source source;
+
   /**
-   * @param journalled the leader epochs at which the partition was seen offline
    * @param leaderEpochs the epochs in which the leader's log was written after the logs diverged
    */
   EarlierDroppedRecords(
-      List<RangeOutline> ranges, Set<Integer> journalled, NavigableSet<Integer> leaderEpochs) {
-    NavigableSet<Integer> outages = new TreeSet<>(journalled);
+      List<RangeOutline> ranges, RestoreTask.Source source, NavigableSet<Integer> leaderEpochs) {
+    this.source = source;
+    NavigableSet<Integer> outages = new TreeSet<>(source.outages());
     ranges.forEach(
         range ->
             range.saved.election().ifPresent(election -> outages.add(election.offlineEpoch())));
@@ -51,6 +53,10 @@ final class EarlierDroppedRecords {
   }
 
   boolean covers(Position position) {
-    return position.offset() >= currentEnds.getOrDefault(position.leaderEpoch(), Long.MAX_VALUE);
+    if (source.current().contains(position.leaderEpoch(), position.offset())) {
+      return false;
+    }
+    return source.abandoned().contains(position.leaderEpoch(), position.offset())
+        || position.offset() >= currentEnds.getOrDefault(position.leaderEpoch(), Long.MAX_VALUE);
   }
 }

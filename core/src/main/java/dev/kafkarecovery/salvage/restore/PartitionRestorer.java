@@ -3,6 +3,7 @@ package dev.kafkarecovery.salvage.restore;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.RecordStatus;
+import dev.kafkarecovery.salvage.RestoredCopy;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
@@ -39,6 +40,9 @@ public final class PartitionRestorer {
     /** All in-sync replicas have acknowledged a batch that ends with this record. */
     void acknowledged(int records, Position last, Duration throttle);
 
+    /** An attempt has ended, and has found or written these copies of the target's own records. */
+    void located(List<RestoredCopy> copies);
+
     /** A batch is about to be sent, or is still awaited. It takes the place of the one before. */
     void unverified(UnverifiedWrite write);
 
@@ -65,6 +69,7 @@ public final class PartitionRestorer {
 
   // The tasks in the slot use the fields below and the writer.
 
+  private final RestoredCopies written = new RestoredCopies();
   private StatusRanges statuses = new StatusRanges();
   private boolean lastWasSent;
   private Duration throttle = Duration.ZERO;
@@ -182,7 +187,14 @@ public final class PartitionRestorer {
   private void restoreAll() {
     guard.resume();
     sequence = writer.sequence();
-    comparison.task.wanted().forEach(this::restore);
+    try {
+      comparison.task.wanted().forEach(this::restore);
+    } finally {
+      // The slot may still be sending, with the client that is needed next.
+      slot.close();
+      listener.located(comparison.log.copies.toList());
+      listener.located(writer.withTrueEpochs(written.toList()));
+    }
   }
 
   private void restore(RestoreTask.Source source) {
@@ -313,10 +325,28 @@ public final class PartitionRestorer {
     }
     TopicClient.Appended appended = writer.append(batch, () -> requireCurrent(records));
     throttle = appended.throttle();
+    noteCopies(records, appended);
     settle(verdicts);
     listener.acknowledged(records.size(), records.get(records.size() - 1).position(), throttle);
     if (comparison.watchesLog()) {
       client.finishing(() -> checkRace(records, batch, appended.baseOffset()));
+    }
+  }
+
+  private void noteCopies(List<SalvagedRecord> records, TopicClient.Appended appended) {
+    if (comparison
+        .task
+        .home()
+        .filter(home -> home.id().equals(records.get(0).position().partition()))
+        .isEmpty()) {
+      return;
+    }
+    long offset = appended.baseOffset();
+    for (SalvagedRecord record : records) {
+      for (Position earlier : comparison.log.ownOrigins(record, OriginHeaders.read(record))) {
+        written.add(earlier, appended.leaderEpoch(), offset);
+      }
+      written.add(record.position(), appended.leaderEpoch(), offset++);
     }
   }
 

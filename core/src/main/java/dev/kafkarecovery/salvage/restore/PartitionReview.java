@@ -2,6 +2,7 @@ package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.RecordStatus;
+import dev.kafkarecovery.salvage.RestoredCopy;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.StatusRange;
 import java.nio.ByteBuffer;
@@ -21,6 +22,7 @@ import java.util.OptionalLong;
  * @param exceedsRetention whether the saved files are larger than {@code retention.bytes}
  * @param traffic what goes on in the target beside the restore
  * @param statuses for the journal, by source partition
+ * @param copies where the target has its own restored records
  * @param samples the first records of each class
  */
 public record PartitionReview(
@@ -33,6 +35,7 @@ public record PartitionReview(
     boolean exceedsRetention,
     Traffic traffic,
     Map<TopicPartition, List<StatusRange>> statuses,
+    List<RestoredCopy> copies,
     List<Sample> samples) {
   /**
    * The writes of others to a target.
@@ -69,6 +72,7 @@ public record PartitionReview(
         /* exceedsRetention= */ false,
         Traffic.NOT_SEEN,
         Map.of(),
+        List.of(),
         List.of());
   }
 

@@ -129,6 +129,7 @@ public final class PartitionReviewer {
         !sending.isEmpty() && bytes > comparison.rules.retentionBytes(),
         traffic(endBefore),
         statuses,
+        comparison.log.copies.toList(),
         samples);
   }
 

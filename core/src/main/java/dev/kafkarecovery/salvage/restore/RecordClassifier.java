@@ -36,7 +36,7 @@ final class RecordClassifier implements AutoCloseable {
     home = task.home().equals(Optional.of(source));
     abandonment =
         new EarlierDroppedRecords(
-            ranges, source.outages(), home ? log.epochEnds.navigableKeySet() : new TreeSet<>());
+            ranges, source, home ? log.epochEnds.navigableKeySet() : new TreeSet<>());
     severalEpochs =
         ranges.stream().flatMap(range -> range.epochEnds.keySet().stream()).distinct().count() > 1;
   }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage.restore;
 
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.TopicClient.TopicInfo;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.SalvageContents;
@@ -37,6 +38,8 @@ public record RestoreTask(
    *
    * @param salvage its saved ranges
    * @param outages the leader epochs at which it was offline
+   * @param current records that were in the partition's history at an outage of this incident
+   * @param abandoned records that are proved not to have been. Of all others, the saved logs decide
    * @param restored what earlier runs wrote to the target topic
    * @param dismissed whether its records stay out, so that only the keys of the target are settled
    */
@@ -44,6 +47,8 @@ public record RestoreTask(
       TopicPartition id,
       SalvageContents salvage,
       Set<Integer> outages,
+      OffsetSet current,
+      OffsetSet abandoned,
       List<StatusRange> restored,
       boolean dismissed) {
     public List<Path> directories() {
@@ -153,6 +158,8 @@ public record RestoreTask(
               source.id(),
               salvage.with(ranges),
               source.outages(),
+              source.current(),
+              source.abandoned(),
               source.restored(),
               source.dismissed()));
     }

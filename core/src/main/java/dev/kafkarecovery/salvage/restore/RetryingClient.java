@@ -83,6 +83,18 @@ public final class RetryingClient {
     }
   }
 
+  /** Makes one attempt, even if the run is stopped; empty if it fails. */
+  <T> Optional<T> once(Attempt<T> attempt) {
+    try {
+      return Optional.of(attempt.with(client));
+    } catch (Failure failure) {
+      return Optional.empty();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    }
+  }
+
   /** Refreshes until the end of a transaction makes a condition hold; false if it never does. */
   boolean awaitTransaction(TopicPartition id, BooleanSupplier condition, Runnable refresh) {
     Deadline deadline = ticker.after(limit.orElse(LONGEST_TRANSACTION));

@@ -2,9 +2,11 @@ package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.salvage.RestoredCopy;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
@@ -67,11 +69,10 @@ final class SequencedWriter {
     TopicClient.Appended appended = client.call(topics -> attempt(topics, bytes, beforeRetry));
     unanswered = false;
     long offset = appended.baseOffset();
-    if (contested
-        && find(offset, offset + 1)
-            .filter(
-                written -> !OriginHeaders.positions(written).equals(OriginHeaders.positions(batch)))
-            .isPresent()) {
+    Optional<RecordBatch> found = contested ? find(offset, offset + 1) : Optional.empty();
+    if (found
+        .filter(written -> !OriginHeaders.positions(written).equals(OriginHeaders.positions(batch)))
+        .isPresent()) {
       throw new RestoreBlocker.BlockedException(
           Cause.LOG_CHANGED, "another restore wrote to it at offset " + offset);
     }
@@ -82,7 +83,17 @@ final class SequencedWriter {
     contested = false;
     floor = offset + batch.nextOffset();
     sequence = DefaultRecordBatch.incrementSequence(batch.lastSequence(), 1);
-    return appended;
+    return new TopicClient.Appended(
+        offset,
+        found.map(RecordBatch::partitionLeaderEpoch).orElse(appended.leaderEpoch()),
+        appended.throttle());
+  }
+
+  /** Returns the copies with their true epochs, or unchanged if the leader no longer answers. */
+  List<RestoredCopy> withTrueEpochs(List<RestoredCopy> written) {
+    return client
+        .once(topics -> new WrittenEpochs(topics, partition, producerId).correct(written))
+        .orElse(written);
   }
 
   private TopicClient.Appended attempt(TopicClient topics, ByteBuffer bytes, Runnable beforeRetry)
@@ -96,7 +107,8 @@ final class SequencedWriter {
       }
       Optional<RecordBatch> written = find(floor, end);
       if (written.isPresent()) {
-        return new TopicClient.Appended(written.get().baseOffset(), Duration.ZERO);
+        return new TopicClient.Appended(
+            written.get().baseOffset(), written.get().partitionLeaderEpoch(), Duration.ZERO);
       }
       beforeRetry.run();
     }

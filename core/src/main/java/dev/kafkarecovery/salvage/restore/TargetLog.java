@@ -35,6 +35,9 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
   /** The origins of the restored records in it. */
   final PositionSet restored = new PositionSet();
 
+  /** Where it was seen to have its own restored records. */
+  final RestoredCopies copies = new RestoredCopies();
+
   final KeyVersions keys = new KeyVersions();
   final LateMarkers markers;
 
@@ -303,6 +306,9 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
     Position at = record.position();
     List<Position> origins = OriginHeaders.read(record);
     origins.forEach(restored::add);
+    for (Position original : ownOrigins(record, origins)) {
+      copies.add(original, at.leaderEpoch(), at.offset());
+    }
     Optional<Position> origin = origin(record, origins);
     boolean byApplication = origin.isEmpty() && OriginHeaders.rewriteOf(record).isEmpty();
     if (byApplication && at.offset() >= divergence && resends.isPresent()) {
@@ -340,6 +346,16 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
       }
     }
     return last;
+  }
+
+  /** Returns those of a record's origins at which this very partition had it. */
+  List<Position> ownOrigins(SalvagedRecord record, List<Position> origins) {
+    if (origins.isEmpty() || home.isEmpty() || OriginHeaders.inherited(record)) {
+      return List.of();
+    }
+    List<Position> own = new ArrayList<>(origins);
+    own.removeIf(origin -> !origin.partition().equals(id));
+    return own;
   }
 
   private boolean fixesOrder(SalvagedRecord record) {

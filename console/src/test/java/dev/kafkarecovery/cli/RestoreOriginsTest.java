@@ -1,0 +1,158 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.cli.RestoreRig.PAY;
+import static dev.kafkarecovery.cli.RestoreRig.pay;
+import static dev.kafkarecovery.cli.RestoreRig.plain;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kafkarecovery.cluster.EpochRange;
+import dev.kafkarecovery.cluster.OffsetSet;
+import dev.kafkarecovery.cluster.TopicClient;
+import dev.kafkarecovery.common.Ticker;
+import dev.kafkarecovery.salvage.RestoredCopy;
+import dev.kafkarecovery.salvage.SalvageContents;
+import dev.kafkarecovery.salvage.restore.PartitionReview;
+import dev.kafkarecovery.salvage.restore.PartitionReviewer;
+import dev.kafkarecovery.salvage.restore.RestoreOptions;
+import dev.kafkarecovery.salvage.restore.RestoreTask;
+import dev.kafkarecovery.salvage.restore.RetryingClient;
+import dev.kafkarecovery.salvage.restore.TargetScans;
+import dev.kafkarecovery.salvage.topics.Recognition;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Test;
+
+/** Which history a restore takes a record to be of, and where it journals the record's copy. */
+final class RestoreOriginsTest extends RestoreFixture {
+  private Set<RestoredCopy> journalledCopies() throws IOException {
+    ObjectMapper json = new ObjectMapper();
+    Set<RestoredCopy> copies = new HashSet<>();
+    for (String file : incident.rig.tools.files()) {
+      if (file.startsWith("state/") && file.endsWith(".jsonl")) {
+        for (String line : incident.rig.tools.read(file).lines().toList()) {
+          for (JsonNode list : json.readTree(line).findValues("copies")) {
+            copies.addAll(List.of(json.treeToValue(list, RestoredCopy[].class)));
+          }
+        }
+      }
+    }
+    return copies;
+  }
+
+  private static RestoredCopy copy(int epoch, long from, int copyEpoch, long copyFrom, int size) {
+    return new RestoredCopy(
+        new EpochRange(epoch, from, from + size),
+        new EpochRange(copyEpoch, copyFrom, copyFrom + size),
+        /* exact= */ true);
+  }
+
+  /** Returns a batch of one record whose headers are written as {@code position=pay-0@0:10}. */
+  private static MemoryRecords restored(int epoch, long offset, String... headers) {
+    Header[] all =
+        Stream.of(headers)
+            .map(text -> text.split("=", 2))
+            .map(parts -> new RecordHeader("salvage." + parts[0], Utils.utf8(parts[1])))
+            .toArray(Header[]::new);
+    return MemoryRecords.withRecords(
+        offset,
+        Compression.NONE,
+        epoch,
+        new SimpleRecord(RestoreRig.WRITTEN_MS, null, Utils.utf8("r"), all));
+  }
+
+  @Test
+  void copies_have_the_epoch_of_the_log_even_if_it_rose_unnoticed() throws Exception {
+    incident.lose(plain(0, 10, "a b c"));
+    incident.leaderGets(plain(9, 10, "x"));
+    leader.config.put("max.message.bytes", "450");
+    leader.script.add(leader::write);
+    leader.script.add(leader::write);
+    leader.script.add(
+        (id, batch) -> {
+          leader.leaderEpoch = 11;
+          return new TopicClient.Appended(leader.write(id, batch).baseOffset(), 9, Duration.ZERO);
+        });
+    incident.produce();
+
+    assertThat(journalledCopies())
+        .containsExactlyInAnyOrder(copy(0, 10, 9, 11, 2), copy(0, 12, 11, 13, 1));
+  }
+
+  @Test
+  void review_finds_a_copy_for_each_origin_in_this_partition() throws Exception {
+    incident.lose(plain(0, 10, "r"));
+    incident.leaderGets(
+        restored(7, 10, "position=other-0@1:1", "position=pay-0@0:10", "position=pay-0@3:15"));
+    incident.produce();
+
+    assertThat(journalledCopies())
+        .containsExactlyInAnyOrder(copy(0, 10, 7, 10, 1), copy(3, 15, 7, 10, 1));
+  }
+
+  @Test
+  void scattered_copies_are_bounded_by_widening() throws Exception {
+    incident.lose(plain(0, 10, "r"));
+    for (int n = 0; n < 300; n++) {
+      incident.leaderGets(restored(7, 10 + n, "position=pay-0@0:" + (10 + 2 * n)));
+    }
+    incident.produce();
+
+    assertThat(journalledCopies())
+        .hasSize(256)
+        .contains(
+            new RestoredCopy(
+                new EpochRange(0, 520, 609), new EpochRange(7, 265, 310), /* exact= */ false));
+  }
+
+  @Test
+  void journal_overrules_the_manifest_on_what_was_abandoned() {
+    incident.holds(2, plain(0, 10, "a b"));
+    incident.holds(3, plain(1, 10, "c d"));
+    incident.elect(pay().alive(1, "0:10").onDisk(2, "0:12").onDisk(3, "0:10 1:12").isr(3));
+    RestoreTask.Source source =
+        new RestoreTask.Source(
+            PAY,
+            SalvageContents.readAll(incident.rig.folder().resolve("saved")),
+            Set.of(),
+            /* current= */ OffsetSet.of(0, 10, 11),
+            /* abandoned= */ OffsetSet.of(1, 11, 12),
+            List.of(),
+            /* dismissed= */ false);
+    RestoreTask task =
+        new RestoreTask(
+            PAY,
+            Optional.ofNullable(leader.describe(Set.of("pay")).get("pay")),
+            List.of(source),
+            RestoreOptions.intoSource(Set.of(), RestoreOptions.Timestamps.RENEW),
+            Optional.empty(),
+            Recognition.ordinary("pay"));
+
+    try (TargetScans scans = new TargetScans()) {
+      PartitionReview review =
+          PartitionReviewer.review(
+              new RetryingClient(leader, Ticker.SYSTEM, () -> false),
+              task,
+              scans,
+              Optional.empty(),
+              Clock.systemUTC());
+      assertThat(review.samples())
+          .filteredOn(PartitionReview.Sample::sent)
+          .extracting(sample -> sample.position().toString())
+          .containsExactly("pay-0@0:10", "pay-0@1:10");
+    }
+  }
+}
