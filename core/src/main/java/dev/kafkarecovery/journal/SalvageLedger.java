@@ -218,7 +218,9 @@ public final class SalvageLedger {
 
   /** Returns the records that were dropped before this incident's outages. */
   public OffsetSet abandoned(TopicPartition id) {
-    return accountOf(id).statuses().abandoned();
+    // The same positions may be of another topic, or have been current in an earlier incident.
+    boolean ambiguous = earlier.containsKey(id) || history.observations().reusesPositions(id);
+    return ambiguous ? OffsetSet.EMPTY : accountOf(id).statuses().abandoned();
   }
 
   /**

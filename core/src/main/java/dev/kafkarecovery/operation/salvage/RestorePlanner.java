@@ -235,8 +235,8 @@ public record RestorePlanner(RecoveryContext context) {
                       id,
                       salvage.with(own),
                       ownCluster ? history.offlineEpochs(id) : Set.of(),
-                      /* current= */ OffsetSet.EMPTY,
-                      /* abandoned= */ OffsetSet.EMPTY,
+                      ownCluster ? history.salvage().current(id) : OffsetSet.EMPTY,
+                      ownCluster ? history.salvage().abandoned(id) : OffsetSet.EMPTY,
                       history.salvage().restored(id, name),
                       dismissed.containsAll(own)));
         });
