@@ -74,7 +74,8 @@ public final class Replication {
       return entries;
     }
 
-    private void begin(int epoch) {
+    /** Starts an epoch at the log end, as a new leader does. */
+    public void begin(int epoch) {
       while (!cache.isEmpty()
           && (cache.lastKey() >= epoch || cache.lastEntry().getValue() >= end())) {
         cache.pollLastEntry();
@@ -82,20 +83,20 @@ public final class Replication {
       cache.put(epoch, end());
     }
 
-    private void append(int epoch) {
+    public void append(int epoch) {
       if (cache.isEmpty() || cache.lastKey() != epoch) {
         begin(epoch);
       }
       lineage.add(epoch);
     }
 
-    private void truncate(long offset) {
+    public void truncate(long offset) {
       lineage.subList((int) Math.min(offset, end()), (int) end()).clear();
       cache.values().removeIf(begin -> begin >= offset);
       start = Math.min(start, end());
     }
 
-    private void deleteBefore(long offset) {
+    public void deleteBefore(long offset) {
       start = Math.max(start, Math.min(offset, end()));
       Integer first = null;
       while (!cache.isEmpty() && cache.firstEntry().getValue() <= start) {
@@ -115,6 +116,16 @@ public final class Replication {
       Integer floor = cache.floorKey(epoch);
       return Optional.of(
           new EpochEnd(floor == null ? epoch : floor, next == null ? end() : next.getValue()));
+    }
+
+    /** Forgets the epochs without records, as a broker does when it loads the log. */
+    public void restart() {
+      cache.values().removeIf(begin -> begin >= end());
+    }
+
+    /** The epoch cache: the first offset of each epoch, oldest first. */
+    public Map<Integer, Long> epochStarts() {
+      return new TreeMap<>(cache);
     }
 
     private Log copy() {
@@ -149,7 +160,8 @@ public final class Replication {
       start = leader.start;
     }
 
-    private void follow(Log leader, long most) {
+    /** Truncates what the leader lacks, and then fetches at most so many records. */
+    public void follow(Log leader, long most) {
       truncateFor(leader);
       for (long n = 0; n < most && end() < leader.end(); n++) {
         append(leader.lineage.get((int) end()));
@@ -199,7 +211,7 @@ public final class Replication {
         }
       }
       case RETENTION -> log.deleteBefore(log.start + step.size());
-      case RESTART -> log.cache.values().removeIf(begin -> begin >= log.end());
+      case RESTART -> log.restart();
       case WIPE -> {
         log.lineage.clear();
         log.cache.clear();
