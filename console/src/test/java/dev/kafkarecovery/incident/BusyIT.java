@@ -2,7 +2,6 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kafkarecovery.host.Host;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.LineSpeed;
@@ -33,10 +32,12 @@ final class BusyIT {
     try (Lab lab = start()) {
       Outage.ALL_KILLED.strike(lab, System.out::println);
 
-      List<String> steps = new VerbOperator(folder, lab, Set.of()).follow(disks(lab));
+      VerbOperator.Recovery recovery =
+          new VerbOperator(folder, lab, Set.of()).follow(VerbOperator.disks(lab));
 
       assertEveryRecordOnce(lab);
-      assertOneSaveAndStarts(lab, steps);
+      assertOneSaveAndStarts(lab, recovery.steps());
+      recovery.sum().assertNoLoss();
     }
   }
 
@@ -45,10 +46,13 @@ final class BusyIT {
     try (Lab lab = start()) {
       Outage.LEADER_LOST.strike(lab, System.out::println);
 
-      List<String> steps = new VerbOperator(folder, lab, Set.of(3)).follow(disks(lab));
+      VerbOperator.Recovery recovery =
+          new VerbOperator(folder, lab, Set.of(3)).follow(VerbOperator.disks(lab));
 
       assertEveryRecordOnce(lab);
-      assertThat(steps).containsSubsequence("ELECT", "NOT_RESTORED");
+      assertThat(recovery.steps()).containsSubsequence("ELECT", "NOT_RESTORED");
+      recovery.sum().assertNoLossOutsideInternalTopics();
+      assertThat(recovery.sum().putBack()).isPositive();
     }
   }
 
@@ -59,7 +63,7 @@ final class BusyIT {
         Lab lab = start()) {
       Outage.ALL_KILLED.strike(lab, System.out::println);
 
-      List<String> steps = new BusyConsole(shell, lab).follow(disks(lab));
+      List<String> steps = new BusyConsole(shell, lab).follow(VerbOperator.disks(lab));
 
       assertEveryRecordOnce(lab);
       assertOneSaveAndStarts(lab, steps);
@@ -73,7 +77,8 @@ final class BusyIT {
         Lab lab = start()) {
       Outage.LEADER_LOST.strike(lab, System.out::println);
 
-      List<String> steps = new BusyConsole(shell, lab).follow("--lost-brokers 3 " + disks(lab));
+      List<String> steps =
+          new BusyConsole(shell, lab).follow("--lost-brokers 3 " + VerbOperator.disks(lab));
 
       assertEveryRecordOnce(lab);
       assertThat(steps).noneMatch(step -> step.startsWith("Start"));
@@ -90,17 +95,6 @@ final class BusyIT {
                 Integer.getInteger("busy.delay", Boolean.getBoolean("recovery.long") ? 40 : 4),
                 Integer.getInteger("busy.rate", 10)));
     return lab;
-  }
-
-  private static String disks(Lab lab) {
-    // A container, or a machine that has just booted, cannot rule out a power cut.
-    boolean killed =
-        lab.brokerIds().stream()
-            .map(id -> lab.logDirs(id).get(0).resolve("replication-offset-checkpoint"))
-            .allMatch(file -> Host.local().boot(file).wroteFile());
-    return (killed ? "" : "--verify-disks 1,2,3 ")
-        + "--broker-shell '%1$s' --log-dirs '%2$s/logs-1,%2$s/metadata' --broker-log '%2$s/server.log'"
-            .formatted(lab.line().access().brokerShell(), lab.dir().resolve("broker-{id}"));
   }
 
   /** The product elects only in a step, so these steps also show that it sent no election. */

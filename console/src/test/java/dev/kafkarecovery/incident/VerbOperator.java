@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.host.Host;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.SshLine;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Takes the first step of {@code check --output json} as it is printed, until the check exits with
@@ -38,13 +40,38 @@ final class VerbOperator {
     taken = new TakenSteps(lab);
   }
 
-  /** Gives the action of each step that was no wait, or the code of its finding. */
-  List<String> follow(String options) throws Exception {
-    String check =
+  /**
+   * A finished recovery.
+   *
+   * @param steps the action of each step that was no wait, or the code of its finding
+   * @param sum the sum of the last check
+   */
+  record Recovery(List<String> steps, NetSum sum) {}
+
+  /** Runs a check and takes none of its steps. */
+  Tool.Run check(String options) throws Exception {
+    return run(
         "bin/kafka-recovery check --output json --bootstrap-server %s %s"
-            .formatted(lab.bootstrapServers(), options);
+            .formatted(lab.bootstrapServers(), options));
+  }
+
+  /** The options that reach every broker's disk and log over the lab's SSH line. */
+  static String disks(Lab lab) {
+    // A container, or a machine that has just booted, cannot rule out a power cut.
+    boolean killed =
+        lab.brokerIds().stream()
+            .map(id -> lab.logDirs(id).get(0).resolve("replication-offset-checkpoint"))
+            .allMatch(file -> Host.local().boot(file).wroteFile());
+    String all = lab.brokerIds().stream().map(String::valueOf).collect(Collectors.joining(","));
+    return (killed ? "" : "--verify-disks " + all + " ")
+        + "--broker-shell '%1$s' --log-dirs '%2$s/logs-1,%2$s/metadata' --broker-log '%2$s/server.log'"
+            .formatted(lab.line().access().brokerShell(), lab.dir().resolve("broker-{id}"));
+  }
+
+  Recovery follow(String options) throws Exception {
     long lastStep = System.nanoTime();
-    for (Tool.Run run = run(check); run.status() != 0; run = run(check)) {
+    Tool.Run run = check(options);
+    for (; run.status() != 0; run = check(options)) {
       if (take(next(run))) {
         lastStep = System.nanoTime();
       }
@@ -52,7 +79,10 @@ final class VerbOperator {
           .as("the wait in %s", run.out())
           .isLessThan(WAIT_LIMIT);
     }
-    return taken.names();
+    JsonNode last = new ObjectMapper().readTree(run.out());
+    System.out.println("Sum: " + last.path("netResult"));
+    return new Recovery(
+        taken.names(), NetSum.in(last).orElseThrow(() -> new AssertionError("No sum in " + last)));
   }
 
   private JsonNode next(Tool.Run run) throws IOException {
