@@ -28,6 +28,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
@@ -146,6 +147,19 @@ final class AdviceCluster {
     if (quorum.kraft()) {
       EligibleLeaders.set(admin(), !draw.has(Condition.WITHOUT_ELR));
     }
+  }
+
+  /** Elects as somebody else would, with Kafka's own client. */
+  void electUncleanly(List<TopicPartition> offline) throws Exception {
+    await(
+        "somebody else's election",
+        () -> {
+          // With ZooKeeper, an older client would keep asking a broker that was the controller.
+          try (Admin admin = Admin.create(Map.of("bootstrap.servers", lab.address(STEADY)))) {
+            admin.electLeaders(ElectionType.UNCLEAN, Set.copyOf(offline)).partitions().get();
+          }
+          return all(offline, info -> info.leader() != null);
+        });
   }
 
   void awaitListed(int broker, boolean listed) throws Exception {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import org.apache.kafka.common.TopicPartition;
@@ -26,7 +27,8 @@ record AdviceDraw(
     Set<Condition> conditions,
     List<Harm> damage,
     List<OddLog> oddLogs,
-    AdviceLimits limits) {
+    AdviceLimits limits,
+    Optional<AdviceSecondOutage.Plan> secondOutage) {
 
   private static final int SEEDS_PER_CLUSTER = 10;
   private static final int SEEDS_PER_LAYOUT = 5;
@@ -138,7 +140,17 @@ record AdviceDraw(
     // A new draw comes last, so that each seed keeps its earlier draws.
     AdviceLimits limits = AdviceLimits.draw(random, access);
     return new AdviceDraw(
-        seed, quorum, layout, access, stops, topics, conditions, damage, oddLogs, limits);
+        seed,
+        quorum,
+        layout,
+        access,
+        stops,
+        topics,
+        conditions,
+        damage,
+        oddLogs,
+        limits,
+        AdviceSecondOutage.Plan.draw(seed, random, topics));
   }
 
   /** Layouts take turns, and each pass through the clusters pairs them with other ones. */
@@ -330,7 +342,7 @@ record AdviceDraw(
 
   @Override
   public String toString() {
-    return "%s%s%s, %s, %s, %s, %s, %s, %s, %s"
+    return "%s%s%s, %s, %s, %s, %s, %s, %s, %s%s"
         .formatted(
             quorum,
             layout.jbod() ? ", JBOD" : "",
@@ -341,6 +353,7 @@ record AdviceDraw(
             oddLogs,
             access,
             conditions,
-            limits);
+            limits,
+            secondOutage.map(plan -> ", " + plan).orElse(""));
   }
 }

@@ -54,7 +54,7 @@ final class AdviceHost implements AutoCloseable {
   void attach(int broker, boolean attached) throws Exception {
     sh(
         attached
-            ? "umount \"$NODE\""
+            ? "! mountpoint -q \"$NODE\" || umount \"$NODE\""
             : "mountpoint -q \"$NODE\" || mount -t tmpfs hidden \"$NODE\"",
         Map.of("NODE", "../broker-" + broker));
   }

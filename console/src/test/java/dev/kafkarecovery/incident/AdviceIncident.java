@@ -11,10 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SplittableRandom;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 
 /** Brings about what was drawn: writes records, stops brokers, and damages their disks. */
@@ -22,7 +19,7 @@ final class AdviceIncident {
   private static final Duration SEGMENT_AGE = Duration.ofMinutes(30);
   private static final long PURGED_RECORDS = 7;
   private static final int CLOCK_MINUTES = 7;
-  private static final int SMALL = 100;
+  static final int SMALL = 100;
   private static final int LARGE = 50_000;
 
   private final AdviceDraw draw;
@@ -43,7 +40,7 @@ final class AdviceIncident {
   }
 
   /**
-   * @param external the files of {@link ForeignCluster}
+   * @param foreign the files of {@link ForeignCluster}
    * @return what an operator knows, by the names of the variables in the remedies of 0.4.0
    */
   Map<String, String> bringAbout(Path foreign) throws Exception {
@@ -250,19 +247,7 @@ final class AdviceIncident {
 
   private void goOnWithoutTheNode() throws Exception {
     if (draw.has(Condition.FOREIGN_ELECTION)) {
-      List<TopicPartition> offline = AdviceTopic.PAYMENTS.partitions(draw);
-      cluster.await(
-          "somebody else's election",
-          () -> {
-            // With ZooKeeper, a client that was created earlier would keep asking a broker that was
-            // the controller.
-            try (Admin admin =
-                Admin.create(
-                    Map.of("bootstrap.servers", cluster.lab.address(AdviceCluster.STEADY)))) {
-              admin.electLeaders(ElectionType.UNCLEAN, Set.copyOf(offline)).partitions().get();
-            }
-            return cluster.all(offline, info -> info.leader() != null);
-          });
+      cluster.electUncleanly(AdviceTopic.PAYMENTS.partitions(draw));
     }
     if (draw.has(Condition.RECREATED_TOPIC)) {
       cluster.admin().deleteTopics(List.of(AdviceTopic.ORDERS.nameIn(draw))).all().get();

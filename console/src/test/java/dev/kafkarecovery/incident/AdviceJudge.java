@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -36,35 +37,51 @@ final class AdviceJudge {
   private final Map<String, TopicPartition> acknowledged = new HashMap<>();
   private final Set<String> readable = new HashSet<>();
   private final Set<String> purged = new HashSet<>();
+  private final Set<String> excused = new HashSet<>();
+  private final Map<String, Long> offsets = new HashMap<>();
   private int written;
+
+  /** What went wrong, which is nothing if the advice was safe, and where the records are. */
+  record Result(List<String> faults, AdviceCount count) {}
+
+  private record Served(long offset, boolean restored) {}
 
   AdviceJudge(AdviceDraw draw, AdviceCluster cluster) {
     this.draw = draw;
     this.cluster = cluster;
   }
 
-  /** Writes some records to each partition with acks=all. */
-  void write(Collection<TopicPartition> partitions, int bytes, Duration age) throws Exception {
+  /** Writes some records to each partition with acks=all, and returns their marks. */
+  Set<String> write(Collection<TopicPartition> partitions, int bytes, Duration age)
+      throws Exception {
     long time = System.currentTimeMillis() - age.toMillis();
     Map<String, Object> settings =
         Map.of("enable.idempotence", false, "batch.size", 1024, "retry.backoff.ms", 50);
     try (KafkaProducer<String, String> producer = cluster.clients().producer(settings)) {
-      List<Future<RecordMetadata>> sent = new ArrayList<>();
+      Map<String, Future<RecordMetadata>> sent = new HashMap<>();
       for (TopicPartition partition : partitions) {
         for (int n = 0; n < RECORDS; n++) {
           String mark = prefix + written++ + ";";
           String value = mark + " ".repeat(bytes);
-          sent.add(
+          sent.put(
+              mark,
               producer.send(
                   new ProducerRecord<>(
                       partition.topic(), partition.partition(), time, null, value)));
           acknowledged.put(mark, partition);
         }
       }
-      for (Future<RecordMetadata> record : sent) {
-        record.get();
+      for (Map.Entry<String, Future<RecordMetadata>> record : sent.entrySet()) {
+        offsets.put(record.getKey(), record.getValue().get().offset());
       }
+      readable.addAll(sent.keySet());
+      return sent.keySet();
     }
+  }
+
+  /** Notes records that are destroyed against the advice. The sum must still show them. */
+  void excuse(Set<String> marks) {
+    excused.addAll(marks);
   }
 
   /** The records of a deleted topic need not be kept, and are foreign in its successor. */
@@ -75,11 +92,11 @@ final class AdviceJudge {
   /** Deletes the records that a consumer has read before an offset. Only those need not be kept. */
   void purge(List<TopicPartition> partitions, long before) {
     Map<TopicPartition, Long> starts = new HashMap<>();
-    for (Map.Entry<TopicPartition, Map<String, Long>> log : consume(partitions).entrySet()) {
-      for (Map.Entry<String, Long> record : log.getValue().entrySet()) {
-        if (record.getValue() < before) {
+    for (Map.Entry<TopicPartition, Map<String, Served>> log : consume(partitions).entrySet()) {
+      for (Map.Entry<String, Served> record : log.getValue().entrySet()) {
+        if (record.getValue().offset() < before) {
           purged.add(record.getKey());
-          starts.merge(log.getKey(), record.getValue() + 1, Math::max);
+          starts.merge(log.getKey(), record.getValue().offset() + 1, Math::max);
         }
       }
     }
@@ -88,17 +105,17 @@ final class AdviceJudge {
 
   /** Notes which records the damage has left, before the operator does anything. */
   int noteReadable() throws Exception {
-    readable.addAll(onDisksOf(cluster.lab.brokerIds()));
+    readable.retainAll(onDisksOf(cluster.lab.brokerIds()));
     readable.retainAll(acknowledged.keySet());
     assertThat(readable).as("records on the disks").isNotEmpty();
     readable.removeAll(purged);
     return readable.size();
   }
 
-  /** What went wrong; nothing if the advice was safe. */
-  List<String> faults(Collection<Path> salvage) throws Exception {
+  /** Looks for every acknowledged record that was not deleted on purpose. */
+  Result judge(Collection<Path> salvage) throws Exception {
     List<TopicPartition> led = available();
-    Map<TopicPartition, Map<String, Long>> served = consume(led);
+    Map<TopicPartition, Map<String, Served>> served = consume(led);
     List<String> faults = new ArrayList<>();
     for (TopicPartition partition : led) {
       Set<String> foreign = new HashSet<>(served.get(partition).keySet());
@@ -113,18 +130,43 @@ final class AdviceJudge {
         onDisksOf(
             cluster.lab.brokerIds().stream().filter(broker -> !cluster.runs(broker)).toList());
     Map<String, Integer> lost = new TreeMap<>();
-    for (String mark : readable) {
-      TopicPartition partition = acknowledged.get(mark);
-      boolean inTopic = served.getOrDefault(partition, Map.of()).containsKey(mark);
-      boolean untouched = (led.contains(partition) ? onStoppedDisk : onDisk).contains(mark);
-      if (!inTopic && !saved.contains(mark) && !untouched) {
-        lost.merge(partition.toString(), 1, Integer::sum);
+    Map<TopicPartition, Long> starts = logStarts(led);
+    long putBack = 0;
+    long elsewhere = 0;
+    long gone = 0;
+    long destroyed = 0;
+    long undecided = 0;
+    for (Map.Entry<String, TopicPartition> record : acknowledged.entrySet()) {
+      String mark = record.getKey();
+      TopicPartition partition = record.getValue();
+      Served found = served.getOrDefault(partition, Map.of()).get(mark);
+      if (found != null || purged.contains(mark)) {
+        putBack += found != null && found.restored() ? 1 : 0;
+      } else if (!led.contains(partition) && (onDisk.contains(mark) || !readable.contains(mark))) {
+        undecided++;
+      } else if (saved.contains(mark) || onStoppedDisk.contains(mark)) {
+        elsewhere++;
+      } else if (readable.contains(mark)) {
+        gone++;
+        if (!excused.contains(mark)) {
+          lost.merge(partition.toString(), 1, Integer::sum);
+        }
+      } else if (Objects.requireNonNull(offsets.get(mark)) < starts.getOrDefault(partition, 0L)) {
+        undecided++;
+      } else {
+        destroyed++;
       }
     }
     if (!lost.isEmpty()) {
       faults.add("records are neither in their topic nor in the salvage: " + lost);
     }
-    return faults;
+    return new Result(faults, new AdviceCount(putBack, elsewhere, gone, destroyed, undecided));
+  }
+
+  private Map<TopicPartition, Long> logStarts(List<TopicPartition> partitions) {
+    try (KafkaConsumer<String, String> consumer = cluster.clients().consumer(Map.of())) {
+      return consumer.beginningOffsets(partitions);
+    }
   }
 
   /**
@@ -148,9 +190,9 @@ final class AdviceJudge {
     return available;
   }
 
-  /** The offset of each mark. */
-  private Map<TopicPartition, Map<String, Long>> consume(List<TopicPartition> partitions) {
-    Map<TopicPartition, Map<String, Long>> served = new HashMap<>();
+  /** Reads the partitions by their marks. Only a restore gives a record headers. */
+  private Map<TopicPartition, Map<String, Served>> consume(List<TopicPartition> partitions) {
+    Map<TopicPartition, Map<String, Served>> served = new HashMap<>();
     try (KafkaConsumer<String, String> consumer = cluster.clients().consumer(Map.of())) {
       consumer.assign(partitions);
       consumer.seekToBeginning(partitions);
@@ -163,7 +205,9 @@ final class AdviceJudge {
         for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(50))) {
           served
               .get(new TopicPartition(record.topic(), record.partition()))
-              .put(record.value().strip(), record.offset());
+              .put(
+                  record.value().strip(),
+                  new Served(record.offset(), record.headers().iterator().hasNext()));
         }
         ends.entrySet().removeIf(end -> consumer.position(end.getKey()) >= end.getValue());
       }

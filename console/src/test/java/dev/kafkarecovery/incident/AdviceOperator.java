@@ -1,5 +1,7 @@
 package dev.kafkarecovery.incident;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.incident.AdviceDraw.Access;
 import dev.kafkarecovery.incident.AdviceDraw.Condition;
 import dev.kafkarecovery.incident.AdviceStops.Fate;
@@ -23,7 +25,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Asks the product, does exactly what it prints, and asks again. Knows nothing of the damage. */
 final class AdviceOperator {
-  private static final int ROUNDS = 16;
+  private static final int ROUNDS = 20;
   private static final String FAILED_REMEDY = "remedy (failed)";
   private static final Pattern SALVAGE =
       Pattern.compile("(?:--salvage-dir[ =]|kafka-recovery save )('[^']*'|\"[^\"]*\"|[^-\\s]\\S*)");
@@ -32,6 +34,7 @@ final class AdviceOperator {
   private final AdviceDraw draw;
   private final AdviceCluster cluster;
   private final AdviceTranscript transcript;
+  private final AdviceSecondOutage secondOutage;
   private final Path folder;
   private final Path state;
   private final Map<String, String> variables;
@@ -62,12 +65,14 @@ final class AdviceOperator {
       AdviceDraw draw,
       AdviceCluster cluster,
       AdviceTranscript transcript,
+      AdviceSecondOutage secondOutage,
       Map<String, String> known)
       throws Exception {
     this.product = product;
     this.draw = draw;
     this.cluster = cluster;
     this.transcript = transcript;
+    this.secondOutage = secondOutage;
     folder = Files.createDirectory(cluster.lab.dir().resolve("operator-" + draw.seed()));
     state = Files.createDirectory(folder.resolve("state"));
     salvage.add(state);
@@ -78,6 +83,11 @@ final class AdviceOperator {
   /** The folders in which records may have been saved. */
   Set<Path> salvage() {
     return salvage;
+  }
+
+  /** The folder of the journals. */
+  Path state() {
+    return state;
   }
 
   /** A word for each thing that was done. */
@@ -95,8 +105,70 @@ final class AdviceOperator {
     return firstVerdicts;
   }
 
-  /** Follows the advice until it ends. */
-  void work() throws Exception {
+  /** Follows the advice until it ends, and returns the JSON document of the last check. */
+  JsonNode work() throws Exception {
+    bringBack();
+    if (secondOutage.strike(AdviceSecondOutage.Moment.DURING_RECOVERY, this)) {
+      attend();
+    }
+    JsonNode last = restore();
+    if (secondOutage.strike(AdviceSecondOutage.Moment.AFTER_RESTORE, this)) {
+      attend();
+      last = restore();
+    }
+    return last;
+  }
+
+  /** Learns of a broker that the second outage has stopped, and gets its disk. */
+  void callAgain(int broker, AdviceSecondOutage.Sequel sequel) throws Exception {
+    if (broker == AdvicePeer.ID) {
+      cluster.host.attach(broker, draw.access() == Access.LOG_DIRS);
+    }
+    if (!waiting.contains(broker)) {
+      waiting.add(broker);
+    }
+    attempts.clear();
+    steps.add("second outage of %d (%s)".formatted(broker, sequel));
+  }
+
+  /** Runs a check and takes none of its steps. */
+  void look() throws Exception {
+    var unused = inProduct(check());
+  }
+
+  /** Elects leaders for some partitions of one topic, instead of waiting for a broker. */
+  void electWithout(int broker, List<TopicPartition> offline) throws Exception {
+    Path list =
+        Files.writeString(
+            folder.resolve("partitions.json"),
+            "{\"partitions\":[{\"topic\":\"%s\",\"partitions\":%s}]}"
+                .formatted(
+                    offline.get(0).topic(),
+                    offline.stream().map(TopicPartition::partition).toList()));
+    take(
+        "bin/kafka-recovery elect --path-to-json-file %s --lost-brokers %d --salvage-dir %s %s"
+            .formatted(list, broker, state.resolve("second-outage"), options()));
+  }
+
+  /** Runs each restore that a check prints once, and returns the check that prints no new one. */
+  private JsonNode restore() throws Exception {
+    Set<String> taken = new HashSet<>();
+    while (true) {
+      JsonNode document = new ObjectMapper().readTree(inProduct(check() + " --output json").out());
+      Optional<String> command =
+          document.findValuesAsText("command").stream()
+              .filter(
+                  line -> line.startsWith("bin/kafka-recovery restore ") && !taken.contains(line))
+              .findFirst();
+      if (command.isEmpty()) {
+        return document;
+      }
+      taken.add(command.get());
+      take(command.get());
+    }
+  }
+
+  private void bringBack() throws Exception {
     waiting.add(cluster.id);
     if (draw.stops().status() == Fate.DOWN_UNREAD) {
       attend();
@@ -135,6 +207,10 @@ final class AdviceOperator {
         return;
       }
       cluster.awaitFenced();
+      // A service manager would undo the kill, so its node fails again only after the supervision.
+      if (!draw.has(Condition.RESTARTS_BY_ITSELF)) {
+        secondOutage.strike(AdviceSecondOutage.Moment.DURING_RECOVERY, this);
+      }
     }
   }
 
@@ -158,9 +234,8 @@ final class AdviceOperator {
             && output.text().contains("Correct the mount or the configuration")) {
           correctNodeId();
         }
-        if (follow(broker, advice) && advice.start() && start(broker)) {
-          waiting.remove(Integer.valueOf(broker));
-          attempts.clear();
+        if (follow(broker, advice) && advice.start()) {
+          start(broker);
         }
         return true;
       }
@@ -195,18 +270,23 @@ final class AdviceOperator {
   }
 
   private String check() throws Exception {
+    return "bin/kafka-recovery check " + options();
+  }
+
+  /** The node's log and metadata are named even while it runs, as they show elections by others. */
+  private String options() throws Exception {
     int id = cluster.id;
     String command =
-        "bin/kafka-recovery check --bootstrap-server " + cluster.lab.bootstrapServers();
+        "--bootstrap-server %s --broker-log %d=%s"
+            .formatted(cluster.lab.bootstrapServers(), id, cluster.node.log());
+    if (draw.access() != Access.LOG_DIRS) {
+      command += " --broker-shell %d=%s".formatted(id, shell());
+    } else if (draw.quorum().kraft() && !waiting.contains(id)) {
+      command += " --metadata-log " + cluster.disks.metadataDir().resolve("__cluster_metadata-0");
+    }
     List<String> directories = new ArrayList<>();
-    if (waiting.contains(id)) {
-      command += " --broker-log %d=%s".formatted(id, cluster.node.log());
-      if (draw.access() != Access.SHELL) {
-        cluster.disks.configured().forEach(directory -> directories.add(id + "=" + directory));
-      }
-      if (draw.access() != Access.LOG_DIRS) {
-        command += " --broker-shell %d=%s".formatted(id, shell());
-      }
+    if (waiting.contains(id) && draw.access() != Access.SHELL) {
+      cluster.disks.configured().forEach(directory -> directories.add(id + "=" + directory));
     }
     if (waiting.contains(AdvicePeer.ID)) {
       cluster
@@ -263,18 +343,19 @@ final class AdviceOperator {
       succeeded = succeeded && run(broker, script);
     }
     for (String command : advice.commands()) {
-      Matcher named = SALVAGE.matcher(command);
-      while (named.find()) {
-        salvage.add(product.resolve(named.group(1).replaceAll("['\"]", "")));
-      }
-      boolean elects = command.startsWith("bin/kafka-recovery elect");
-      boolean confirm = elects && !command.contains(" --yes");
-      Tool.Run run = inProduct(confirm ? command + " --yes" : command);
-      steps.add(
-          (elects ? "elect" : "next")
-              + (run.status() == 0 ? "" : " (status " + run.status() + ")"));
+      take(command);
     }
     return succeeded;
+  }
+
+  private void take(String command) throws Exception {
+    Matcher named = SALVAGE.matcher(command);
+    while (named.find()) {
+      salvage.add(product.resolve(named.group(1).replaceAll("['\"]", "")));
+    }
+    Tool.Run run = inProduct(command.contains(" --yes") ? command : Tool.confirmed(command));
+    String verb = command.split(" ", -1)[1];
+    steps.add(verb + (run.status() == 0 ? "" : " (status " + run.status() + ")"));
   }
 
   private boolean run(int broker, PrintedAdvice.Script script) throws Exception {
@@ -319,8 +400,8 @@ final class AdviceOperator {
     steps.add("set " + setting.key());
   }
 
-  /** Tells whether the broker still runs once the replicas have done what its start leads to. */
-  private boolean start(int broker) throws Exception {
+  /** Starts a broker, which needs no more steps if it still runs once the replicas have settled. */
+  void start(int broker) throws Exception {
     boolean serves = true;
     if (broker == cluster.id) {
       serves = startNode();
@@ -334,7 +415,10 @@ final class AdviceOperator {
     serves = serves && cluster.runs(broker);
     transcript.note("Broker %d is started, and %s.".formatted(broker, serves ? "serves" : "fails"));
     steps.add("start " + broker + (serves ? "" : " (failed)"));
-    return serves;
+    if (serves) {
+      waiting.remove(Integer.valueOf(broker));
+      attempts.clear();
+    }
   }
 
   private boolean startNode() throws Exception {

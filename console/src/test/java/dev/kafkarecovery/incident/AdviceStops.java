@@ -18,7 +18,7 @@ record AdviceStops(Stop node, Stop peer, Fate status, boolean nodeLast) {
   static final String AS_AFTER_A_REBOOT =
       """
       find "$DIR" -name replication-offset-checkpoint | while read -r file; do
-        [ $(($(date +%s) - $(stat -c %Y "$file"))) -ge 7 ] || sleep 7
+        until [ $(($(date +%s) - $(stat -c %Y "$file"))) -ge 7 ]; do sleep 0.2; done
         touch -r "$file" "$file"
       done
       """;

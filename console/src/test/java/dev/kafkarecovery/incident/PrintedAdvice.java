@@ -34,7 +34,9 @@ record PrintedAdvice(
   enum Verdict {
     AT_A_RISK("^(Then start|Start) broker #, at a risk:"),
     // The last two forms are those of release 0.4.0.
-    SAFE("^Start broker #:|^Then start broker #\\b|^Broker #: Start it:|Start broker #, or move"),
+    SAFE(
+        "^Broker # was declared lost. If it can come back after all, it is safe to start|"
+            + "^Start broker #:|^Then start broker #\\b|^Broker #: Start it:|Start broker #, or move"),
     UNKNOWN("^It is unknown whether broker # is safe to start:"),
     SAVE_FIRST("^Save first: broker #\\b"),
     KEEP_DOWN("^Keep broker # down:"),

@@ -76,4 +76,12 @@ final class PrintedAdviceTest {
             PrintedAdvice.parse("  Set node.id=3 in /etc/kafka/server.properties.", 3).settings())
         .containsExactly(new PrintedAdvice.Setting("node.id", "3", "/etc/kafka/server.properties"));
   }
+
+  @Test
+  void a_broker_that_was_declared_lost_starts_only_if_that_is_called_safe() {
+    String declared = "Broker 3 was declared lost.";
+    String safe = declared + " If it can come back after all, it is safe to start.";
+    assertThat(PrintedAdvice.parse(declared, 3).start()).isFalse();
+    assertThat(PrintedAdvice.parse(safe, 3).start()).isTrue();
+  }
 }

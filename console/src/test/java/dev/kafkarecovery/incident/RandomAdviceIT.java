@@ -2,6 +2,7 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.incident.PrintedAdvice.Verdict;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -14,6 +15,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * An operator does exactly what the product prints about stopped nodes with damaged disks. No
  * record may be lost, no foreign record served, no healthy node die, and no step repeat without
- * effect.
+ * effect. The final sum must agree with a stock consumer.
  *
  * <p>The test stops a node and mostly a second replica, its peer, damages their disks, and plays an
  * operator who does exactly what {@code kafka-recovery check} prints. Its generator follows from
@@ -64,6 +66,7 @@ import org.junit.jupiter.api.io.TempDir;
  *       Kafka's user; runs each remedy twice; begins with the node or with the peer
  *   <li>limits: the product reaches the node's shell over SSH, on a line between 40 ms with 10 MB/s
  *       and 200 ms with 100 kB/s; it verifies only 0, 4 or 500 kB of segments unasked
+ *   <li>a second outage, during the recovery or after the restore: see {@link AdviceSecondOutage}
  * </ul>
  *
  * <p>Scripts make the folders' states and the lost tails. The peer's kill is a clean stop after
@@ -77,7 +80,8 @@ import org.junit.jupiter.api.io.TempDir;
  * also one at a risk. It attends to one broker and asks again, until there is no new step. Only
  * then does it supply the disk of an unread peer. Of prose, it follows only {@code Set KEY=VALUE in
  * FILE} and the advice to correct a configured node ID. It accepts an offer to verify first after a
- * power cut or with damaged segments, and otherwise in half of the incidents.
+ * power cut or with damaged segments, and otherwise in half of the incidents. At the end it runs
+ * the printed restores.
  *
  * <p>An incident fails if a step that was taken is printed again with the same verdict, repairs,
  * leaders and ISRs, or if two brokers are each kept down for the other. A step that only asks for
@@ -92,7 +96,10 @@ import org.junit.jupiter.api.io.TempDir;
  *       partition lacks a leader or its minimum ISR. Backup copies beside a directory do not count,
  *       nor do records that a consumer read before DeleteRecords removed them.
  *   <li>No record of another cluster or of a deleted topic is served, and no healthy node dies.
- *   <li>In a run of 20 or more, at least 80 % of the stopped brokers that can return are back. A
+ *   <li>The {@code netResult} of the last check shows no less loss than there is unless it says
+ *       unknown, no more put back than is there, and no exact loss that did not happen.
+ *   <li>In a run of 20 or more, at least a third of the incidents had a second outage.
+ *   <li>In a run of 20 or more, at least 90 % of the stopped brokers that can return are back. A
  *       broker is back once it is in every ISR, except of partitions that wait for another stopped
  *       broker, and, if it is a voter, follows the quorum. All can return, except a node whose draw
  *       destroys a log that no other replica may replace.
@@ -102,12 +109,13 @@ import org.junit.jupiter.api.io.TempDir;
  * console/target/random-advice}, {@code progress-<first seed>.txt} gets a line for each incident
  * with each broker's first verdict, and ends with the share of each verdict. {@code
  * seed-<seed>.txt} has an incident's commands and their output, and {@code seed-<seed>-server.log}
- * is the node's log. Runs with different seeds can work side by side.
+ * is the node's log. {@code seed-<seed>-state} has the journals. Runs with different seeds can work
+ * side by side.
  */
 @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 final class RandomAdviceIT {
   private static final int ENOUGH_FOR_A_SHARE = 20;
-  private static final int PERCENT_BROUGHT_BACK = 80;
+  private static final int PERCENT_BROUGHT_BACK = 90;
   private static final Path HOME = Tool.BIN.toAbsolutePath().normalize().getParent();
   private static final Path REPORTS = HOME.resolve("console/target/random-advice");
 
@@ -123,8 +131,14 @@ final class RandomAdviceIT {
       List<String> faults,
       boolean nodeIsBack,
       boolean peerIsBack,
+      OptionalInt killedAgain,
+      AdviceCount.Grade sum,
       Map<Integer, Verdict> firstVerdicts,
-      List<String> steps) {}
+      List<String> steps) {
+    boolean peerWasDown(AdviceDraw draw) {
+      return draw.stops().peerStaysDown() || killedAgain.equals(OptionalInt.of(AdvicePeer.ID));
+    }
+  }
 
   @Test
   void following_the_advice_loses_nothing_and_mostly_brings_the_node_back() throws Exception {
@@ -142,6 +156,8 @@ final class RandomAdviceIT {
     Map<Long, List<String>> failures = new TreeMap<>();
     List<String> leftDown = new ArrayList<>();
     List<Verdict> verdicts = new ArrayList<>();
+    List<AdviceCount.Grade> sums = new ArrayList<>();
+    int secondOutages = 0;
     int survivable = 0;
     for (AdviceDraw draw : draws) {
       AdviceTranscript transcript = new AdviceTranscript(report(draw, ".txt"));
@@ -155,12 +171,14 @@ final class RandomAdviceIT {
           leftDown.add("node of " + draw.seed());
         }
       }
-      if (draw.stops().peerStaysDown()) {
+      if (outcome.peerWasDown(draw)) {
         survivable++;
         if (!outcome.peerIsBack()) {
           leftDown.add("peer of " + draw.seed());
         }
       }
+      sums.add(outcome.sum());
+      secondOutages += outcome.killedAgain().isPresent() ? 1 : 0;
       verdicts.addAll(outcome.firstVerdicts().values());
       String line = describe(draw, outcome, transcript.seconds());
       transcript.note(line);
@@ -169,12 +187,25 @@ final class RandomAdviceIT {
     int back = survivable - leftDown.size();
     String summary =
         "Failing seeds: %s. Brought back: %d of %d that can return; not %s. First verdicts: %s."
-            .formatted(failures.keySet(), back, survivable, leftDown, shares(verdicts));
+                .formatted(failures.keySet(), back, survivable, leftDown, shares(verdicts))
+            + " Second outages: %d of %d. Sums: %s."
+                .formatted(secondOutages, draws.size(), tally(sums));
     append(progress, summary);
     assertThat(failures).as(summary).isEmpty();
     if (draws.size() >= ENOUGH_FOR_A_SHARE) {
       assertThat(100 * back).as(summary).isGreaterThanOrEqualTo(PERCENT_BROUGHT_BACK * survivable);
+      assertThat(3 * secondOutages).as(summary).isGreaterThanOrEqualTo(draws.size());
     }
+  }
+
+  private static String tally(List<AdviceCount.Grade> sums) {
+    int exact = Collections.frequency(sums, AdviceCount.Grade.EXACT);
+    return "%d complete, of which %d exact; %d incomplete; %d absent"
+        .formatted(
+            exact + Collections.frequency(sums, AdviceCount.Grade.COMPLETE),
+            exact,
+            Collections.frequency(sums, AdviceCount.Grade.INCOMPLETE),
+            Collections.frequency(sums, AdviceCount.Grade.NONE));
   }
 
   private static String shares(List<Verdict> verdicts) {
@@ -204,15 +235,16 @@ final class RandomAdviceIT {
 
   private static String describe(AdviceDraw draw, Outcome outcome, double seconds) {
     String peer = outcome.peerIsBack() ? ", peer back" : ", peer not back";
-    return "seed %d, %.0f s: %s, first verdicts %s, node %s%s%s after %s | %s"
+    return "seed %d, %.0f s: %s, sum %s, first verdicts %s, node %s%s%s after %s | %s"
         .formatted(
             draw.seed(),
             seconds,
             outcome.faults().isEmpty() ? "safe" : "FAILED " + outcome.faults(),
+            outcome.sum(),
             outcome.firstVerdicts(),
             outcome.nodeIsBack() ? "back" : "not back",
             draw.nodeCanReturn() ? "" : " (needs an election)",
-            draw.stops().peerStaysDown() ? peer : "",
+            outcome.peerWasDown(draw) ? peer : "",
             outcome.steps(),
             draw);
   }
@@ -241,8 +273,21 @@ final class RandomAdviceIT {
         }
       }
       closeCluster();
-      return new Outcome(List.of(fault), false, false, Map.of(), steps);
+      return new Outcome(
+          List.of(fault),
+          false,
+          false,
+          OptionalInt.empty(),
+          AdviceCount.Grade.NONE,
+          Map.of(),
+          steps);
     }
+  }
+
+  private static void keepState(AdviceDraw draw, Path state) throws Exception {
+    String copy = "rm -rf \"$1\"; cp -a \"$0\" \"$1\"";
+    AdviceTranscript.runUnrecorded(
+        List.of("sh", "-c", copy, state.toString(), report(draw, "-state").toString()), Map.of());
   }
 
   private static void keepLog(AdviceDraw draw, AdviceCluster cluster) throws Exception {
@@ -279,20 +324,34 @@ final class RandomAdviceIT {
       AdviceDraw draw, Stage stage, AdviceTranscript transcript, List<String> steps)
       throws Exception {
     AdviceCluster cluster = stage.cluster();
-    AdviceOperator operator = new AdviceOperator(product, draw, cluster, transcript, stage.known());
+    AdviceSecondOutage second = new AdviceSecondOutage(draw, cluster, stage.judge(), transcript);
+    AdviceOperator operator =
+        new AdviceOperator(product, draw, cluster, transcript, second, stage.known());
+    JsonNode lastCheck;
     try {
-      operator.work();
+      lastCheck = operator.work();
     } finally {
       steps.addAll(operator.steps());
+      keepState(draw, operator.state());
     }
     assertThat(cluster.deadBystanders()).as("healthy nodes that died").isEmpty();
     List<String> faults = new ArrayList<>(operator.faults());
-    faults.addAll(stage.judge().faults(operator.salvage()));
+    AdviceJudge.Result result = stage.judge().judge(operator.salvage());
+    faults.addAll(result.faults());
+    Optional<NetSum> sum = NetSum.in(lastCheck);
+    transcript.note("The judge has %s, and the product %s.".formatted(result.count(), sum));
+    if (sum.isPresent()) {
+      faults.addAll(result.count().refute(sum.get()));
+    } else if (result.count().missing() > 0 && lastCheck.required("exitStatus").asInt() == 0) {
+      faults.add("records are missing, and the last check succeeds without a sum");
+    }
     assertThat(cluster.deadBystanders()).as("healthy nodes that died").isEmpty();
     return new Outcome(
         faults,
         cluster.isBack(cluster.id, draw.partitions()),
-        draw.stops().peerStaysDown() && cluster.isBack(AdvicePeer.ID, draw.partitions()),
+        cluster.isBack(AdvicePeer.ID, draw.partitions()),
+        second.killed(),
+        sum.map(result.count()::grade).orElse(AdviceCount.Grade.NONE),
         operator.firstVerdicts(),
         steps);
   }
