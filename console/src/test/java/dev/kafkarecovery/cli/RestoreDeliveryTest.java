@@ -67,7 +67,8 @@ final class RestoreDeliveryTest extends RestoreFixture {
             "salvage.topic=pay",
             "salvage.partition=0",
             "salvage.offset=10",
-            "salvage.epoch=0");
+            "salvage.epoch=0",
+            "salvage.source=fake-cluster/cGF5AAAAAAAAAAAAAAAAAA");
   }
 
   @Test

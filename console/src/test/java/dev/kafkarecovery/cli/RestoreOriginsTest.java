@@ -11,6 +11,8 @@ import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.common.Ticker;
+import dev.kafkarecovery.journal.repairs.RepairHistory;
+import dev.kafkarecovery.operation.salvage.RestoreProposal;
 import dev.kafkarecovery.salvage.RestoredCopy;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.restore.PartitionReview;
@@ -21,6 +23,8 @@ import dev.kafkarecovery.salvage.restore.RetryingClient;
 import dev.kafkarecovery.salvage.restore.TargetScans;
 import dev.kafkarecovery.salvage.topics.Recognition;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashSet;
@@ -35,9 +39,14 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which history a restore takes a record to be of, and where it journals the record's copy. */
 final class RestoreOriginsTest extends RestoreFixture {
+  private static final RestoreOptions OPTIONS =
+      RestoreOptions.intoSource(Set.of(), RestoreOptions.Timestamps.RENEW);
+
   private Set<RestoredCopy> journalledCopies() throws IOException {
     ObjectMapper json = new ObjectMapper();
     Set<RestoredCopy> copies = new HashSet<>();
@@ -123,13 +132,22 @@ final class RestoreOriginsTest extends RestoreFixture {
     incident.holds(2, plain(0, 10, "a b"));
     incident.holds(3, plain(1, 10, "c d"));
     incident.elect(pay().alive(1, "0:10").onDisk(2, "0:12").onDisk(3, "0:10 1:12").isr(3));
+
+    assertThat(review(OffsetSet.of(0, 10, 11), OffsetSet.of(1, 11, 12)).samples())
+        .filteredOn(PartitionReview.Sample::sent)
+        .extracting(sample -> sample.position().toString())
+        .containsExactly("pay-0@0:10", "pay-0@1:10");
+  }
+
+  private PartitionReview review(OffsetSet current, OffsetSet abandoned) {
     RestoreTask.Source source =
         new RestoreTask.Source(
             PAY,
             SalvageContents.readAll(incident.rig.folder().resolve("saved")),
             Set.of(),
-            /* current= */ OffsetSet.of(0, 10, 11),
-            /* abandoned= */ OffsetSet.of(1, 11, 12),
+            current,
+            abandoned,
+            List.of(),
             List.of(),
             /* dismissed= */ false);
     RestoreTask task =
@@ -137,22 +155,83 @@ final class RestoreOriginsTest extends RestoreFixture {
             PAY,
             Optional.ofNullable(leader.describe(Set.of("pay")).get("pay")),
             List.of(source),
-            RestoreOptions.intoSource(Set.of(), RestoreOptions.Timestamps.RENEW),
+            OPTIONS,
             Optional.empty(),
             Recognition.ordinary("pay"));
 
     try (TargetScans scans = new TargetScans()) {
-      PartitionReview review =
-          PartitionReviewer.review(
-              new RetryingClient(leader, Ticker.SYSTEM, () -> false),
-              task,
-              scans,
-              Optional.empty(),
-              Clock.systemUTC());
-      assertThat(review.samples())
-          .filteredOn(PartitionReview.Sample::sent)
-          .extracting(sample -> sample.position().toString())
-          .containsExactly("pay-0@0:10", "pay-0@1:10");
+      return PartitionReviewer.review(
+          new RetryingClient(leader, Ticker.SYSTEM, () -> false),
+          task,
+          scans,
+          Optional.empty(),
+          Clock.systemUTC());
     }
+  }
+
+  @Test
+  void equal_records_of_an_older_history_are_no_retries() {
+    incident.holds(3, plain(2, 10, "a b"));
+    incident.elect(pay().alive(1, "0:13").onDisk(3, "0:10 2:12").isr(3));
+    incident.leaderGets(plain(0, 10, "a b c"), plain(9, 13, "b"));
+    incident.produce("--skip-possibly-resent");
+
+    assertThat(incident.restored()).isEqualTo("a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, a b", "11, ''"})
+  void only_deletions_beyond_the_divergence_can_hide_a_retry(long logStart, String expected)
+      throws Exception {
+    incident.lose(plain(0, 10, "a b"));
+    Path manifest = folder.resolve("saved/manifest.jsonl");
+    Files.writeString(
+        manifest, Files.readString(manifest).replace("\"leaderEnd\":10", "\"leaderEnd\":0"));
+    incident.leaderGets(plain(9, 10, "x"));
+    leader.logStart = logStart;
+    incident.produce("--skip-possibly-resent");
+
+    assertThat(incident.restored()).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "source=fake-cluster/cGF5AAAAAAAAAAAAAAAAAA, b",
+    "source=/cGF5AAAAAAAAAAAAAAAAAA, b",
+    "broker=3, b",
+    "source=other/cGF5AAAAAAAAAAAAAAAAAA, a b",
+    "source=fake-cluster/other, a b"
+  })
+  void record_of_a_namesake_is_not_taken_for_the_saved_one(String header, String expected) {
+    incident.lose(plain(0, 10, "a b"));
+    incident.leaderGets(
+        restored(
+            9,
+            10,
+            "position=pay-0@0:10",
+            header,
+            "topic=pay",
+            "partition=0",
+            "epoch=0",
+            "offset=10"));
+    incident.produce();
+
+    assertThat(incident.restored()).isEqualTo(expected);
+  }
+
+  @Test
+  void title_does_not_count_what_the_leader_kept() {
+    incident.lose(plain(0, 10, "a"), plain(0, 11, "b c"));
+    incident.leaderGets(plain(0, 10, "a"), plain(9, 11, "c"));
+    RestoreProposal proposal =
+        new RestoreProposal(
+            OPTIONS,
+            List.of(review(OffsetSet.EMPTY, OffsetSet.EMPTY)),
+            0,
+            /* omitsDismissed= */ false,
+            new RepairHistory().affectedGroups(),
+            Set.of());
+
+    assertThat(List.of(proposal.records(), proposal.candidates())).containsExactly(1L, 2L);
   }
 }

@@ -161,6 +161,7 @@ final class RereadingGroupSearch {
             RestoredRun.end(
                 RetryingClient.retryingUntil(client, deadline),
                 id,
+                elections.get(0).topicId(),
                 commit,
                 run.readUpTo(),
                 restored));

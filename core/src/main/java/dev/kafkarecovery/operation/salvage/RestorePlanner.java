@@ -15,6 +15,7 @@ import dev.kafkarecovery.journal.SalvageLedger;
 import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
@@ -238,6 +239,7 @@ public record RestorePlanner(RecoveryContext context) {
                       ownCluster ? history.salvage().current(id) : OffsetSet.EMPTY,
                       ownCluster ? history.salvage().abandoned(id) : OffsetSet.EMPTY,
                       history.salvage().restored(id, name),
+                      located(history.repairs().elections(id)),
                       dismissed.containsAll(own)));
         });
     List<RestoreTask> tasks = new ArrayList<>();
@@ -253,6 +255,13 @@ public record RestorePlanner(RecoveryContext context) {
           }
         });
     return tasks;
+  }
+
+  private static List<Divergence> located(List<RepairHistory.Election> elections) {
+    boolean all =
+        elections.stream()
+            .noneMatch(election -> election.origin() == RepairHistory.Origin.NOT_LOCATED);
+    return all ? elections.stream().map(RepairHistory.Election::divergence).toList() : List.of();
   }
 
   private Map<String, Recognition> recognize(

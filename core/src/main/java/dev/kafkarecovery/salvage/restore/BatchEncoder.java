@@ -1,11 +1,14 @@
 package dev.kafkarecovery.salvage.restore;
 
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import dev.kafkarecovery.salvage.restore.RestoreOptions.Timestamps;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -16,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 final class BatchEncoder {
   private static final int BATCH_BYTES = 1024 * 1024;
 
-  /** More than a record's framing and origin headers take, apart from the topic's name. */
-  private static final int OVERHEAD_BYTES = 370;
+  /** More than a record's framing and origin headers take, apart from the topic's name and IDs. */
+  private static final int OVERHEAD_BYTES = 390;
 
   private static final int STRONG_ZSTD = 19;
   private static final int STRONG_GZIP = 9;
@@ -26,11 +29,13 @@ final class BatchEncoder {
   private final RestoreOptions options;
   private final Optional<String> codec;
   private final long limit;
+  private final Map<TopicPartition, SourceTopic> sources;
   private @Nullable OriginHeaders origin;
 
   BatchEncoder(RestoreTask task, TopicRules rules) {
     this.rules = rules;
     options = task.options();
+    sources = SourceTopic.of(task);
     codec = rules.codec().or(task::codec);
     limit = rules.maxBatchBytes();
   }
@@ -40,7 +45,7 @@ final class BatchEncoder {
     return Math.min(BATCH_BYTES, limit);
   }
 
-  /** An upper bound of a record's uncompressed size. */
+  /** An upper bound of a record's uncompressed size, without its topic's IDs. */
   static int weight(SalvagedRecord record) {
     int bytes =
         OVERHEAD_BYTES
@@ -174,14 +179,17 @@ final class BatchEncoder {
       long producerId,
       int sequence,
       long nowMs) {
-    BatchBuilder batch = new BatchBuilder(records.stream().mapToInt(BatchEncoder::weight).sum());
+    SourceTopic source = Objects.requireNonNull(sources.get(records.get(0).position().partition()));
+    int idBytes = Utils.utf8Length(source.header());
+    BatchBuilder batch =
+        new BatchBuilder(records.stream().mapToInt(record -> weight(record) + idBytes).sum());
     List<byte[]> headers = new ArrayList<>();
     byte[] producer = OriginHeaders.of(OriginHeaders.PRODUCER, producerId);
     for (SalvagedRecord record : records) {
       headers.clear();
       addOwnHeaders(record, headers);
       if (!options.plain()) {
-        origin = origin != null && origin.fits(record) ? origin : new OriginHeaders(record);
+        origin = origin != null && origin.fits(record) ? origin : new OriginHeaders(record, source);
         origin.add(record, described, headers);
         if (described && rules.compacted()) {
           headers.add(producer);

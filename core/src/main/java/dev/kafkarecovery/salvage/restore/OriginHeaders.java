@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage.restore;
 
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.common.header.Header;
@@ -27,6 +29,9 @@ final class OriginHeaders {
   /** The restore's producer ID. In a batch of another producer, the headers are only copies. */
   static final String PRODUCER = "salvage.producer";
 
+  /** The {@link SourceTopic} of the position before it. Releases before 0.7.0 do not write it. */
+  static final String SOURCE = "salvage.source";
+
   private static final byte[] POSITION_KEY = Utils.utf8(POSITION);
   private static final byte[] OFFSET_KEY = Utils.utf8("salvage.offset");
 
@@ -35,9 +40,11 @@ final class OriginHeaders {
   private final String prefix;
   private final List<byte[]> replica;
   private final byte[] epoch;
+  private final byte[] source;
 
   /** Encodes what the records of one replica and leader epoch share. */
-  OriginHeaders(SalvagedRecord record) {
+  OriginHeaders(SalvagedRecord record, SourceTopic topic) {
+    source = of(SOURCE, topic.header());
     first = record.position();
     broker = record.broker();
     prefix = first.toString().replaceFirst("\\d+$", "");
@@ -70,6 +77,7 @@ final class OriginHeaders {
     headers.addAll(replica);
     headers.add(BatchBuilder.header(OFFSET_KEY, Utils.utf8(offset)));
     headers.add(epoch);
+    headers.add(source);
     if (record.kind() == Kind.OPEN || record.kind() == Kind.ABORTED) {
       headers.add(of("salvage.transaction", record.kind().name().toLowerCase(Locale.ROOT)));
     }
@@ -82,18 +90,32 @@ final class OriginHeaders {
     return BatchBuilder.header(Utils.utf8(key), Utils.utf8(value.toString()));
   }
 
-  /** The positions that a record had before it was restored, oldest first. */
-  static List<Position> read(SalvagedRecord record) {
+  /**
+   * Returns the positions that a record had before it was restored, oldest first.
+   *
+   * @param topics positions in other topics with the names of these are left out
+   */
+  static List<Position> read(SalvagedRecord record, Map<TopicPartition, SourceTopic> topics) {
     if (record.headers().isEmpty()) {
       return List.of();
     }
     List<Position> origins = new ArrayList<>(1);
+    Optional<Position> latest = Optional.empty();
+    boolean anyForeign = false;
     for (SalvagedRecord.Header header : record.headers()) {
       if (header.key().equals(POSITION)) {
-        header.value().map(Utils::utf8).flatMap(Position::tryParse).ifPresent(origins::add);
+        latest = header.value().map(Utils::utf8).flatMap(Position::tryParse);
+        latest.ifPresent(origins::add);
+      } else if (header.key().equals(SOURCE) && latest.isPresent()) {
+        SourceTopic topic = topics.get(latest.get().partition());
+        if (topic != null && topic.differsFrom(header.value().map(Utils::utf8).orElse(""))) {
+          origins.remove(origins.size() - 1);
+          anyForeign = true;
+        }
+        latest = Optional.empty();
       }
     }
-    if (origins.isEmpty()) {
+    if (origins.isEmpty() && !anyForeign) {
       SalvageV1.position(name -> last(record, name))
           .flatMap(Position::tryParse)
           .ifPresent(origins::add);

@@ -343,7 +343,7 @@ public final class PartitionRestorer {
     }
     long offset = appended.baseOffset();
     for (SalvagedRecord record : records) {
-      for (Position earlier : comparison.log.ownOrigins(record, OriginHeaders.read(record))) {
+      for (Position earlier : comparison.log.ownOrigins(record, comparison.log.origins(record))) {
         written.add(earlier, appended.leaderEpoch(), offset);
       }
       written.add(record.position(), appended.leaderEpoch(), offset++);

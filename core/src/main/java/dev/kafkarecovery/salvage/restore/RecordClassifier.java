@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage.restore;
 
+import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
@@ -9,6 +10,7 @@ import dev.kafkarecovery.salvage.SpillMap;
 import dev.kafkarecovery.salvage.StatusRange;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -149,9 +151,35 @@ final class RecordClassifier implements AutoCloseable {
     if (record.kind() == Kind.OPEN) {
       uncertainties.add(RecordStatus.OPEN_TRANSACTION);
     }
-    if (found == RecordStatus.POSSIBLY_RESENT || (home && log.deletedSince())) {
+    if (found == RecordStatus.POSSIBLY_RESENT || (home && copyMayBeDeleted(record.position()))) {
       uncertainties.add(RecordStatus.POSSIBLY_RESENT);
     }
+  }
+
+  /**
+   * Whether the leader may have had a record, or its retry, among those that it has deleted. A late
+   * save does not know where the elected log ended, so the log and the journal come before it.
+   */
+  private boolean copyMayBeDeleted(Position position) {
+    if (!log.deletedSince()) {
+      return false;
+    }
+    if (position.offset() < log.logStart() || position.leaderEpoch() < 0) {
+      return true;
+    }
+    String topicId = task.topic().orElseThrow().topicId();
+    long parted =
+        source.elections().stream()
+            .filter(
+                election ->
+                    election.topicId().equals(topicId)
+                        && election.epoch() >= position.leaderEpoch())
+            .mapToLong(Divergence::lowest)
+            .min()
+            .orElse(0);
+    Map.Entry<Integer, Long> older = log.epochEnds.floorEntry(position.leaderEpoch());
+    boolean deletedOnlyOlder = older != null && older.getValue() >= log.logStart();
+    return parted < log.logStart() && !deletedOnlyOlder;
   }
 
   private boolean journalled(SalvagedRecord record) {
@@ -168,7 +196,7 @@ final class RecordClassifier implements AutoCloseable {
   }
 
   private boolean duplicate(SalvagedRecord record) {
-    for (Position origin : OriginHeaders.read(record)) {
+    for (Position origin : log.origins(record)) {
       if (origin.partition().equals(source.id())
           && !OriginHeaders.inherited(record)
           && (log.restored.contains(origin) || takenPositions.contains(origin))) {

@@ -9,7 +9,8 @@ import dev.kafkarecovery.salvage.SpillMap;
 
 /**
  * Finds salvaged records that their producers sent again to the new leader. Where several are
- * equal, each record of the leader stands for one of them, the last ones first.
+ * equal, each record of the leader stands for one of them, the last ones first. Equal content alone
+ * counts only in a later leader epoch: what the leader had before is no retry.
  */
 final class Resends implements AutoCloseable {
   /** A tally counts salvaged records in its upper half, and the leader's in its lower half. */
@@ -26,6 +27,12 @@ final class Resends implements AutoCloseable {
 
   /** The epoch that follows each producer's last one in the salvage. */
   private final SpillMap nextEpochs = new SpillMap();
+
+  /** For each salvaged content, the {@link #rank} of the first epoch in which it was salvaged. */
+  private final SpillMap firstSalvaged = new SpillMap();
+
+  /** For each salvaged content, the {@link #rank} of the last epoch in which the leader got it. */
+  private final SpillMap lastReceived = new SpillMap();
 
   /** How many equal salvaged records the present pass has judged. */
   private SpillMap judged = new SpillMap();
@@ -51,7 +58,14 @@ final class Resends implements AutoCloseable {
       return;
     }
     matched = true;
-    count(content, 1);
+    long received = record.position().leaderEpoch() < 0 ? Long.MAX_VALUE : rank(record);
+    if (received > firstSalvaged.get(content.high(), content.low())) {
+      count(content, 1);
+      lastReceived.put(
+          content.high(),
+          content.low(),
+          Math.max(received, lastReceived.get(content.high(), content.low())));
+    }
     long nextEpoch = nextEpochs.get(record.producerId(), 0);
     if (nextEpoch > 0) {
       // After an unclean election a retry is out of order, and is repeated in a new epoch.
@@ -74,6 +88,9 @@ final class Resends implements AutoCloseable {
         SalvagedRecord record = records.next();
         if (record.truncated() && !record.kind().marker()) {
           Fingerprint content = Fingerprint.of(record);
+          if (tally(content) == 0) {
+            firstSalvaged.put(content.high(), content.low(), rank(record));
+          }
           count(content, SALVAGED);
           if (record.producerId() >= 0 && record.producerEpoch() >= 0) {
             count(content.createdAs(record), SALVAGED);
@@ -94,7 +111,8 @@ final class Resends implements AutoCloseable {
       return RecordStatus.PENDING;
     }
     Fingerprint content = Fingerprint.of(record);
-    boolean equalContent = amongTheLast(content);
+    boolean equalContent =
+        amongTheLast(content) && lastReceived.get(content.high(), content.low()) > rank(record);
     if (record.producerId() >= 0) {
       boolean inNewEpoch = amongTheLast(content.createdAs(record)) && record.kind() == Kind.PLAIN;
       if (inNewEpoch || tally(content.sentAs(record)) != 0) {
@@ -118,6 +136,11 @@ final class Resends implements AutoCloseable {
     return tally >= SALVAGED && tally / SALVAGED <= tally % SALVAGED;
   }
 
+  /** Returns a record's leader epoch as a positive number, since 0 is absent from a map. */
+  private static long rank(SalvagedRecord record) {
+    return record.position().leaderEpoch() + 2L;
+  }
+
   private long tally(Fingerprint print) {
     return tallies.get(print.high(), print.low());
   }
@@ -131,6 +154,8 @@ final class Resends implements AutoCloseable {
     judged.close();
     judged = new SpillMap();
     tallies.park();
+    firstSalvaged.park();
+    lastReceived.park();
     nextSequences.park();
     nextEpochs.park();
   }
@@ -138,6 +163,8 @@ final class Resends implements AutoCloseable {
   @Override
   public void close() {
     tallies.close();
+    firstSalvaged.close();
+    lastReceived.close();
     judged.close();
     nextSequences.close();
     nextEpochs.close();

@@ -3,6 +3,7 @@ package dev.kafkarecovery.salvage.restore;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.TopicClient.TopicInfo;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
@@ -41,6 +42,7 @@ public record RestoreTask(
    * @param current records that were in the partition's history at an outage of this incident
    * @param abandoned records that are proved not to have been. Of all others, the saved logs decide
    * @param restored what earlier runs wrote to the target topic
+   * @param elections the journalled ones; empty unless each tells where the histories part
    * @param dismissed whether its records stay out, so that only the keys of the target are settled
    */
   public record Source(
@@ -50,6 +52,7 @@ public record RestoreTask(
       OffsetSet current,
       OffsetSet abandoned,
       List<StatusRange> restored,
+      List<Divergence> elections,
       boolean dismissed) {
     public List<Path> directories() {
       return salvage.ranges().stream()
@@ -161,6 +164,7 @@ public record RestoreTask(
               source.current(),
               source.abandoned(),
               source.restored(),
+              source.elections(),
               source.dismissed()));
     }
     return new RestoreTask(target, topic, checked, options, codec, purpose);

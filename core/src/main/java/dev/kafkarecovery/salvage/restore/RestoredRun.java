@@ -6,6 +6,7 @@ import dev.kafkarecovery.salvage.BatchRecords;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.StatusRange;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalLong;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
@@ -28,6 +29,7 @@ public final class RestoredRun {
   public static OptionalLong end(
       RetryingClient client,
       TopicPartition id,
+      String topicId,
       long commit,
       long readUpTo,
       List<StatusRange> restored) {
@@ -56,7 +58,7 @@ public final class RestoredRun {
         records.open(batch, SalvagedRecord.Kind.PLAIN);
         while (!batch.isControlBatch() && records.hasNext()) {
           SalvagedRecord record = records.next();
-          long origin = origin(record, id);
+          long origin = origin(record, id, topicId);
           if (!record.truncated() || origin <= previous) {
             return OptionalLong.empty();
           }
@@ -86,8 +88,9 @@ public final class RestoredRun {
   /**
    * Its original offset; -1 if it was not restored, or if a read_committed consumer never saw it.
    */
-  private static long origin(SalvagedRecord record, TopicPartition id) {
-    List<SalvagedRecord.Position> origins = OriginHeaders.read(record);
+  private static long origin(SalvagedRecord record, TopicPartition id, String topicId) {
+    List<SalvagedRecord.Position> origins =
+        OriginHeaders.read(record, Map.of(id, new SourceTopic("", topicId)));
     boolean uncommitted =
         record.headers().stream().anyMatch(header -> header.key().equals("salvage.transaction"));
     if (origins.isEmpty() || uncommitted) {

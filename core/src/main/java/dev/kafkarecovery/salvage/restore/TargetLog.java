@@ -53,6 +53,7 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
   private final TopicPartition id;
   private final TopicRules rules;
   private final TopicKind kind;
+  private final Map<TopicPartition, SourceTopic> sources;
   private final List<RangeOutline> home;
   private final TargetReader reader;
 
@@ -100,6 +101,7 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
     this.rules = rules;
     kind = task.purpose().kind();
     this.home = home;
+    sources = SourceTopic.of(task);
     reader = new TargetReader(id, this);
     markers = new LateMarkers(home);
     resends = task.home().map(source -> new Resends(source.salvage(), this::checkStop));
@@ -304,7 +306,7 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
   public void add(SalvagedRecord record) {
     race.ifPresent(followed -> followed.add(record));
     Position at = record.position();
-    List<Position> origins = OriginHeaders.read(record);
+    List<Position> origins = origins(record);
     origins.forEach(restored::add);
     for (Position original : ownOrigins(record, origins)) {
       copies.add(original, at.leaderEpoch(), at.offset());
@@ -328,10 +330,15 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
       record.key().ifPresent(keys::removeUndecided);
     }
     if (record.kind() == Kind.COMMITTED) {
-      addKey(record, origin(record, OriginHeaders.read(record)));
+      addKey(record, origin(record, origins(record)));
     } else {
       misled |= fixesOrder(record) || (resends.isPresent() && resends.get().matches(record));
     }
+  }
+
+  /** Returns a record's earlier positions, except those in namesakes of the source topics. */
+  List<Position> origins(SalvagedRecord record) {
+    return OriginHeaders.read(record, sources);
   }
 
   /** An application may pass on the headers of a record that was restored, here or elsewhere. */
@@ -438,6 +445,10 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
         && offset < epochEnds.getOrDefault(position.leaderEpoch(), 0L)
         && offset >= logStart
         && !inHole;
+  }
+
+  long logStart() {
+    return logStart;
   }
 
   long end() {

@@ -16,13 +16,18 @@ import java.util.Optional;
 public final class TargetScans implements AutoCloseable {
   /** All of a task that the reading of its target depends on. */
   private record Basis(
-      String topicId, Map<String, String> config, TopicKind kind, List<SavedRange> home) {
+      String topicId,
+      Map<String, String> config,
+      TopicKind kind,
+      Map<TopicPartition, SourceTopic> sources,
+      List<SavedRange> home) {
     static Basis of(RestoreTask task) {
       TopicClient.TopicInfo topic = task.topic().orElseThrow();
       return new Basis(
           topic.topicId(),
           topic.config(),
           task.purpose().kind(),
+          SourceTopic.of(task),
           task.home().map(source -> source.salvage().ranges()).orElse(List.of()));
     }
   }
