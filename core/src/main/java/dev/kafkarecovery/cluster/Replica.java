@@ -37,6 +37,8 @@ public record Replica(
    * @param closedCleanly present if its disk shows a clean shutdown after its last write
    * @param killedAtMs about when its broker was killed, if its disk rules out a power cut at that
    *     time
+   * @param trimmed present if a leader's log is shown to begin inside a segment, as after
+   *     DeleteRecords
    */
   public record Storage(
       String logDir,
@@ -46,7 +48,21 @@ public record Replica(
       Optional<Boolean> guessed,
       OptionalLong deletedTimestampMs,
       Optional<Boolean> closedCleanly,
-      OptionalLong killedAtMs) {
+      OptionalLong killedAtMs,
+      Optional<Boolean> trimmed) {
+
+    public Storage asTrimmed() {
+      return new Storage(
+          logDir,
+          sizeBytes,
+          notLoadable,
+          flaws,
+          guessed,
+          deletedTimestampMs,
+          closedCleanly,
+          killedAtMs,
+          Optional.of(true));
+    }
 
     public Storage onDisk(OptionalLong deletedMs, boolean clean, OptionalLong killedMs) {
       return new Storage(
@@ -57,7 +73,30 @@ public record Replica(
           guessed,
           deletedMs,
           clean ? Optional.of(true) : Optional.empty(),
-          killedMs);
+          killedMs,
+          trimmed);
+    }
+
+    /** Creates the storage of a log that is not shown to be trimmed. */
+    public Storage(
+        String logDir,
+        long sizeBytes,
+        Optional<String> notLoadable,
+        Optional<List<LogFlaw>> flaws,
+        Optional<Boolean> guessed,
+        OptionalLong deletedTimestampMs,
+        Optional<Boolean> closedCleanly,
+        OptionalLong killedAtMs) {
+      this(
+          logDir,
+          sizeBytes,
+          notLoadable,
+          flaws,
+          guessed,
+          deletedTimestampMs,
+          closedCleanly,
+          killedAtMs,
+          Optional.empty());
     }
 
     public Storage(String logDir, long sizeBytes) {
@@ -69,7 +108,8 @@ public record Replica(
           Optional.empty(),
           OptionalLong.empty(),
           Optional.empty(),
-          OptionalLong.empty());
+          OptionalLong.empty(),
+          Optional.empty());
     }
   }
 
@@ -149,7 +189,8 @@ public record Replica(
                 place.guessed,
                 place.deletedTimestampMs,
                 place.closedCleanly,
-                place.killedAtMs)));
+                place.killedAtMs,
+                place.trimmed)));
   }
 
   /** Whether its log was read from a directory that may be an old copy. */
@@ -169,7 +210,8 @@ public record Replica(
                     Optional.of(true),
                     place.deletedTimestampMs(),
                     place.closedCleanly(),
-                    place.killedAtMs())));
+                    place.killedAtMs(),
+                    place.trimmed())));
   }
 
   public Replica withRestriction(Optional<Restriction> newRestriction) {

@@ -52,6 +52,7 @@ public final class KafkaCluster implements Cluster {
   private final SnapshotReader snapshots;
   private final KafkaRepairs repairs;
   private final BrokerDisks disks;
+  private final TrimmedLogs trimmedLogs = new TrimmedLogs(this);
 
   private volatile Map<Integer, Node> live = Map.of();
   private volatile int controllerId = -1;
@@ -114,7 +115,9 @@ public final class KafkaCluster implements Cluster {
 
   @Override
   public ClusterSnapshot snapshot(Targets targets, Duration timeLimit) throws InterruptedException {
-    return snapshots.read(targets, timeLimit);
+    ClusterSnapshot snapshot = snapshots.read(targets, timeLimit);
+    return snapshot.with(
+        trimmedLogs.mark(snapshot.partitions(), topicPolicies(), snapshot.takenAt()));
   }
 
   @Override

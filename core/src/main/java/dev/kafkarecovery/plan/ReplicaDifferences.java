@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * The records that some replicas of a partition have and others lack. Once they are saved, it does
@@ -57,15 +58,34 @@ public record ReplicaDifferences(List<LogTail> tails, List<Integer> unread) {
   }
 
   /**
-   * Whether a stopped replica has only records that are past their retention time, and that lie
-   * before the leader's log.
+   * Whether a stopped replica's log ends before its leader's begins, because of retention or a
+   * {@link Purge}. Its start verdict names those of its records that are to be saved all the same.
    *
    * @param policy of the topic, if it is known
    */
   public static boolean expired(
-      ReplicaLog led, Replica stopped, Optional<TopicPolicy> policy, Instant now) {
-    return stopped.latestLog().orElseThrow().endOffset() <= led.startOffset()
-        && new Expiry(policy, now).tooOld(stopped);
+      PartitionState partition, Replica stopped, Optional<TopicPolicy> policy, Instant now) {
+    Optional<ReplicaLog> led = partition.log(partition.leader().orElse(-1));
+    return led.isPresent()
+        && stopped.latestLog().orElseThrow().endOffset() <= led.get().startOffset()
+        && (new Expiry(policy, now).tooOld(stopped)
+            || new Purge(partition, policy).end(stopped).isPresent());
+  }
+
+  /**
+   * Returns the first offset of a stopped replica that its present leader lacks and has not purged.
+   */
+  static long firstLacking(PartitionState partition, Replica stopped, Expiry expiry) {
+    Replica leader = partition.replica(partition.leader().orElseThrow()).orElseThrow();
+    long first = firstLacking(leader, stopped, expiry);
+    OptionalLong purged = new Purge(partition, expiry.retention()).end(stopped);
+    if (purged.isEmpty()) {
+      return first;
+    }
+    long shared =
+        sharedEnd(
+            leader.log().asOptional().orElseThrow(), stopped.log().asOptional().orElseThrow());
+    return Math.max(first, Math.max(purged.getAsLong(), shared));
   }
 
   /**

@@ -135,16 +135,12 @@ public final class StartRisks {
       add(StartRisk.Kind.NOT_COMPARED, partition, leader < 0 ? List.of() : List.of(leader));
       return;
     }
-    long from =
-        ReplicaDifferences.firstLacking(
-            partition.replica(leader).orElseThrow(), own, expiry(partition));
+    long from = ReplicaDifferences.firstLacking(partition, own, expiry(partition));
     if (from < log.endOffset() && Truncation.divergence(led.get(), log).isEmpty()) {
       add(StartRisk.Kind.NOT_COMPARED, partition, List.of(leader));
       return;
     }
-    if (from < log.endOffset()
-        && inFlight(partition, own, from)
-        && handedOver(partition, own, led.get())) {
+    if (from < log.endOffset() && inFlight(partition, own, from) && handedOver(partition, own)) {
       add(StartRisk.Kind.TRUNCATES_IN_FLIGHT, partition, List.of());
     } else if (from < log.endOffset()) {
       unsaved.add(LogTail.of(partition, own, from));
@@ -158,20 +154,10 @@ public final class StartRisks {
     return from >= own.latestLog().orElseThrow().highWatermark() && bytes <= ONE_FETCH_BYTES;
   }
 
-  /**
-   * Whether a controlled shutdown passed the leadership straight to an in-sync replica. Losing the
-   * leader and electing another would have taken two epochs.
-   */
-  private boolean handedOver(PartitionState partition, Replica own, ReplicaLog led) {
-    int next = own.latestLog().orElseThrow().lastEpoch() + 1;
-    boolean ledNext =
-        partition.leaderEpoch() == next
-            || led.epochs().stream()
-                .anyMatch(end -> end.epoch() == next && end.endOffset() > led.startOffset());
-    TopicPolicy topic = policies.get(partition.id().topic());
-    return ledNext
-        && topic != null
-        && !topic.uncleanElections()
+  /** Whether a controlled shutdown passed the leadership straight to an in-sync replica. */
+  private boolean handedOver(PartitionState partition, Replica own) {
+    return new Purge(partition, expiry(partition).retention())
+            .passedOnCleanly(own.latestLog().orElseThrow())
         && own.flaws().isEmpty()
         && own.storage().flatMap(Replica.Storage::closedCleanly).isPresent();
   }

@@ -243,7 +243,10 @@ public final class Salvager implements RecordSaver, AutoCloseable {
         long end = log.map(ReplicaLog::endOffset).orElse(-1L);
         long leaderEnd = leaderLog.map(ReplicaLog::endOffset).orElse(0L);
         Long differsFrom = removal.differences().get(broker);
-        if (differsFrom != null && differsFrom < from.orElse(end)) {
+        // Of a log that the leader has deleted, the verdict knows best which part it never had.
+        boolean deleted =
+            !partition.offline() && end < leaderLog.map(ReplicaLog::startOffset).orElse(0L);
+        if (differsFrom != null && (deleted || differsFrom < from.orElse(end))) {
           // Another replica may lead, and write from this offset on.
           from = OptionalLong.of(differsFrom);
           leaderEnd = Math.min(leaderEnd, differsFrom);

@@ -196,13 +196,14 @@ public final class DiskComparison {
   }
 
   /**
-   * A broker that was down for longer than a topic's retention has a whole log that nobody wants.
+   * A broker that was down for longer than a topic's retention, or during a purge, has a whole log
+   * that nobody wants.
    */
   private static boolean expired(
       PartitionState partition, Replica stopped, Map<String, TopicPolicy> policies, Instant now) {
-    Optional<ReplicaLog> led = partition.log(partition.leader().orElse(-1));
+
     Optional<TopicPolicy> policy = Optional.ofNullable(policies.get(partition.id().topic()));
-    return led.isPresent() && ReplicaDifferences.expired(led.get(), stopped, policy, now);
+    return ReplicaDifferences.expired(partition, stopped, policy, now);
   }
 
   /** The present leader, or else the recommended one. */
