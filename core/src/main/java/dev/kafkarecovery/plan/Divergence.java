@@ -79,11 +79,16 @@ public record Divergence(
         : from;
   }
 
-  /** Whether a commit made before the election cannot belong to the leader's history. */
+  /**
+   * Whether a commit made before the election cannot belong to the leader's history. A log that was
+   * not read may have ended before the commit, so it proves nothing.
+   */
   public boolean invalidates(long committed) {
     // Without an epoch, the leader's end is only a lower bound.
     return (committed > leaderEnd && epoch != NO_EPOCH)
-        || branches.stream().anyMatch(branch -> branch.current() && branch.holds(committed));
+        || branches.stream()
+            .filter(branch -> branch.to().isPresent() || committed > leaderEnd)
+            .anyMatch(branch -> branch.current() && branch.holds(committed));
   }
 
   /** The first offset that differs in any history. */

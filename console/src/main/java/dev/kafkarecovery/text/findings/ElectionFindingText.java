@@ -139,9 +139,16 @@ final class ElectionFindingText {
   }
 
   private static Description destroyed(Finding<TopicPartition> finding, Findings all) {
+    List<TopicPartition> unproven =
+        finding.evidence().stream().filter(id -> !ElectionCheck.hadCommits(id, all)).toList();
+    String doubt =
+        unproven.isEmpty()
+            ? ""
+            : "%s may always have been empty: no log that was read for its election had a record. "
+                .formatted(Words.few(unproven.stream().map(TopicPartition::toString).toList()));
     return new Description(
-        "their commits are lost",
-        ExternalElectionText.COMMITS_DESTROYED,
+        unproven.isEmpty() ? "their commits are lost" : "commits may be lost",
+        doubt + ExternalElectionText.COMMITS_DESTROYED,
         Words.byTopic(finding.evidence()));
   }
 

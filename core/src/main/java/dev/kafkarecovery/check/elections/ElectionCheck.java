@@ -209,6 +209,13 @@ public final class ElectionCheck implements Check {
     return leaders;
   }
 
+  /** Whether an election of an emptied offsets partition is known to have cut a log. */
+  public static boolean hadCommits(TopicPartition id, Findings findings) {
+    return findings.history().elections(id).stream()
+        .flatMap(election -> election.divergence().branches().stream())
+        .anyMatch(branch -> branch.to().isPresent());
+  }
+
   /** The partitions of {@code __consumer_offsets} that an election left without any record. */
   private static List<TopicPartition> destroyed(CheckInput evidence, Instant since) {
     List<TopicPartition> ids = new ArrayList<>();
