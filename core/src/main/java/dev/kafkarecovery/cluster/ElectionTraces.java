@@ -69,6 +69,16 @@ public record ElectionTraces(
       Source source,
       Optional<Leadership> lastLeader) {
 
+    /** Whether a broker's start made Kafka elect the last known leader, which nobody chose. */
+    public boolean returned() {
+      return lastInSync.contains(leader);
+    }
+
+    Elected asReturn() {
+      return new Elected(
+          id, topicId, epoch, leader, List.of(leader), rejoined, offlineSince, at, source);
+    }
+
     /** Creates the election of a source that does not name the last leader. */
     public Elected(
         TopicPartition id,

@@ -21,12 +21,14 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Works out the external elections of one partition from all that was seen of it, now or earlier.
  *
  * <ol>
- *   <li>Each unclean election that a controller recorded is one, unless it is a journalled one.
+ *   <li>Each unclean election that a controller recorded is one, unless it is a journalled one. The
+ *       return of the last known leader is none: only its tails count.
  *   <li>Each tail belongs to the election after which its replica could not follow the leader.
  *   <li>A tail that no election explains shows one more.
  * </ol>
@@ -62,6 +64,9 @@ public final class ExternalElections {
   private final List<ExternalElection> known;
   private final Map<Integer, Elected> elections = new TreeMap<>();
 
+  /** The returns of the last known leader that a controller recorded as unclean, by epoch. */
+  private final Map<Integer, Elected> returns = new TreeMap<>();
+
   /** For each election of ours, the epoch under which a controller recorded it. */
   private final Map<Integer, Integer> recordsOfOurs = new TreeMap<>();
 
@@ -92,7 +97,10 @@ public final class ExternalElections {
   public void add(Elected election) {
     // A controller's log can hold a change that was never committed.
     boolean happened = isOfTopic(election.topicId()) && election.epoch() < partition.leaderEpoch();
-    if (happened
+    if (happened && election.returned()) {
+      returns.put(election.epoch(), election);
+    } else if (happened
+        && !returns.containsKey(election.epoch())
         && (elections.containsKey(election.epoch())
             || !(isOurs(election) || mayBeRestart(election)))) {
       elections.merge(
@@ -189,15 +197,16 @@ public final class ExternalElections {
     return topicId.isEmpty() || topicId.equals(partition.topicId());
   }
 
-  /** The elections that a controller has recorded. */
+  /** The elections and returns that a controller has recorded. */
   public List<Elected> recorded() {
-    return List.copyOf(elections.values());
+    return Stream.concat(elections.values().stream(), returns.values().stream()).toList();
   }
 
   /** The epochs whose ends {@link #result} needs. */
   public Set<Integer> epochs() {
     Set<Integer> epochs = new TreeSet<>(elections.keySet());
     epochs.removeIf(epoch -> answered(epoch).isPresent());
+    epochs.addAll(returns.keySet());
     return epochs;
   }
 
@@ -224,6 +233,7 @@ public final class ExternalElections {
     for (Elected election : elections.values()) {
       drafts.add(recorded(election, leader));
     }
+    leader.ifPresent(this::addCutByReturns);
     tails.sort(Comparator.comparingInt(Tail::epoch).thenComparingLong(Tail::offsets).reversed());
     for (Tail tail : tails) {
       assign(tail, drafts, leader);
@@ -241,6 +251,31 @@ public final class ExternalElections {
     }
     found.sort(Comparator.comparingInt(ExternalElection::epoch));
     return found;
+  }
+
+  /**
+   * Makes tails of the saved records that a returned leader lacks, since groups may have read them.
+   */
+  private void addCutByReturns(LeaderLog leader) {
+    for (int epoch : returns.keySet()) {
+      long end = leader.endOf(epoch).map(EpochEnd::endOffset).orElse(-1L);
+      for (Tail saved : salvaged) {
+        if (saved.from() <= end && end < saved.to() && !isDeleted(end, leader.startOffset())) {
+          tails.add(
+              new Tail(
+                  saved.broker(),
+                  Source.DISK,
+                  epoch,
+                  end,
+                  end,
+                  saved.to(),
+                  end,
+                  saved.whole(),
+                  saved.sparse(),
+                  OptionalInt.empty()));
+        }
+      }
+    }
   }
 
   private Draft recorded(Elected election, Optional<LeaderLog> leader) {

@@ -397,4 +397,30 @@ final class ExternalElectionsTest {
     assertThat(found.impact().loss().lost()).isEmpty();
     assertThat(found.divergence().orElseThrow().rewindTo(150)).hasValue(100);
   }
+
+  @Test
+  void a_return_is_no_election_but_commits_in_what_it_cut_are_rewound() {
+    Elected back =
+        new Elected(
+            ID,
+            "topic",
+            5,
+            2,
+            List.of(2),
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            Source.METADATA_LOG);
+    assertThat(find(List.of(), List.of(), found -> found.add(back))).isEmpty();
+
+    Consumer<ExternalElections> evidence =
+        found -> {
+          found.add(back);
+          found.addSalvaged(3, 90, 120);
+        };
+    List<ExternalElection> cut = find(List.of(), List.of(), evidence);
+    assertThat(shown(cut)).containsExactly("epoch 5, unproven, 20 lost from 100, unread []");
+    assertThat(cut.get(0).divergence().orElseThrow().rewindTo(110)).hasValue(100);
+    assertThat(find(List.of(), cut, evidence)).isEqualTo(cut);
+  }
 }

@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.ElectionTraces.Source;
 import dev.kafkarecovery.cluster.ElectionTraces.Time;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.RecordedElections;
 import dev.kafkarecovery.cluster.StorageTraces;
 import dev.kafkarecovery.cluster.StorageTraces.NewDisk;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -64,7 +65,7 @@ public final class MetadataElections {
 
   private final Map<Uuid, String> names = new HashMap<>();
   private final Map<PartitionKey, Partition> partitions = new HashMap<>();
-  private final List<Elected> elections = new ArrayList<>();
+  private final RecordedElections elections = new RecordedElections();
   private final Set<TopicPartition> outages = new HashSet<>();
   private final Map<Integer, Set<Uuid>> logDirs = new HashMap<>();
   private final List<NewDisk> newDisks = new ArrayList<>();
@@ -124,7 +125,7 @@ public final class MetadataElections {
     boolean sinceCreation = scan.snapshotOffset() == 0 && problem.isEmpty() && !behind;
     Optional<Time> until = behind ? time(found.last).or(() -> time(0)) : Optional.empty();
     return new ElectionTraces(
-        found.elections,
+        found.elections.toList(),
         List.of(),
         List.of(new Searched(Source.METADATA_LOG, node, time(found.first), until, problem)),
         found.outages,
@@ -155,6 +156,7 @@ public final class MetadataElections {
 
   private void register(MetadataDecoder.Registration registration, long timestamp) {
     int broker = registration.broker();
+    elections.registered(broker, time(timestamp));
     Set<Uuid> directories = registration.directories();
     Set<Uuid> before = logDirs.put(broker, directories);
     boolean replaced =
@@ -191,6 +193,7 @@ public final class MetadataElections {
       return;
     }
     List<Integer> inSync = partition.lastInSync();
+    List<Integer> lastKnownElr = partition.lastKnownElr;
     partition.updateInSync(fields);
     noteReturns(partition);
     if (fields.leader.isEmpty()) {
@@ -221,7 +224,7 @@ public final class MetadataElections {
               Source.METADATA_LOG,
               partition.lastLeader);
       partition.elections.add(elected);
-      elections.add(elected);
+      elections.add(elected, lastKnownElr);
     }
     if (leader != partition.leader) {
       partition.offlineSince =

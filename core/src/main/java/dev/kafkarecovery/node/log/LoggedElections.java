@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.ElectionTraces.Searched;
 import dev.kafkarecovery.cluster.ElectionTraces.Source;
 import dev.kafkarecovery.cluster.ElectionTraces.Time;
 import dev.kafkarecovery.cluster.ElectionTraces.Truncated;
+import dev.kafkarecovery.cluster.RecordedElections;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.StorageTraces;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -50,6 +51,8 @@ final class LoggedElections {
   private static final Pattern COMMITTED =
       Pattern.compile(
           "Truncating " + PARTITION + " to offset (\\d{1,18}) below high watermark (\\d{1,18})");
+  private static final Pattern REGISTERED =
+      Pattern.compile("establishing a new incarnation of broker (\\d{1,9})");
   private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
   /** The steps of one truncation are logged within this many seconds. */
@@ -57,7 +60,7 @@ final class LoggedElections {
 
   private record Loaded(String topicId, long end) {}
 
-  private final List<Elected> elections = new ArrayList<>();
+  private final RecordedElections elections = new RecordedElections();
   private final List<Truncated> truncations = new ArrayList<>();
   private final Map<TopicPartition, Loaded> loaded = new HashMap<>();
 
@@ -79,6 +82,8 @@ final class LoggedElections {
     }
     line.find("Completed load of", LOADED).ifPresent(this::loaded);
     line.find("UNCLEAN partition change", UNCLEAN).ifPresent(found -> unclean(found, line));
+    line.find("establishing a new incarnation", REGISTERED)
+        .ifPresent(found -> elections.registered(number(found, 1), time(line)));
     line.find("to OnlinePartition with state", ZOOKEEPER).ifPresent(found -> online(found, line));
     line.find("Truncating partition", DIVERGED)
         .ifPresent(
@@ -127,7 +132,8 @@ final class LoggedElections {
               List.of(),
               Optional.empty(),
               time(line),
-              Source.LOG));
+              Source.LOG),
+          before("lastKnownElr", changes));
     }
   }
 
@@ -135,9 +141,9 @@ final class LoggedElections {
   private void online(MatchResult found, LogLine line) {
     TopicPartition id = partition(found);
     int leader = number(found, 3);
-    if (line.contains("from NewPartition") && !elections.isEmpty()) {
+    if (line.contains("from NewPartition")) {
       // The line has no topic ID, so only this shows that the topic was recreated.
-      elections.removeIf(earlier -> earlier.id().equals(id));
+      elections.forget(id);
     }
     if (!found.group(5).equals("RECOVERING")) {
       recovering.remove(id);
@@ -155,7 +161,8 @@ final class LoggedElections {
               List.of(),
               Optional.empty(),
               time(line),
-              Source.LOG));
+              Source.LOG),
+          List.of());
     }
   }
 
@@ -242,7 +249,7 @@ final class LoggedElections {
       problem = "it has too many elections and truncations";
     }
     return new ElectionTraces(
-        List.copyOf(elections),
+        elections.toList(),
         removed,
         List.of(new Searched(Source.LOG, node, since, Optional.empty(), problem)),
         Set.of(),

@@ -157,4 +157,23 @@ final class MetadataElectionsTest {
     assertThat(read("orders", 1).searched().get(0).current()).isTrue();
     assertThat(read("orders", 2).searched().get(0).current()).isFalse();
   }
+
+  @ParameterizedTest
+  @CsvSource({"2, 1, 0, true", "2, 1, 5, false", "2, 3, 0, false", "3, 1, 0, false"})
+  void last_known_leader_returns_when_the_last_elr_member_registers(
+      int leader, int registers, int secondsLater, boolean returned) throws IOException {
+    try (MetadataLogWriter log = new MetadataLogWriter(directory)) {
+      log.create("orders", 1);
+      log.change("orders", 0, "isr= elr=1 leader=-1 last=2");
+      log.change("orders", 0, "isr=%d leader=%d recovering=1 elr= last=".formatted(leader, leader));
+      for (int n = 0; n < secondsLater; n++) {
+        log.idle();
+      }
+      log.register(registers, "disk");
+    }
+
+    assertThat(read("orders").elections())
+        .map(ElectionTraces.Elected::returned)
+        .containsExactly(returned);
+  }
 }

@@ -129,4 +129,16 @@ final class LoggedElectionsTest {
                 .elections())
         .isEmpty();
   }
+
+  @Test
+  void last_known_leader_returns_when_the_last_elr_member_registers() {
+    String change =
+        CHANGE
+            + "isr: [] -> [2], leader: -1 -> 2, leaderRecoveryState: RECOVERED -> RECOVERING, leaderEpoch: 2 -> 3, elr: [1] -> [], lastKnownElr: [2] -> []";
+    String start =
+        "[2026-11-29 12:00:00,001] INFO [QuorumController id=100] Replayed RegisterBrokerRecord establishing a new incarnation of broker 1: RegisterBrokerRecord(brokerId=1)";
+
+    assertThat(read(change).elections().get(0).returned()).isFalse();
+    assertThat(read(change, start).elections().get(0).returned()).isTrue();
+  }
 }
