@@ -330,7 +330,10 @@ final class RestoreCommand extends VerbCommand {
       if (blocker.cause() == RestoreBlocker.Cause.NO_TOPIC) {
         throw new UsageException(blocker.detail() + "; create it, or choose others with --topic");
       }
-      if (blocker.cause() == RestoreBlocker.Cause.DAMAGED_FILE) {
+      boolean refusedForMissing =
+          blocker.cause() == RestoreBlocker.Cause.MISSING_FILE
+              && (environment.released() || !proposal.hasWork());
+      if (blocker.cause() == RestoreBlocker.Cause.DAMAGED_FILE || refusedForMissing) {
         throw new UsageException(
             "nothing was sent: %s (--topic, --partition and --broker choose what is produced)"
                 .formatted(blocker.detail()));

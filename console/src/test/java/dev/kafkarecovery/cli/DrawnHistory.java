@@ -175,6 +175,10 @@ final class DrawnHistory {
     Set<Entry> cut = chance(12) ? partition.loseUnflushed(random.nextInt(1, 12)) : Set.of();
     if (!cut.isEmpty()) {
       cutUnread.addAll(cut);
+      // A log that is seen to have shrunk was read too late: nobody can tell how much more it had.
+      tooLate |=
+          SimulatedPartition.BROKERS.stream()
+              .anyMatch(broker -> !Collections.disjoint(partition.log(broker).records(), cut));
       tell("a power cut takes " + cut.size(), Event.POWER_CUT);
     }
     stop(partition.leader, cut.isEmpty() && chance(50));

@@ -75,7 +75,7 @@ final class IncidentReportTest {
         .isEqualTo(OperationRig.FIRST_WRITE_MS + 129_000);
     assertThat(rig.console().press("l"))
         .as("a console that is opened later")
-        .contains("30 records were counted as truncated", "broker 1 were not read");
+        .contains("30 records were counted as truncated", "broker 1 may have had more");
   }
 
   @Test

@@ -106,7 +106,8 @@ final class ParityTest {
         String type = event.path("type").asText();
         if (Set.of("offline", "declared").contains(type)) {
           outages.add(event);
-        } else if (!Set.of("broker", "disk", "logs", "unchanged", "chose").contains(type)) {
+        } else if (!Set.of("broker", "disk", "logs", "read", "answered", "unchanged", "chose")
+            .contains(type)) {
           ordered.add(event);
         }
       }

@@ -84,7 +84,7 @@ final class RecordSumPropertyTest {
   }
 
   @Test
-  void theSumFollowsFromTheRecords(@TempDir(factory = InMemory.class) Path folder)
+  void the_sum_follows_from_the_records(@TempDir(factory = InMemory.class) Path folder)
       throws Exception {
     Integer seed = Integer.getInteger("recovery.history");
     List<Played> histories = seed == null ? playAll(folder) : List.of(replay(seed));

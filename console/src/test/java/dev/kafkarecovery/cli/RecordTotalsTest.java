@@ -356,7 +356,8 @@ final class RecordTotalsTest {
         .contains("No loss was seen; broker 3")
         .doesNotContain("▲", "all records");
     assertThat(console.verdict()).isEqualTo(Role.BORDER_ACTIVE);
-    assertThat(incident.report()).doesNotContain("No record was lost", "Not in the topic");
+    assertThat(incident.report())
+        .doesNotContain("No record was lost", "disk was lost", "Not in the topic");
     JsonNode impact = repair("report", "--output", "json").tree().at("/topics/0/outages/0/impact");
     assertThat(impact.at("/loss/lost").asText()).isEqualTo("unknown");
     assertThat(impact.at("/loss/unseen").toString()).isEqualTo("[3]");
@@ -472,7 +473,7 @@ final class RecordTotalsTest {
 
     assertThat(incident.report())
         .contains("No broker answered from", "1 partition seen offline")
-        .doesNotContain("No record was lost");
+        .doesNotContain("No record was lost", "disk was lost");
   }
 
   @Test

@@ -13,6 +13,7 @@ import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.common.Ticker;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.operation.salvage.RestoreProposal;
+import dev.kafkarecovery.salvage.KnownRecords;
 import dev.kafkarecovery.salvage.RestoredCopy;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.restore.PartitionReview;
@@ -145,8 +146,7 @@ final class RestoreOriginsTest extends RestoreFixture {
             PAY,
             SalvageContents.readAll(incident.rig.folder().resolve("saved")),
             Set.of(),
-            current,
-            abandoned,
+            new KnownRecords(current, abandoned, OffsetSet.EMPTY),
             List.of(),
             List.of(),
             /* dismissed= */ false);

@@ -42,7 +42,7 @@ final class SalvageConsoleTest {
     console.press("restore 2", "enter");
     assertThat(incident.restored()).startsWith("first ");
     assertThat(console.settled()).doesNotContain("saved records");
-    assertThat(incident.report()).contains("2 put back, none lost");
+    assertThat(incident.report()).contains("2 put back, none");
   }
 
   @Test
@@ -144,6 +144,6 @@ final class SalvageConsoleTest {
 
     Files.move(folder.resolve("saved"), folder.resolve("elsewhere"));
 
-    assertThat(console.settled()).contains("1 saved;");
+    assertThat(console.settled()).contains("1 at risk;");
   }
 }

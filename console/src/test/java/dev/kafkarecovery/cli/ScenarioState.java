@@ -110,8 +110,11 @@ final class ScenarioState {
       case "stray" -> stray(id(name), options);
       case "metadata-log" -> metadataLog(words.subList(1, words.size()));
       case "log" -> log(name, line.substring(line.indexOf(words.get(2), 5 + name.length())));
-      case "epoch" ->
-          cluster.change(id(name), state -> inEpoch(state, Integer.parseInt(words.get(2))));
+      case "epoch" -> {
+        int epoch = Integer.parseInt(words.get(2));
+        cluster.change(id(name), state -> inEpoch(state, epoch));
+        cluster.topicClient().leaderEpoch = cluster.state(id(name)).offline() ? epoch + 1 : epoch;
+      }
 
       case "kill-after-reassignment" -> kafka.step = this::killAfterReassignment;
       default -> throw new IllegalArgumentException("unknown line: " + line);

@@ -1,7 +1,6 @@
 package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.salvage.RecordSpan;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,10 +40,7 @@ final class ComparedDisks {
     } else if (event instanceof IncidentEvent.BrokerSeen seen && seen.change().serving()) {
       runs.merge(seen.change().broker(), 1, Integer::sum);
     } else if (event instanceof IncidentEvent.FilesMissing missing) {
-      for (RecordSpan span : missing.spans()) {
-        of(span.broker()).remove(missing.id());
-        sinceLastLoss.remove(span.broker());
-      }
+      missing.saves().forEach(save -> sinceLastLoss.remove(save.span().broker()));
     } else if (event instanceof IncidentEvent.Decided decided && !decided.impact().loss().none()) {
       mayHaveLostRecords();
     }

@@ -87,10 +87,10 @@ public sealed interface IncidentEvent {
   record Answered(LeaderAnswer answer) implements IncidentEvent {}
 
   /**
-   * No salvage directory has the files of these saves any more. Replaces the partition's last such
-   * event.
+   * The files of these saves, which are given without their details, are gone. Replaces the
+   * partition's last such event.
    */
-  record FilesMissing(TopicPartition id, List<RecordSpan> spans) implements IncidentEvent {}
+  record FilesMissing(TopicPartition id, List<Saved> saves) implements IncidentEvent {}
 
   /**
    * No broker answered, so that it is unknown which partitions were offline.
@@ -163,6 +163,10 @@ public sealed interface IncidentEvent {
       implements IncidentEvent {
     public Saved(RecordSpan span, String directory) {
       this(span, directory, Optional.empty());
+    }
+
+    Saved withoutDetail() {
+      return new Saved(span, directory);
     }
 
     public Saved(SavedContent content, String directory) {

@@ -449,6 +449,11 @@ public final class IncidentHistory {
     return election.proven() && election.foundAt().isAfter(begun);
   }
 
+  /** Whether runs have seen this incident's outages, and nothing points to others. */
+  public boolean allOutagesSeen() {
+    return !observations.readOffline().isEmpty() && externalElections().isEmpty();
+  }
+
   /** The elections of this incident that others made. */
   public List<ExternalElection> externalElections() {
     return repairs.external().all().stream().filter(this::ofIncident).toList();

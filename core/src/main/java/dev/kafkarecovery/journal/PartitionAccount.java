@@ -93,7 +93,7 @@ final class PartitionAccount {
       SavedOffsets offsets = PartitionEvents.offsets(save);
       OffsetSet records = ledger.records(offsets);
       saved = saved.union(records);
-      filed = events.withoutFiles().contains(save.span()) ? filed : filed.union(records);
+      filed = events.withoutFiles().contains(save.withoutDetail()) ? filed : filed.union(records);
       unreadable =
           unreadable.union(
               ledger

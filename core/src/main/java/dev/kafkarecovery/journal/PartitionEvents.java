@@ -49,7 +49,7 @@ final class PartitionEvents {
   /** Newest first. */
   private final Deque<Account> accounts = new ArrayDeque<>(1);
 
-  private final Set<RecordSpan> withoutFiles = new HashSet<>();
+  private final Set<Saved> withoutFiles = new HashSet<>();
   private final Set<String> directories = new LinkedHashSet<>();
   private final RemoteLedger remote = new RemoteLedger();
   private Optional<IncidentEvent.Untracked> untracked = Optional.empty();
@@ -65,7 +65,7 @@ final class PartitionEvents {
 
   void add(Saved event, int outage) {
     saves.putIfAbsent(event, outage);
-    withoutFiles.remove(event.span());
+    withoutFiles.remove(event.withoutDetail());
     directories.add(event.directory());
   }
 
@@ -97,7 +97,7 @@ final class PartitionEvents {
 
   void add(IncidentEvent.FilesMissing event) {
     withoutFiles.clear();
-    withoutFiles.addAll(event.spans());
+    withoutFiles.addAll(event.saves());
   }
 
   void add(Divergence divergence) {
@@ -142,7 +142,7 @@ final class PartitionEvents {
     return accounts;
   }
 
-  Set<RecordSpan> withoutFiles() {
+  Set<Saved> withoutFiles() {
     return withoutFiles;
   }
 
@@ -220,7 +220,7 @@ final class PartitionEvents {
   List<Saved> saved() {
     return saves.keySet().stream()
         .filter(saved -> saved.span().records() > 0)
-        .map(saved -> new Saved(saved.span(), saved.directory()))
+        .map(Saved::withoutDetail)
         .distinct()
         .toList();
   }
@@ -277,7 +277,7 @@ final class PartitionEvents {
       for (StatusRange own : statuses(save)) {
         shared += StatusLayers.overlap(own, range);
       }
-      shared = withoutFiles.contains(save.span()) ? Math.min(shared, 1) : 2 * shared;
+      shared = withoutFiles.contains(save.withoutDetail()) ? Math.min(shared, 1) : 2 * shared;
       if (shared >= most) {
         best = Optional.of(save.directory());
         most = shared;

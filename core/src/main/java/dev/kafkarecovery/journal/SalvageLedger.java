@@ -10,7 +10,7 @@ import dev.kafkarecovery.ledger.Observation;
 import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.RemoteRange;
-import dev.kafkarecovery.salvage.RecordSpan;
+import dev.kafkarecovery.salvage.KnownRecords;
 import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
@@ -34,6 +34,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -211,16 +212,12 @@ public final class SalvageLedger {
     return accountOf(id).nothingToSave(broker);
   }
 
-  /** Returns the saved records that are never left out as abandoned. */
-  public OffsetSet current(TopicPartition id) {
-    return accountOf(id).statuses().current();
-  }
-
-  /** Returns the records that were dropped before this incident's outages. */
-  public OffsetSet abandoned(TopicPartition id) {
+  public KnownRecords known(TopicPartition id) {
+    SavedStatuses statuses = accountOf(id).statuses();
     // The same positions may be of another topic, or have been current in an earlier incident.
     boolean ambiguous = earlier.containsKey(id) || history.observations().reusesPositions(id);
-    return ambiguous ? OffsetSet.EMPTY : accountOf(id).statuses().abandoned();
+    return new KnownRecords(
+        statuses.current(), ambiguous ? OffsetSet.EMPTY : statuses.abandoned(), statuses.served());
   }
 
   /**
@@ -231,10 +228,10 @@ public final class SalvageLedger {
     List<IncidentEvent> news = new ArrayList<>();
     SavedRanges present = new SavedRanges(history);
     for (PartitionEvents events : partitions.values()) {
-      Set<RecordSpan> missing = new LinkedHashSet<>();
+      Set<IncidentEvent.Saved> missing = new LinkedHashSet<>();
       for (IncidentEvent.Saved save : events.saves().keySet()) {
-        if (!present.hold(save.span(), PartitionEvents.offsets(save).lastEpoch())) {
-          missing.add(save.span());
+        if (!present.hold(save)) {
+          missing.add(save.withoutDetail());
         }
       }
       if (!missing.equals(events.withoutFiles())) {
@@ -480,6 +477,14 @@ public final class SalvageLedger {
       Map<TopicPartition, Long> sums = pending.computeIfAbsent(named, any -> new TreeMap<>());
       entry.getValue().forEach((id, count) -> sums.merge(id, count, Long::sum));
     }
+    Set<Path> withFiles = new HashSet<>();
+    pending(
+            events ->
+                events.withoutFiles().isEmpty()
+                    ? statuses(events)
+                    : summary(events.id()).balance().statuses())
+        .keySet()
+        .forEach(directory -> withFiles.addAll(List.of(directory, root(directory))));
     Set<Path> first = new HashSet<>();
     for (TopicPartition id : tiered()) {
       of(id)
@@ -488,22 +493,29 @@ public final class SalvageLedger {
     }
     return pending.entrySet().stream()
         .sorted(
-            Comparator.comparing((Map.Entry<Path, ?> entry) -> !first.contains(entry.getKey()))
+            Comparator.comparing((Map.Entry<Path, ?> entry) -> !withFiles.contains(entry.getKey()))
+                .thenComparing(entry -> !first.contains(entry.getKey()))
                 .thenComparing(Map.Entry::getKey))
         .map(
             entry ->
                 new Unrestored(
                     entry.getKey(),
                     entry.getValue().values().stream().mapToLong(Long::longValue).sum(),
-                    entry.getValue().keySet()))
+                    entry.getValue().keySet(),
+                    !withFiles.contains(entry.getKey())))
         .toList();
   }
 
   private Map<Path, Map<TopicPartition, Long>> pending() {
+    return pending(this::statuses);
+  }
+
+  private Map<Path, Map<TopicPartition, Long>> pending(
+      Function<PartitionEvents, List<StatusRange>> statuses) {
     Map<Path, Map<TopicPartition, Long>> pending = new LinkedHashMap<>();
     for (Map<TopicPartition, PartitionEvents> ledgers : List.of(earlier, partitions)) {
       for (var entry : ledgers.entrySet()) {
-        for (StatusRange range : statuses(entry.getValue())) {
+        for (StatusRange range : statuses.apply(entry.getValue())) {
           if (range.status() != RecordStatus.PENDING) {
             continue;
           }

@@ -17,15 +17,17 @@ import java.util.Map;
 public final class SavedRanges {
   private final Map<TopicPartition, List<SavedRange>> ranges = new HashMap<>();
 
+  private final Map<List<Object>, List<SavedRange>> byDirectory = new HashMap<>();
+
   public SavedRanges(IncidentHistory history) {
     for (Path directory : history.salvage().directories()) {
       try {
         for (SavedRange saved : SalvageContents.read(directory).ranges()) {
-          if (saved.files().stream()
-              .allMatch(
-                  file ->
-                      saved.directory(directory).resolve(file.name()).toFile().length()
-                          == file.bytes())) {
+          if (saved.inPlace(directory)) {
+            byDirectory
+                .computeIfAbsent(
+                    List.of(directory, saved.range().partition()), any -> new ArrayList<>())
+                .add(saved);
             ranges.computeIfAbsent(saved.range().partition(), id -> new ArrayList<>()).add(saved);
           }
         }
@@ -39,9 +41,12 @@ public final class SavedRanges {
     return ranges.getOrDefault(id, List.of());
   }
 
-  /** Whether the records of a journalled save are still in some directory. */
-  boolean hold(RecordSpan span, int lastEpoch) {
-    for (SavedRange saved : of(span.partition())) {
+  /** Whether the records of a journalled save are still in its directory. */
+  boolean hold(IncidentEvent.Saved save) {
+    RecordSpan span = save.span();
+    int lastEpoch = PartitionEvents.offsets(save).lastEpoch();
+    for (SavedRange saved :
+        byDirectory.getOrDefault(List.of(Path.of(save.directory()), span.partition()), List.of())) {
       TruncatedRange range = saved.range();
       // Remote segments are saved again with the disk's records that continue them.
       int epoch = saved.lastEpoch().orElse(lastEpoch);

@@ -24,8 +24,11 @@ final class KeptRecords {
   /** What an elected log had deleted and others had not. Its epochs do not show that. */
   private OffsetSet beforeLogStart = OffsetSet.EMPTY;
 
-  /** The offsets that some log lacked although it had later ones, so that a leader may too. */
-  private OffsetSet patchy = OffsetSet.EMPTY;
+  /** The offsets of any log's holes and damage, which a leader may have without showing it. */
+  private OffsetSet flawed = OffsetSet.EMPTY;
+
+  /** The latest log start that was read. A later one is taken for retention's work. */
+  private long latestStart;
 
   KeptRecords(EpochTree tree, OffsetSet seen) {
     this.tree = tree;
@@ -52,10 +55,8 @@ final class KeptRecords {
   }
 
   void addGaps(LogReading log) {
-    patchy =
-        patchy
-            .union(OffsetSet.plain(0, log.start()))
-            .union(Offsets.setOf(log.flawed().orElse(List.of())));
+    flawed = flawed.union(Offsets.setOf(log.flawed().orElse(List.of())));
+    latestStart = Math.max(latestStart, log.start());
   }
 
   /** The next leader may lack these records. */
@@ -79,15 +80,24 @@ final class KeptRecords {
       lacks = lacks.union(log.records(tree).from(leader.divergence(log).orElse(Long.MAX_VALUE)));
     }
     int lastClosed = reading.leaderEpoch() - (reading.leader().isPresent() ? 1 : 0);
-    take(has, lacks.inEpochs(epoch -> epoch <= lastClosed).minus(has));
+    take(has, lacks.inEpochs(epoch -> epoch <= lastClosed).minus(has), leader.start());
   }
 
-  /** The followers of a stale leader delete what lies before its log start. */
+  /**
+   * The followers of a stale leader delete what lies before its log start. An in-sync replica shows
+   * what retention had deleted anyway.
+   */
   void cutBefore(PartitionReading reading, LogReading leader) {
+    long expired =
+        reading.logs().stream()
+            .filter(log -> reading.inSync().contains(log.broker()))
+            .mapToLong(log -> log.flawed().isEmpty() ? log.start() : 0)
+            .min()
+            .orElse(0);
     for (LogReading log : reading.logs()) {
-      beforeLogStart = beforeLogStart.union(log.records(tree).before(leader.start()));
+      beforeLogStart = beforeLogStart.union(log.records(tree).from(expired).before(leader.start()));
     }
-    take(OffsetSet.EMPTY, beforeLogStart);
+    take(OffsetSet.EMPTY, beforeLogStart, leader.start());
   }
 
   void take(LeaderAnswer answer) {
@@ -109,14 +119,17 @@ final class KeptRecords {
                     .from(hasNone ? 0 : Math.max(end.endOffset(), answer.start())));
       }
     }
-    take(has, lacks);
+    take(has, lacks, Math.min(answer.start(), latestStart));
   }
 
-  private void take(OffsetSet inHistory, OffsetSet lacks) {
+  private void take(OffsetSet inHistory, OffsetSet lacks, long start) {
     OffsetSet has = inHistory.minus(beforeLogStart);
     kept = kept.union(has).minus(lacks);
     // Without an epoch, equal offsets do not prove equal records.
-    served = served.union(has.inEpochs(epoch -> epoch >= 0).minusOffsets(patchy)).minus(lacks);
+    served =
+        served
+            .union(has.inEpochs(epoch -> epoch >= 0).from(start).minusOffsets(flawed))
+            .minus(lacks);
     dropped = dropped.minus(has).union(lacks);
     everDropped = everDropped.union(lacks);
   }

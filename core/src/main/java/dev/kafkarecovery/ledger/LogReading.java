@@ -46,8 +46,9 @@ public record LogReading(
     REMEMBERED,
     /** The directory may be an old copy. */
     UNCONFIRMED,
-    /** It is damaged, or lacks records that it had. */
     DAMAGED,
+    /** It was in sync, and is gone or lacks what another log has as committed. */
+    SHRUNK,
     /** Its disk shows that no power cut has taken unflushed records. */
     FLUSHED,
     /** Offsets may outnumber records. */
@@ -115,8 +116,11 @@ public record LogReading(
     if (unconfirmed) {
       marks.add(Mark.UNCONFIRMED);
     }
-    if (UncertainReplicas.mayHaveHadMore(partition, replica)) {
+    if (replica.state() == Replica.State.ON_DISK_DAMAGED) {
       marks.add(Mark.DAMAGED);
+    }
+    if (UncertainReplicas.shrunk(partition, replica)) {
+      marks.add(Mark.SHRUNK);
     }
     if (replica
         .storage()
@@ -140,9 +144,11 @@ public record LogReading(
     return marks.contains(mark);
   }
 
-  /** Whether it shows all that its broker had at that time. */
-  boolean whole() {
-    return !is(Mark.DAMAGED) && !is(Mark.UNCONFIRMED) && !is(Mark.REMEMBERED);
+  /** Whether its first record beyond another log is one of these. */
+  boolean continuesIn(OffsetSet records, LogReading other) {
+    long first = Math.max(start, divergence(other).orElse(0));
+    return epochs.stream()
+        .anyMatch(end -> end.endOffset() > first && records.contains(end.epoch(), first));
   }
 
   int lastEpoch() {

@@ -23,7 +23,7 @@ final class OfflinePeriod {
   /** The brokers that were live under a later leader. */
   final Set<Integer> followed = new HashSet<>();
 
-  private int firstEpoch;
+  private final int firstEpoch;
   int epoch;
   Optional<LeaderChange> change = Optional.empty();
 
@@ -40,6 +40,15 @@ final class OfflinePeriod {
 
   /** Whether any later leader's log was compared. */
   boolean compared;
+
+  /**
+   * Whether the next period may be the same outage. That one then answers for the logs of the same
+   * in-sync brokers.
+   */
+  boolean mayGoOn;
+
+  /** What leaders had dropped before it began. */
+  OffsetSet droppedBefore = OffsetSet.EMPTY;
 
   /** Whether a metadata log was searched that would show an unclean election at its end. */
   boolean electionsListed;
@@ -61,10 +70,8 @@ final class OfflinePeriod {
     for (Observation seen : observations) {
       if (seen instanceof PartitionReading reading && reading.leader().isEmpty()) {
         OfflinePeriod period = find(periods, reading);
-        if (previous != null && !previous.equals(period) && previous.goesOnWith(reading)) {
-          period.readings.addAll(previous.readings);
-          period.firstEpoch = previous.firstEpoch;
-          periods.remove(previous);
+        if (previous != null && !previous.equals(period)) {
+          previous.mayGoOn = previous.goesOnWith(reading);
         }
         period.readings.add(reading);
         period.epoch = Math.max(period.epoch, reading.leaderEpoch());
@@ -129,23 +136,43 @@ final class OfflinePeriod {
     return logs;
   }
 
+  /** Whether a log shows all that its broker had at that time. */
+  boolean whole(LogReading log) {
+    return !damaged(log)
+        && !log.is(LogReading.Mark.UNCONFIRMED)
+        && !log.is(LogReading.Mark.REMEMBERED);
+  }
+
+  /** An in-sync log rightly lacks what an earlier election has dropped. */
+  boolean damaged(LogReading log) {
+    if (log.is(LogReading.Mark.DAMAGED) || !log.is(LogReading.Mark.SHRUNK)) {
+      return log.is(LogReading.Mark.DAMAGED);
+    }
+    List<LogReading> longer = logs().stream().filter(log::endsBefore).toList();
+    return longer.isEmpty()
+        || !longer.stream().allMatch(other -> other.continuesIn(droppedBefore, log));
+  }
+
   /** Returns the logs that were read whole, and had every committed record. */
   List<LogReading> witnesses() {
     List<LogReading> logs = logs();
     Set<Integer> inSync = inSync();
-    logs.removeIf(log -> !log.whole() || !inSync.contains(log.broker()));
+    logs.removeIf(log -> !whole(log) || !inSync.contains(log.broker()));
     return logs;
   }
 
   /** Returns the records that one of its logs had and another's history lacked. */
   OffsetSet differing(EpochTree tree) {
     OffsetSet all = OffsetSet.EMPTY;
-    OffsetSet shared = null;
-    for (LogReading log : logs()) {
+    List<LogReading> logs = logs();
+    for (LogReading log : logs) {
       all = all.union(log.records(tree));
-      OffsetSet history = tree.history(log.lastEpoch(), 0, log.end());
-      shared = shared == null ? history : shared.intersect(history);
     }
-    return shared == null ? all : all.minus(shared);
+    OffsetSet differing = OffsetSet.EMPTY;
+    for (LogReading log : logs) {
+      differing = differing.union(all.minus(log.records(tree)).from(log.start()));
+    }
+    // What the in-sync replicas had deleted is no longer wanted.
+    return differing.from(witnesses().stream().mapToLong(LogReading::start).min().orElse(0));
   }
 }

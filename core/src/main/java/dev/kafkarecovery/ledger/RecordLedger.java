@@ -137,6 +137,7 @@ public final class RecordLedger {
       endPeriod(OptionalInt.empty());
       OfflinePeriod period = periods.get(begun++);
       offline = true;
+      period.droppedBefore = leaders.dropped();
       answeredIn = OptionalInt.empty();
       OffsetSet open = period.differing(tree);
       differing = differing.union(open);
@@ -380,10 +381,10 @@ public final class RecordLedger {
         broker ->
             period.followed.contains(broker)
                 || unread.get(broker) == UnknownLoss.Cause.RETURNED_UNREAD);
+    // Beside an unread log, the traces of an election by others may show more than the readings.
     boolean read =
-        period.kind() == LeaderChange.Kind.ELECTED_BY_OTHERS
-            ? !period.witnesses().isEmpty()
-            : !period.readings.isEmpty();
+        !period.readings.isEmpty()
+            && (period.kind() != LeaderChange.Kind.ELECTED_BY_OTHERS || unread.isEmpty());
     return new Cut(
         read,
         period.compared,

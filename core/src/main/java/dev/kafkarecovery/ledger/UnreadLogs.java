@@ -16,7 +16,8 @@ record UnreadLogs(OfflinePeriod period, KeptRecords leaders) {
   /** Returns why that is unknown, by broker. */
   Map<Integer, UnknownLoss.Cause> find() {
     Map<Integer, UnknownLoss.Cause> causes = new TreeMap<>();
-    if (period.kind() == LeaderChange.Kind.NOT_YET) {
+    if (period.kind() == LeaderChange.Kind.NOT_YET
+        || (period.mayGoOn && period.logs().stream().noneMatch(period::damaged))) {
       return causes;
     }
     Set<Integer> brokers = new TreeSet<>(period.change.map(LeaderChange::unread).orElse(List.of()));
@@ -50,7 +51,7 @@ record UnreadLogs(OfflinePeriod period, KeptRecords leaders) {
   private boolean showsNoLoss() {
     LogReading newest = LogReading.empty();
     for (LogReading log : period.logs()) {
-      if (log.is(LogReading.Mark.DAMAGED) && period.inSync().contains(log.broker())) {
+      if (period.damaged(log) && period.inSync().contains(log.broker())) {
         return false;
       }
       newest = newest.endsBefore(log) ? log : newest;
@@ -106,12 +107,15 @@ record UnreadLogs(OfflinePeriod period, KeptRecords leaders) {
     return period.logs().contains(log) || untouched(log);
   }
 
-  /** An in-sync log that is shorter than the elected one has lost records. */
+  /** An in-sync log that lacks records of the last epoch with a leader has lost them. */
   private boolean intact(LogReading log) {
     boolean shorter =
         period.inSync().contains(log.broker())
-            && period.elected.filter(log::endsBefore).isPresent();
-    return log.whole() && !shorter;
+            && period
+                .elected
+                .filter(leader -> log.endsBefore(leader) && leader.lastEpoch() >= period.epoch - 1)
+                .isPresent();
+    return period.whole(log) && !shorter;
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.plan;
 
+import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -223,6 +224,7 @@ public record DataLoss(
       }
       Collections.sort(unseen);
     }
+    long expired = leader.startOffset() == 0 ? 0 : expiredBefore(partition);
     long newer = 0;
     long older = 0;
     long abandoned = 0;
@@ -240,7 +242,9 @@ public record DataLoss(
       OffsetSet counted = inCommon(log, leader, logs.subList(0, i));
       long end = Math.min(log.endOffset(), current.getAsLong());
       long start = Math.max(log.startOffset(), leader.startOffset());
-      older += outside(counted, log.startOffset(), Math.min(end, leader.startOffset()));
+      older +=
+          outside(
+              counted, Math.max(log.startOffset(), expired), Math.min(end, leader.startOffset()));
       newer += outside(counted, start, end);
       abandoned += outside(counted, Math.max(log.startOffset(), end), log.endOffset());
     }
@@ -261,6 +265,21 @@ public record DataLoss(
             : partition.replicas().stream()
                 .flatMap(replica -> replica.latestLog().flatMap(ReplicaLog::sparse).stream())
                 .findFirst());
+  }
+
+  /**
+   * Returns the offset before which the in-sync replicas had deleted the records too, so that no
+   * election loses them.
+   */
+  private static long expiredBefore(PartitionState partition) {
+    long first = Long.MAX_VALUE;
+    for (Replica replica : partition.replicas()) {
+      if (partition.wasInSync(replica.broker()) && replica.latestLog().isPresent()) {
+        boolean intact = replica.flaws().stream().noneMatch(LogFlaw::seen);
+        first = Math.min(first, intact ? replica.latestLog().get().startOffset() : 0);
+      }
+    }
+    return first == Long.MAX_VALUE ? 0 : first;
   }
 
   /** Which of a log's records the elected log keeps or one of these logs has as well. */

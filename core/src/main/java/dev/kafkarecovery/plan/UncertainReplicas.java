@@ -48,12 +48,12 @@ public final class UncertainReplicas {
     return unread;
   }
 
-  /** Whether a log that was read is seen to be damaged, or to lack records that it had. */
-  public static boolean mayHaveHadMore(PartitionState partition, Replica replica) {
-    boolean shrunk =
-        partition.offline()
-            && (lostRecords(partition, replica) || restartedWithLess(partition, replica));
-    return shrunk || replica.state() == Replica.State.ON_DISK_DAMAGED;
+  /**
+   * Whether a replica that was in sync when its partition went offline seems to have lost records.
+   */
+  public static boolean shrunk(PartitionState partition, Replica replica) {
+    return partition.offline()
+        && (lostRecords(partition, replica) || restartedWithLess(partition, replica));
   }
 
   private static boolean uncertain(PartitionState partition, int broker, Replica replica) {

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage;
 
+import dev.kafkarecovery.cluster.OffsetSet;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -8,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -142,5 +145,38 @@ public record SalvageContents(
     if (!faults.isEmpty()) {
       throw new SalvageException(String.join("; ", faults));
     }
+  }
+
+  /**
+   * Returns the chosen ranges that have all their files, so that a missing one does not hold up the
+   * others.
+   *
+   * @param passedOver takes the fault of each other range, unless one of these has all its records
+   * @throws SalvageException if a file is damaged
+   */
+  public List<SavedRange> intact(Predicate<SavedRange> chosen, Consumer<String> passedOver) {
+    List<SavedRange> present = new ArrayList<>(ranges.stream().filter(chosen).toList());
+    List<SavedRange> absent = present.stream().filter(this::lacksFiles).toList();
+    present.removeAll(absent);
+    present.forEach(this::requireIntact);
+    for (SavedRange saved : absent) {
+      if (present.stream().noneMatch(other -> hasAllOf(other, saved))) {
+        verify(saved).forEach(passedOver);
+      }
+    }
+    return present;
+  }
+
+  private boolean lacksFiles(SavedRange saved) {
+    return saved.files().stream()
+        .anyMatch(file -> Files.notExists(saved.directory(directory).resolve(file.name())));
+  }
+
+  private boolean hasAllOf(SavedRange saved, SavedRange other) {
+    return saved.range().from() <= other.range().from()
+        && saved.deleted().isEmpty()
+        && other.lastEpoch().isPresent()
+        && new OffsetSet(SavedBatches.epochs(directory, saved))
+            .contains(other.lastEpoch().getAsInt(), other.range().to() - 1);
   }
 }

@@ -97,6 +97,13 @@ public record SavedRange(
     return election.map(Election::abandonedFrom).orElse(range.to());
   }
 
+  /** Whether its files are there, with their sizes. Their content is not read. */
+  public boolean inPlace(Path salvage) {
+    return files.stream()
+        .allMatch(
+            file -> directory(salvage).resolve(file.name()).toFile().length() == file.bytes());
+  }
+
   /** The directory with its manifest. */
   public Path home(Path salvage) {
     return folder.map(salvage::resolve).orElse(salvage);

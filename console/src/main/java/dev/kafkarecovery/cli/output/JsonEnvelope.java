@@ -89,7 +89,8 @@ public final class JsonEnvelope {
       long leftOut,
       OptionalLong lost,
       OptionalLong lostInInternalTopics,
-      long notJournalled) {}
+      long notJournalled,
+      long abandonedAtRisk) {}
 
   /**
    * The released schema has a closed list of actions, so these are published as the check that
@@ -261,14 +262,18 @@ public final class JsonEnvelope {
             sum.leftOut(),
             sum.lostForGood(),
             sum.lostInInternalTopics(),
-            sum.notJournalled()),
+            sum.notJournalled(),
+            offline.abandoned()),
         sum.unknown(),
         sum.unflushedUnknown());
   }
 
   /** Whether no election by others and no remote segment can add to the counts. */
   private static boolean allSearched(Advice known) {
-    return known.findings().filter(found -> !ElectionCheck.unsearched(found)).isPresent()
+    return known
+            .findings()
+            .filter(found -> !ElectionCheck.unsearched(found) || found.incident().allOutagesSeen())
+            .isPresent()
         && known.partitions().decisions().values().stream().noneMatch(Decision::risksRemote);
   }
 }

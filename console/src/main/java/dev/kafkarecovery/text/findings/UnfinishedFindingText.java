@@ -100,9 +100,20 @@ public final class UnfinishedFindingText {
   }
 
   private static Description unrestored(Finding<Unrestored> finding, Findings all) {
+    List<String> gone =
+        finding.evidence().stream()
+            .filter(Unrestored::filesMissing)
+            .map(saved -> saved.directory().toString())
+            .toList();
+    String withoutFiles =
+        gone.isEmpty()
+            ? ""
+            : " THE FILES ARE MISSING from %s: put them back, restore from where they are now, or save the disks again."
+                .formatted(Words.few(gone));
     return new Description(
         "missing from their topics",
-        "Restore them after the rewinds, once their partitions accept acks=all writes.",
+        "Restore them after the rewinds, once their partitions accept acks=all writes."
+            + withoutFiles,
         finding.subjects(),
         dismissal("To leave them as they are", Unfinished.RECORDS));
   }

@@ -211,6 +211,8 @@ public final class RestoreText {
           "Export what that application holds in memory, stop it, and have its owners compare those records: it replays them in the wrong order.";
       case LOG_CHANGED ->
           "Check for another restore of a copy of these records, or a new unclean election.";
+      case MISSING_FILE ->
+          "Put the file back, or save that disk again if its broker has not started since.";
       case DAMAGED_FILE -> "kafka-recovery saved list --verify names every damaged file.";
       case UNREACHABLE -> "Check that the broker is running and reachable from here.";
       case BROKER_ERROR -> "The leader's server log may say more.";

@@ -46,7 +46,7 @@ final class UnknownLossText {
           "which records the leaders kept, since their logs no longer tell. " + BY_SOURCE;
       case NOT_COUNTED -> "what a change of leader truncated, since no log shows it. " + BY_SOURCE;
       case RETURNED_UNREAD ->
-          "whether %s led again with all records. A check with --broker-shell or --metadata-log may settle that."
+          "whether %s was the next leader, and on its old disk. A check with --broker-shell or --metadata-log may settle that."
               .formatted(brokers);
       case FILES_MISSING ->
           "where their saved files are, so those records count as unsaved. Put the salvage directory back, or restore from its new place.";

@@ -179,7 +179,7 @@ public final class CheckPresenter {
         report.map(ReportText::changes).orElse(List.of()),
         FindingText.limit(findings),
         findings.evidence(UnfinishedCheck.NOT_RESTORED).stream()
-            .anyMatch(saved -> !Files.isDirectory(saved.directory())),
+            .anyMatch(saved -> saved.filesMissing() || !Files.isDirectory(saved.directory())),
         report.filter(known -> !known.topics().isEmpty()).map(CheckPresenter::resultOf));
   }
 

@@ -182,6 +182,7 @@ public final class RestoreOperation implements Operation<RestoreProgress, Restor
               producer,
               context.log().journals().clock(),
               recorder);
+      blocker = blocker.or(() -> review.blocker().filter(why -> why.cause() == Cause.MISSING_FILE));
       recorder.ended(blocker);
     } catch (UncheckedIOException e) {
       if (blocker.isEmpty()) {

@@ -3,7 +3,6 @@ package dev.kafkarecovery.operation.salvage;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterRepairs;
 import dev.kafkarecovery.cluster.ConsumerGroups;
-import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicClient.TopicInfo;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -16,6 +15,7 @@ import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.plan.Divergence;
+import dev.kafkarecovery.salvage.KnownRecords;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
@@ -236,8 +236,7 @@ public record RestorePlanner(RecoveryContext context) {
                       id,
                       salvage.with(own),
                       ownCluster ? history.offlineEpochs(id) : Set.of(),
-                      ownCluster ? history.salvage().current(id) : OffsetSet.EMPTY,
-                      ownCluster ? history.salvage().abandoned(id) : OffsetSet.EMPTY,
+                      ownCluster ? history.salvage().known(id) : KnownRecords.NONE,
                       history.salvage().restored(id, name),
                       located(history.repairs().elections(id)),
                       dismissed.containsAll(own)));

@@ -53,10 +53,10 @@ final class EarlierDroppedRecords {
   }
 
   boolean covers(Position position) {
-    if (source.current().contains(position.leaderEpoch(), position.offset())) {
+    if (source.known().current().contains(position.leaderEpoch(), position.offset())) {
       return false;
     }
-    return source.abandoned().contains(position.leaderEpoch(), position.offset())
+    return source.known().abandoned().contains(position.leaderEpoch(), position.offset())
         || position.offset() >= currentEnds.getOrDefault(position.leaderEpoch(), Long.MAX_VALUE);
   }
 }

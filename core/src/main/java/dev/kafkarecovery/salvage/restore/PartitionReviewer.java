@@ -69,18 +69,27 @@ public final class PartitionReviewer {
     if (closed.isPresent()) {
       return PartitionReview.closed(unverified, closed.get());
     }
+    List<String> missing = new ArrayList<>();
     RestoreTask task;
     try {
-      task = unverified.verified();
+      task = unverified.verified(missing::add);
     } catch (SalvageException e) {
       return PartitionReview.closed(
           unverified, new RestoreBlocker(Cause.DAMAGED_FILE, String.valueOf(e.getMessage())));
+    }
+    Optional<RestoreBlocker> incomplete =
+        missing.isEmpty()
+            ? Optional.empty()
+            : Optional.of(new RestoreBlocker(Cause.MISSING_FILE, String.join("; ", missing)));
+    if (task.sources().isEmpty()) {
+      return PartitionReview.closed(unverified, incomplete.orElseThrow());
     }
     try (Comparison comparison = new Comparison(client, task, scans, interrupted)) {
       long endBefore = client.call(topics -> topics.logEnd(target));
       comparison.log.scan(clock.millis());
       PartitionReview review =
-          new PartitionReviewer(task, comparison, clock.millis()).review(client, endBefore);
+          new PartitionReviewer(task, comparison, clock.millis())
+              .review(client, endBefore, incomplete);
       comparison.keepLog();
       return review;
     } catch (RestoreBlocker.BlockedException met) {
@@ -91,7 +100,8 @@ public final class PartitionReviewer {
     }
   }
 
-  private PartitionReview review(RetryingClient client, long endBefore) {
+  private PartitionReview review(
+      RetryingClient client, long endBefore, Optional<RestoreBlocker> incomplete) {
     Map<TopicPartition, List<StatusRange>> statuses = new TreeMap<>();
     long bytes = 0;
     for (RestoreTask.Source source : task.wanted()) {
@@ -119,12 +129,13 @@ public final class PartitionReviewer {
       statuses.put(source.id(), ranges.toList());
       bytes += source.salvage().ranges().stream().mapToLong(SavedRange::bytes).max().orElse(0);
     }
+
     return new PartitionReview(
         task,
         sending,
         skipped,
-        OptionalLong.of(blocked),
-        blocker,
+        incomplete.isEmpty() ? OptionalLong.of(blocked) : OptionalLong.empty(),
+        blocker.or(() -> incomplete),
         renewed,
         !sending.isEmpty() && bytes > comparison.rules.retentionBytes(),
         traffic(endBefore),

@@ -128,7 +128,10 @@ final class RecordClassifier implements AutoCloseable {
           ? RecordStatus.PENDING
           : RecordStatus.NOT_TRUNCATED;
     }
-    if (home && log.hasOriginal(position)) {
+    boolean expired =
+        position.offset() < log.logStart()
+            && source.known().served().contains(position.leaderEpoch(), position.offset());
+    if (home && (log.hasOriginal(position) || expired)) {
       return RecordStatus.NOT_TRUNCATED;
     }
     return duplicate(record) ? RecordStatus.DUPLICATE : resent;

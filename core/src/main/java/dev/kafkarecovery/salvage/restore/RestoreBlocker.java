@@ -27,6 +27,7 @@ public record RestoreBlocker(Cause cause, String detail) {
     /** The leader's log is not as it was scanned. */
     LOG_CHANGED,
     DAMAGED_FILE,
+    MISSING_FILE,
     LOCAL_FAILURE,
     UNREACHABLE,
     BROKER_ERROR,

@@ -1,9 +1,9 @@
 package dev.kafkarecovery.salvage.restore;
 
-import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.TopicClient.TopicInfo;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Divergence;
+import dev.kafkarecovery.salvage.KnownRecords;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.common.record.internal.CompressionType;
 
 /**
@@ -39,8 +40,6 @@ public record RestoreTask(
    *
    * @param salvage its saved ranges
    * @param outages the leader epochs at which it was offline
-   * @param current records that were in the partition's history at an outage of this incident
-   * @param abandoned records that are proved not to have been. Of all others, the saved logs decide
    * @param restored what earlier runs wrote to the target topic
    * @param elections the journalled ones; empty unless each tells where the histories part
    * @param dismissed whether its records stay out, so that only the keys of the target are settled
@@ -49,8 +48,7 @@ public record RestoreTask(
       TopicPartition id,
       SalvageContents salvage,
       Set<Integer> outages,
-      OffsetSet current,
-      OffsetSet abandoned,
+      KnownRecords known,
       List<StatusRange> restored,
       List<Divergence> elections,
       boolean dismissed) {
@@ -138,16 +136,15 @@ public record RestoreTask(
    * Compares the files with the manifest. The ranges of brokers that were not chosen are only
    * evidence: they come last, and are dropped if damaged.
    *
+   * @param passedOver takes the fault of a chosen range whose files are missing
    * @throws SalvageException if a chosen range is damaged
    */
-  RestoreTask verified() {
+  RestoreTask verified(Consumer<String> passedOver) {
     List<Source> checked = new ArrayList<>();
     for (Source source : sources) {
       SalvageContents salvage = source.salvage();
       List<SavedRange> ranges =
-          new ArrayList<>(
-              salvage.ranges().stream().filter(saved -> selects(saved.range().broker())).toList());
-      ranges.forEach(salvage::requireIntact);
+          salvage.intact(saved -> selects(saved.range().broker()), passedOver);
       salvage.ranges().stream()
           .filter(saved -> !selects(saved.range().broker()) && salvage.verify(saved).isEmpty())
           .forEach(ranges::add);
@@ -156,13 +153,15 @@ public record RestoreTask(
             "%s was saved from different topics of that name: restore one folder at a time"
                 .formatted(source.id()));
       }
+      if (ranges.isEmpty()) {
+        continue;
+      }
       checked.add(
           new Source(
               source.id(),
               salvage.with(ranges),
               source.outages(),
-              source.current(),
-              source.abandoned(),
+              source.known(),
               source.restored(),
               source.elections(),
               source.dismissed()));

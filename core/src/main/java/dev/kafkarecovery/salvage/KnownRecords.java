@@ -1,0 +1,16 @@
+package dev.kafkarecovery.salvage;
+
+import dev.kafkarecovery.cluster.OffsetSet;
+
+/**
+ * What the journals show of a partition's saved records, and a restore could not tell from the logs
+ * as they are now.
+ *
+ * @param current records that were in the partition's history at an outage of this incident
+ * @param abandoned records that are proved not to have been. Of all others, the saved logs decide
+ * @param served records that a leader was shown to have, and none to lack since
+ */
+public record KnownRecords(OffsetSet current, OffsetSet abandoned, OffsetSet served) {
+  public static final KnownRecords NONE =
+      new KnownRecords(OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY);
+}
