@@ -158,27 +158,18 @@ public final class IncidentHistory {
             knows(seen.id(), seen.leaderEpoch()) && current(seen.id()).orElseThrow().state().open();
       } else if (event instanceof IncidentEvent.QuorumSeen seen && !seen.active()) {
         return true;
-      } else if (readWithoutCluster(event) && open().isEmpty()) {
+      } else if (EventKinds.readWithoutCluster(event) && open().isEmpty()) {
         return true;
-      } else if (isCheck(event) && unsavedElsewhere()) {
+      } else if (EventKinds.isCheck(event) && unsavedElsewhere()) {
         return true;
       }
-      for (ExternalElection election : externalElections(event)) {
+      for (ExternalElection election : EventKinds.externalElections(event)) {
         if (election.foundAt().isAfter(last)) {
           return true;
         }
       }
     }
     return anyOffline && !continues;
-  }
-
-  private static boolean readWithoutCluster(IncidentEvent event) {
-    return event instanceof IncidentEvent.Read read && read.reading().leaderEpoch() < 0;
-  }
-
-  static boolean isCheck(IncidentEvent event) {
-    return event instanceof IncidentEvent.Repairs repair
-        && repair.event() instanceof RepairEvent.Checked;
   }
 
   /** Whether the outages are over, and the unsaved records are of none of their partitions. */
@@ -215,15 +206,6 @@ public final class IncidentHistory {
     return !ended.isEmpty();
   }
 
-  /** The proven elections by others that an event lists. */
-  private static List<ExternalElection> externalElections(IncidentEvent event) {
-    if (event instanceof IncidentEvent.Repairs repair
-        && repair.event() instanceof RepairEvent.ExternalElectionsFound found) {
-      return found.elections().stream().filter(ExternalElection::proven).toList();
-    }
-    return List.of();
-  }
-
   /** Takes in events that a read-only run has found. */
   public void addUnjournalled(Instant at, List<IncidentEvent> events) {
     HistoryReader.Line line = new HistoryReader.Line(Path.of(""), at, "", events);
@@ -240,11 +222,11 @@ public final class IncidentHistory {
   }
 
   private void take(HistoryReader.Line line, boolean recent) {
-    if (line.events().isEmpty() || !line.events().stream().allMatch(IncidentHistory::passive)) {
+    if (line.events().isEmpty() || !line.events().stream().allMatch(EventKinds::passive)) {
       journals.add(line.journal().toString());
       first = line.at().isBefore(first) ? line.at() : first;
       // A check that is run every day must not keep an incident open.
-      if (line.events().isEmpty() || !line.events().stream().allMatch(IncidentHistory::isCheck)) {
+      if (line.events().isEmpty() || !line.events().stream().allMatch(EventKinds::isCheck)) {
         if (!line.at().isBefore(last.plus(QUIET)) && open().isEmpty()) {
           declarations.end(line.at().minus(QUIET));
         }
@@ -268,25 +250,6 @@ public final class IncidentHistory {
     salvage.changed();
   }
 
-  /** Whether it may be recorded outside any incident. */
-  private static boolean passive(IncidentEvent event) {
-    return event instanceof IncidentEvent.BrokerSeen
-        || (event instanceof IncidentEvent.Read && !readWithoutCluster(event))
-        || event instanceof IncidentEvent.Answered
-        || event instanceof IncidentEvent.FilesMissing
-        || event instanceof IncidentEvent.Declared
-        || event instanceof IncidentEvent.DiskSupplied
-        || event instanceof IncidentEvent.InSyncSince
-        || event instanceof IncidentEvent.Unsaved
-        || event instanceof IncidentEvent.WholeLogsSaved
-        || (event instanceof IncidentEvent.Repairs repair
-            && (repair.event() instanceof RepairEvent.GroupsStored
-                || repair.event() instanceof RepairEvent.CommitsLost
-                || repair.event() instanceof RepairEvent.SourcesSearched
-                || (repair.event() instanceof RepairEvent.ExternalElectionsFound
-                    && externalElections(event).isEmpty())));
-  }
-
   /** A console that only watched an election may know less than the run that sent it. */
   private boolean secondHand(RepairEvent event) {
     return event instanceof RepairEvent.Diverged seen
@@ -305,7 +268,7 @@ public final class IncidentHistory {
     unsaved.take(event);
     declarations.take(event, at, by);
     quorum.take(event, at);
-    for (ExternalElection found : externalElections(event)) {
+    for (ExternalElection found : EventKinds.externalElections(event)) {
       if (isNewLoss(found)) {
         salvage.electedByOthers();
         // A declaration holds for the outages that are journalled with it.

@@ -110,6 +110,14 @@ public record Outage(
                 detail));
   }
 
+  /** Whether the record of somebody's election shows this broker in the ISR afterwards. */
+  boolean rejoined(int broker) {
+    return external
+        .flatMap(ExternalElection::elected)
+        .filter(elected -> elected.rejoined().contains(broker))
+        .isPresent();
+  }
+
   /** Returns how it ended, for the ledger. */
   LeaderChange change() {
     if (external.isPresent()) {

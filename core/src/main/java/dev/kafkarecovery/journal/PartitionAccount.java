@@ -381,7 +381,7 @@ final class PartitionAccount {
     count(RecordTotals.Term.ABANDONED, untracked ? 0 : carried.abandoned);
     flag(
         RecordTotals.Flag.UPPER_BOUND,
-        carried.sparse
+        (carried.sparse || untracked)
             && (!carried.located.isEmpty() || carried.unlocated + carried.abandoned > 0));
     boolean explained =
         cuts.stream().anyMatch(cut -> !cut.read() && !cut.unread().isEmpty())
@@ -432,7 +432,7 @@ final class PartitionAccount {
       }
       addUnread(unread, from);
       cuts.get(i).stillStopped().stream()
-          .filter(unread::containsKey)
+          .filter(broker -> unread.containsKey(broker) && !outage.rejoined(broker))
           .forEach(broker -> toSave.put(broker, outage.leaderEpoch()));
     }
     for (RecordLedger.Cut cut : ledger.otherCuts()) {

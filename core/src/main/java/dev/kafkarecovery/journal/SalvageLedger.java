@@ -12,16 +12,13 @@ import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.salvage.KnownRecords;
 import dev.kafkarecovery.salvage.RecordStatus;
-import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.salvage.StatusRange;
 import dev.kafkarecovery.salvage.Unrestored;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -97,7 +94,7 @@ public final class SalvageLedger {
     } else if (event instanceof IncidentEvent.Dismissed done && done.work() == Unfinished.RECORDS) {
       Path named = Path.of(done.subject());
       restorable().stream()
-          .filter(path -> path.equals(named) || root(path).equals(named))
+          .filter(path -> path.equals(named) || RestoreOrder.root(path).equals(named))
           .forEach(dismissed::add);
     } else if (event instanceof IncidentEvent.FilesMissing missing) {
       of(missing.id()).add(missing);
@@ -458,52 +455,22 @@ public final class SalvageLedger {
         .anyMatch(saved -> saved.span().broker() == broker);
   }
 
-  /**
-   * The records still to restore, in the order for that. Several run folders are named by their
-   * parent.
-   */
+  /** The records still to restore, in the order for that. */
   List<Unrestored> unrestored() {
-    List<Path> all = restorable();
-    Map<Path, Long> siblings =
-        new HashMap<>(
-            all.stream()
-                .collect(Collectors.groupingBy(SalvageLedger::root, Collectors.counting())));
-    // A parent that also holds an earlier incident would restore too much.
-    siblings.keySet().removeIf(root -> !all.containsAll(SalvageContents.runFolders(root)));
-    Map<Path, Map<TopicPartition, Long>> pending = new LinkedHashMap<>();
-    for (var entry : pending().entrySet()) {
-      Path root = root(entry.getKey());
-      Path named = siblings.getOrDefault(root, 0L) > 1 ? root : entry.getKey();
-      Map<TopicPartition, Long> sums = pending.computeIfAbsent(named, any -> new TreeMap<>());
-      entry.getValue().forEach((id, count) -> sums.merge(id, count, Long::sum));
-    }
-    Set<Path> withFiles = new HashSet<>();
-    pending(
-            events ->
-                events.withoutFiles().isEmpty()
-                    ? statuses(events)
-                    : summary(events.id()).balance().statuses())
-        .keySet()
-        .forEach(directory -> withFiles.addAll(List.of(directory, root(directory))));
     Set<Path> first = new HashSet<>();
     for (TopicPartition id : tiered()) {
       of(id)
           .saved()
           .forEach(saved -> segmentsBefore(id, saved.span().fromOffset()).ifPresent(first::add));
     }
-    return pending.entrySet().stream()
-        .sorted(
-            Comparator.comparing((Map.Entry<Path, ?> entry) -> !withFiles.contains(entry.getKey()))
-                .thenComparing(entry -> !first.contains(entry.getKey()))
-                .thenComparing(Map.Entry::getKey))
-        .map(
-            entry ->
-                new Unrestored(
-                    entry.getKey(),
-                    entry.getValue().values().stream().mapToLong(Long::longValue).sum(),
-                    entry.getValue().keySet(),
-                    !withFiles.contains(entry.getKey())))
-        .toList();
+    Set<Path> withFiles =
+        pending(
+                events ->
+                    events.withoutFiles().isEmpty()
+                        ? statuses(events)
+                        : summary(events.id()).balance().statuses())
+            .keySet();
+    return new RestoreOrder(restorable(), withFiles, first).of(pending());
   }
 
   private Map<Path, Map<TopicPartition, Long>> pending() {
@@ -532,11 +499,6 @@ public final class SalvageLedger {
 
   private Optional<Path> unlessDismissed(Optional<String> directory) {
     return directory.map(Path::of).filter(path -> !dismissed.contains(path));
-  }
-
-  private static Path root(Path directory) {
-    Path parent = directory.getParent();
-    return parent != null && SalvageContents.isRunFolder(directory) ? parent : directory;
   }
 
   /** The directory with this partition's records that are restored only if their topic is named. */

@@ -49,7 +49,7 @@ public final class UnsavedLedger {
       save.unsaved().forEach(folder -> folders.put(folder.subject(), folder));
     } else if (event instanceof IncidentEvent.Dismissed done && done.work() == Unfinished.FOLDERS) {
       folders.remove(done.subject());
-    } else if (IncidentHistory.isCheck(event)) {
+    } else if (EventKinds.isCheck(event)) {
       checked.addAll(open);
     } else if (event instanceof IncidentEvent.Dismissed done && done.work() == Unfinished.UNSAVED) {
       open.stream()

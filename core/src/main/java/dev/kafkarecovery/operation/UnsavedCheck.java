@@ -217,13 +217,13 @@ public record UnsavedCheck(
             outage.leaderEpoch(),
             outage.impact().get().loss().unreadBrokers());
       }
-      if (history.hadLeaderSince(entry.getKey())
-          && outage.backOnlineAt().orElse(Instant.MAX).isAfter(since)) {
+    }
+    for (TopicPartition id : history.concerned()) {
+      if (history.hadLeaderSince(id) && history.lastEvent().isAfter(since)) {
         history
             .salvage()
-            .toSave(entry.getKey())
-            .forEach(
-                broker -> logs.computeIfAbsent(broker, any -> new HashSet<>()).add(entry.getKey()));
+            .toSave(id)
+            .forEach(broker -> logs.computeIfAbsent(broker, any -> new HashSet<>()).add(id));
       }
     }
     for (ExternalElection election : history.externalElections()) {

@@ -50,7 +50,7 @@ public record ConfiguredSources(
     collector.readJournals(
         connection.stopped(disks, Targets.Disks.IN_BACKGROUND),
         Journals.store(journal, environment),
-        connection::mayJournal);
+        id -> Contexts.mayJournal(connection, id));
   }
 
   @Override

@@ -50,7 +50,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -398,7 +397,7 @@ public final class ConnectionOptions {
    * prints.
    */
   public NamedSources named(Optional<Path> missingJournal) {
-    CommandSpec command = Objects.requireNonNull(spec).commandLine().getCommandSpec();
+    CommandSpec command = command();
     Optional<Path> salvage =
         Optional.ofNullable(command.findOption("--salvage-dir"))
             .map(option -> option.<Path>getValue())
@@ -409,16 +408,8 @@ public final class ConnectionOptions {
         salvage.filter(directory -> !directory.toString().equals("none")));
   }
 
-  /**
-   * Whether this command may journal what it sees of a cluster that does not answer, and so has no
-   * context.
-   */
-  public boolean mayJournal(String clusterId) {
-    CommandSpec command = Objects.requireNonNull(spec).commandLine().getCommandSpec();
-    return ConfigFile.of(command).readOnly(clusterId).isEmpty()
-        && Stream.of("--read-only", "--dry-run")
-            .map(command::findOption)
-            .noneMatch(option -> option != null && option.<Boolean>getValue());
+  CommandSpec command() {
+    return Objects.requireNonNull(spec).commandLine().getCommandSpec();
   }
 
   public HostOptions hosts() {

@@ -14,7 +14,9 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 
 /**
  * Builds the context of every command and of the console, and decides whether it is read-only.
@@ -48,6 +50,18 @@ public record Contexts(
                         .map(key -> "This cluster is read-only (%s).".formatted(key))),
         log -> Optional.empty(),
         ExecutionSettings.DEFAULT);
+  }
+
+  /**
+   * Whether a command may journal what it sees of a cluster that does not answer, and so has no
+   * context.
+   */
+  public static boolean mayJournal(ConnectionOptions connection, String clusterId) {
+    CommandSpec command = connection.command();
+    return ConfigFile.of(command).readOnly(clusterId).isEmpty()
+        && Stream.of("--read-only", "--dry-run")
+            .map(command::findOption)
+            .noneMatch(option -> option != null && option.<Boolean>getValue());
   }
 
   /** For a command that never changes the cluster, and is there to write files. */

@@ -8,6 +8,7 @@ import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cli.options.ConfigFile;
 import dev.kafkarecovery.cli.options.ConfiguredSources;
 import dev.kafkarecovery.cli.options.ConnectionOptions;
+import dev.kafkarecovery.cli.options.Contexts;
 import dev.kafkarecovery.cli.options.Journals;
 import dev.kafkarecovery.cli.output.Environment;
 import dev.kafkarecovery.cli.output.Output;
@@ -294,7 +295,7 @@ public final class CommandAdvice {
         collector.readJournals(
             connection.stopped(disks),
             Journals.store(journal, environment),
-            id -> !environment.released() && connection.mayJournal(id));
+            id -> !environment.released() && Contexts.mayJournal(connection, id));
         collector.readNodes(watch, Collector.Patience.ESTIMATES);
       }
     }

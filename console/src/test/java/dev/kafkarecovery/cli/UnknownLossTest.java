@@ -1,0 +1,134 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.cli.RestoreRig.pay;
+import static dev.kafkarecovery.cli.RestoreRig.plain;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.node.disk.DiskFolder;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the sum leaves unknown, and what settles it. */
+final class UnknownLossTest {
+  @TempDir private Path folder;
+  private RestoreRig incident;
+  private OperationRig rig;
+
+  @BeforeEach
+  void start() throws IOException {
+    incident = new RestoreRig(folder);
+    rig = incident.rig;
+  }
+
+  private JsonNode sum(String verb) {
+    return rig.tools.verb(verb + " --output json").tree().get("netResult");
+  }
+
+  private static String causes(JsonNode sum) {
+    return String.join(" ", sum.get("unknown").findValuesAsText("cause"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-60, ''", "60, READ_TOO_LATE"})
+  void a_disk_without_a_tail_settles_only_the_elections_after_its_last_write(
+      int writtenAfterSeconds, String cause) throws IOException {
+    rig.cluster.put(pay().alive(1, "0:10").dead(3).isr(3));
+    assertThat(sum("elect --all-offline-partitions --yes").get("unknown"))
+        .hasToString("[{\"cause\":\"DISK_NOT_READ\",\"topics\":[\"pay\"],\"brokers\":[3]}]");
+
+    rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:10").leader(1).isr(1).passedOn(1));
+    new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID)
+        .log(rig.cluster.state(RestoreRig.PAY))
+        .fill(0, 10);
+    rig.tools.file("disk/replication-offset-checkpoint", "0\n1\npay 0 10\n");
+    Files.setLastModifiedTime(
+        folder.resolve("disk/replication-offset-checkpoint"),
+        FileTime.from(rig.now.plusSeconds(writtenAfterSeconds)));
+    JsonNode saved = sum("save @saved --log-dirs @disk");
+
+    assertThat(causes(saved)).isEqualTo(cause);
+    assertThat(saved.get("counted").has("lost")).isEqualTo(cause.isEmpty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_lossless_start_is_complete_as_far_as_a_power_cut_allows(boolean onlyKilled) {
+    Partitions live = pay().alive(1, "0:10");
+    rig.cluster.put((onlyKilled ? live.killed(3, "0:12") : live.dead(3)).isr(3));
+    sum("check");
+    rig.cluster.put(pay().alive(1, "0:12").alive(3, "0:12").leader(3).isr(1, 3).passedOn(1));
+    JsonNode started = sum("check");
+
+    assertThat(started.get("complete").asBoolean()).isTrue();
+    assertThat(started.at("/counted/lost")).hasToString("0");
+    assertThat(started.get("unflushedUnknown").asBoolean()).isEqualTo(!onlyKilled);
+  }
+
+  @Test
+  void records_are_saved_only_while_their_files_are_there() throws IOException {
+    incident.lose(plain(0, 10, "a b"));
+    rig.cluster.put(pay().alive(1, "0:10").alive(3, "0:10").leader(1).isr(1, 3).passedOn(1));
+
+    Files.move(folder.resolve("saved"), folder.resolve("elsewhere"));
+    JsonNode gone = sum("check");
+    assertThat(causes(gone)).isEqualTo("FILES_MISSING");
+    assertThat(gone.at("/counted/lost").asInt()).isEqualTo(2);
+
+    Files.move(folder.resolve("elsewhere"), folder.resolve("saved"));
+    assertThat(sum("check").at("/counted/saved").asInt()).isEqualTo(2);
+  }
+
+  @Test
+  void a_missing_file_holds_up_no_other_partition() throws IOException {
+    OperationRig two = new OperationRig(folder.resolve("two"));
+    for (String topic : List.of("pay", "ship")) {
+      Partitions offline = Partitions.partition(topic, 0).alive(1, "0:10").onDisk(3, "0:12").isr(3);
+      two.cluster.put(offline);
+      two.cluster.topicClient().create(offline.build().id(), offline.build().topicId(), 10);
+    }
+    two.recover("--salvage-dir", "@saved");
+    Files.delete(two.folder().resolve("saved/broker-3/ship-0/00000000000000000010.log"));
+
+    assertThat(two.tools.verb("restore @saved --yes --new-timestamps").status()).isEqualTo(1);
+    assertThat(two.cluster.topicClient().produced(RestoreRig.PAY)).hasSize(2);
+  }
+
+  @Test
+  void abandoned_records_are_not_at_risk() {
+    rig.cluster.put(
+        pay().alive(1, "0:200").alive(2, "0:100 2:120").onDisk(3, "0:100 2:125").isr(3));
+    JsonNode counted = sum("check").get("counted");
+
+    assertThat(counted.get("atRisk").asInt()).isEqualTo(5);
+    assertThat(counted.get("abandonedAtRisk").asInt()).isEqualTo(100);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"@saved, false", "none, true"})
+  void only_unsaved_records_of_a_recreated_partition_are_called_lost(String directory, boolean lost)
+      throws IOException {
+    incident.holds(3, plain(0, 0, "a b"));
+    rig.cluster.put(
+        pay().onDisk(3, "0:2").isr(3),
+        Partitions.partition("other", 0).alive(1, "0:1").leader(1).isr(1));
+    JsonNode sum =
+        sum(
+            "elect --all-offline-partitions --create-empty-replicas --lost-brokers 3 --yes --salvage-dir "
+                + directory);
+
+    assertThat(sum.at("/counted/saved").asInt()).isEqualTo(lost ? 0 : 2);
+    assertThat(incident.report().contains("ALL their")).isEqualTo(lost);
+  }
+}
