@@ -78,10 +78,9 @@ final class RecordTotalsTest {
     incident.produce();
 
     String report = incident.tables();
-    assertThat(report.lines().toList().get(2))
-        .contains("2 records were truncated: 2 put back, none");
+    assertThat(report.lines().toList().get(2)).contains("2 records were truncated: 2 put back.");
     assertThat(firstFact(report, "pay"))
-        .isEqualTo("- 2 records were truncated: 2 put back, none found on a disk lost.");
+        .isEqualTo("- 2 records were truncated: 2 put back. No record found on a disk was lost.");
     assertThat(report)
         .containsSubsequence(
             "## pay", "consumer_offsets", "## Details", "3 records", "1 of them held no record");
@@ -137,7 +136,7 @@ final class RecordTotalsTest {
     String beforeTopics = incident.report().split("\n## ", -1)[0];
     assertThat(beforeTopics)
         .contains("2 put back", "8 offsets")
-        .doesNotContain("none lost", "disk lost");
+        .doesNotContain("none lost", "disk was lost");
   }
 
   @Test
@@ -407,8 +406,7 @@ final class RecordTotalsTest {
     incident.holds(4, plain(0, 10, "a b"));
     incident.elect(pay().alive(1, "0:10 2:15").onDisk(3, "0:10 2:15").alive(4, "0:12").isr(3));
 
-    assertThat(sums(incident.report()))
-        .isEqualTo("2 records were truncated: 2 left out, none found on a disk lost");
+    assertThat(sums(incident.report())).isEqualTo("2 records were truncated: 2 left out");
 
     rig.cluster.put(
         pay()
@@ -546,7 +544,7 @@ final class RecordTotalsTest {
     assertThat(rig.report().findValuesAsText("state")).containsExactly("ELECTED", "RETURNED");
     assertThat(firstFact(incident.report(), "pay"))
         .startsWith("- 2 records")
-        .contains("2 saved, none");
+        .contains("2 saved. No record");
   }
 
   @Test

@@ -65,7 +65,7 @@ final class RestoreChoiceTest extends RestoreFixture {
     assertThat(incident.restored()).isEqualTo("b");
     assertThat(incident.tables())
         .contains(
-            "3 records were truncated: 1 put back, 2 left out, none found on a disk lost.",
+            "3 records were truncated: 1 put back, 2 left out.",
             "| 11-12 | 2 | resent by their producer");
   }
 
@@ -260,7 +260,7 @@ final class RestoreChoiceTest extends RestoreFixture {
 
     assertThat(incident.tables())
         .contains("more were lost is unknown", "broker 3", "| from 12 | unknown |")
-        .doesNotContain("none lost", "disk lost");
+        .doesNotContain("none lost", "disk was lost");
   }
 
   @Test

@@ -94,7 +94,7 @@ final class RestoreDeliveryTest extends RestoreFixture {
     assertThat(incident.rig.console("--read-only").press("l"))
         .contains("up to 2 saved, at least 1 put back");
     incident.produce();
-    assertThat(incident.report()).contains("3 put back, none");
+    assertThat(incident.report()).contains("3 put back.");
   }
 
   @Test

@@ -169,14 +169,20 @@ final class RestoreOriginsTest extends RestoreFixture {
     }
   }
 
-  @Test
-  void equal_records_of_an_older_history_are_no_retries() {
+  @ParameterizedTest
+  @CsvSource({"1, a", "0, ''"})
+  void equal_records_of_an_older_history_are_first_attempts_only_with_the_same_time(
+      int earlierMs, String restored) {
     incident.holds(3, plain(2, 10, "a b"));
     incident.elect(pay().alive(1, "0:13").onDisk(3, "0:10 2:12").isr(3));
-    incident.leaderGets(plain(0, 10, "a b c"), plain(9, 13, "b"));
+    SimpleRecord first = new SimpleRecord(RestoreRig.WRITTEN_MS - earlierMs, Utils.utf8("a"));
+    incident.leaderGets(
+        MemoryRecords.withRecords(10, Compression.NONE, 0, first),
+        plain(0, 11, "b c"),
+        plain(9, 13, "b"));
     incident.produce("--skip-possibly-resent");
 
-    assertThat(incident.restored()).isEqualTo("a");
+    assertThat(incident.restored()).isEqualTo(restored);
   }
 
   @ParameterizedTest

@@ -135,7 +135,7 @@ final class RestoreTrafficTest extends RestoreFixture {
         .containsExactly(
             header("salvage.rewrite", "pay-0@9:11"), header("salvage.producer", "1000"));
     assertThat(named()).isEmpty();
-    assertThat(incident.report()).contains("3 put back, none");
+    assertThat(incident.report()).contains("3 put back.");
   }
 
   @Test

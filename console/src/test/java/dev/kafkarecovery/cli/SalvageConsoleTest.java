@@ -42,7 +42,7 @@ final class SalvageConsoleTest {
     console.press("restore 2", "enter");
     assertThat(incident.restored()).startsWith("first ");
     assertThat(console.settled()).doesNotContain("saved records");
-    assertThat(incident.report()).contains("2 put back, none");
+    assertThat(incident.report()).contains("2 put back, none lost");
   }
 
   @Test

@@ -131,4 +131,16 @@ final class UnknownLossTest {
     assertThat(sum.at("/counted/saved").asInt()).isEqualTo(lost ? 0 : 2);
     assertThat(incident.report().contains("ALL their")).isEqualTo(lost);
   }
+
+  @Test
+  void a_recreated_topic_has_an_account_of_its_own() {
+    incident.lose(plain(0, 10, "a b"));
+    incident.produce();
+    rig.cluster.put(pay().topicId("again").alive(1, "0:10").onDisk(3, "0:12").isr(3));
+    JsonNode counted =
+        sum("elect --all-offline-partitions --yes --salvage-dir @second").get("counted");
+
+    assertThat(counted.get("putBack").asInt()).isEqualTo(2);
+    assertThat(counted.get("saved").asInt()).isEqualTo(2);
+  }
 }

@@ -46,12 +46,8 @@ public final class EpochTree {
     EpochEnd next = ancestor;
     while (next != null && next.epoch() >= 0 && next.epoch() < child) {
       EpochEnd known = parents.get(child);
-      // The last batch of a compacted epoch can lie before its end, so the later end counts.
-      boolean closer =
-          known == null
-              || known.epoch() < next.epoch()
-              || (known.epoch() == next.epoch() && known.endOffset() < next.endOffset());
-      if (known == null || closer) {
+      // Compaction can shift the end that a later log shows, so the first one counts.
+      if (known == null || known.epoch() < next.epoch()) {
         parents.put(child, next);
         child = next.epoch();
         next = known;

@@ -55,6 +55,10 @@ final class ComparedDisks {
         .filter(last -> last.leaderEpoch() >= epoch);
   }
 
+  void forget(TopicPartition id) {
+    logs.values().forEach(ofBroker -> ofBroker.remove(id));
+  }
+
   /** A new outage or election may leave unsaved records on any disk. */
   void mayHaveLostRecords() {
     sinceLastLoss.clear();

@@ -146,7 +146,9 @@ final class CountedLosses {
               .filter(known -> known.leaderEnd() == PartitionEvents.end(save.getKey()))
               .isPresent();
       if (ofLeader && (returnedWhole || sameEnd)) {
-        kept = kept.union(ledger.records(PartitionEvents.offsets(save.getKey())));
+        kept =
+            kept.union(ledger.records(PartitionEvents.offsets(save.getKey())))
+                .union(SavedStatuses.offsets(PartitionEvents.statuses(save.getKey())));
       }
     }
     return kept;

@@ -199,6 +199,7 @@ public sealed interface IncidentEvent {
    * @param topic to which the records go
    * @param running whether more records are about to be sent
    * @param copies where the restored records are; empty before release 0.7.0, and for another topic
+   * @param topicId of the saved records; empty before release 0.7.0
    */
   record Accounted(
       TopicPartition id,
@@ -207,7 +208,8 @@ public sealed interface IncidentEvent {
       @JsonProperty("fates") List<StatusRange> statuses,
       boolean running,
       Optional<String> stoppedBy,
-      Optional<List<RestoredCopy>> copies)
+      Optional<List<RestoredCopy>> copies,
+      Optional<String> topicId)
       implements IncidentEvent {}
 
   /** A restore is about to write to a compacted partition. Replaces that partition's last one. */

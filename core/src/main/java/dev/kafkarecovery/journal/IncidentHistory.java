@@ -16,6 +16,7 @@ import dev.kafkarecovery.journal.IncidentEvent.Settled;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.journal.repairs.Unfinished;
+import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.ExternalElection;
 import dev.kafkarecovery.plan.OrderResult;
@@ -263,6 +264,9 @@ public final class IncidentHistory {
   }
 
   private void take(IncidentEvent event, Instant at, String by) {
+    if (event instanceof IncidentEvent.Read read && observations.replacesTopic(read.reading())) {
+      retireTopic(read.reading(), at);
+    }
     salvage.take(event);
     observations.take(event, at);
     unsaved.take(event);
@@ -312,6 +316,20 @@ public final class IncidentHistory {
         dismissedFaults.add(dismissed.subject());
       }
       notes.add(dismissed.note(by));
+    }
+  }
+
+  /**
+   * Closes the account of a partition whose topic was created again, since the new one uses the
+   * same epochs and offsets.
+   */
+  private void retireTopic(PartitionReading ofNewTopic, Instant at) {
+    TopicPartition id = ofNewTopic.id();
+    salvage.retire(id);
+    observations.forget(id);
+    outages.remove(id);
+    if (ofNewTopic.leader().isEmpty()) {
+      take(new Offline(id, ofNewTopic.leaderEpoch(), at), at, "");
     }
   }
 
@@ -375,7 +393,8 @@ public final class IncidentHistory {
       seen.add(tracker.outage());
     }
     List<ExternalElection> external = new ArrayList<>(repairs.external().of(id));
-    external.removeIf(election -> !ofIncident(election));
+    external.removeIf(
+        election -> !ofIncident(election) || observations.isOtherTopic(id, election.topicId()));
     return ExternalOutages.merge(seen, external);
   }
 
@@ -390,9 +409,9 @@ public final class IncidentHistory {
         || (outages.containsKey(id) && outages.get(id).get(0).state() != Outage.State.OFFLINE);
   }
 
-  /** The partitions whose records the incident's totals count, in their order. */
+  /** The partitions whose records the incident's totals count. */
   public Set<TopicPartition> concerned() {
-    Set<TopicPartition> ids = new TreeSet<>(outages.keySet());
+    Set<TopicPartition> ids = new HashSet<>(outages.keySet());
     ids.addAll(salvage.partitions());
     ids.addAll(unsaved.checked().keySet());
     externalElections().forEach(election -> ids.add(election.id()));

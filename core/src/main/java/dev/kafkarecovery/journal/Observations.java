@@ -40,6 +40,27 @@ public final class Observations {
     all.add(new Seen(at, next));
   }
 
+  /** Whether the cluster has shown another topic ID for this partition. */
+  boolean isOtherTopic(TopicPartition id, String topicId) {
+    return of(id).stream()
+        .anyMatch(
+            seen -> seen.leaderEpoch() >= 0 && !RecordLedger.sameTopic(seen.topicId(), topicId));
+  }
+
+  /**
+   * Whether a reading shows that the topic was created again. Disks alone do not tell which of two
+   * is the present one.
+   */
+  boolean replacesTopic(PartitionReading reading) {
+    return reading.leaderEpoch() >= 0
+        && partitions.containsKey(reading.id())
+        && isOtherTopic(reading.id(), reading.topicId());
+  }
+
+  void forget(TopicPartition id) {
+    partitions.remove(id);
+  }
+
   /** What was seen before this time belongs to an earlier incident. */
   void forget(Instant before) {
     partitions.values().forEach(all -> all.removeIf(seen -> !seen.at().isAfter(before)));
@@ -87,7 +108,7 @@ public final class Observations {
     return ids.stream().flatMap(id -> of(id).stream()).anyMatch(seen -> seen.leaderEpoch() < 0);
   }
 
-  /** Whether two topics of this name were seen. */
+  /** Whether the disks had two topics of this name, whose saves cannot be told apart. */
   boolean recreated(TopicPartition id) {
     return recreated.contains(id);
   }

@@ -44,6 +44,7 @@ final class PartitionAccount {
   record Summary(
       List<Outage> outages,
       List<StatusRange> statuses,
+      List<Saved> saves,
       List<Restored> restored,
       SalvageBalance balance,
       RecordTotals totals,
@@ -110,9 +111,10 @@ final class PartitionAccount {
     }
     OffsetSet served =
         ledger.anyReading() ? ledger.served() : CountedLosses.keptByLeader(events, seen, ledger);
-    if (history.observations().reusesPositions(id)) {
-      served = OffsetSet.EMPTY;
-    }
+    served =
+        history.observations().reusesPositions(id)
+            ? OffsetSet.EMPTY
+            : served.minus(cutTransactions(served));
     statuses =
         new SavedStatuses(
             events,
@@ -120,6 +122,21 @@ final class PartitionAccount {
             served,
             CutCopies.of(copies, ledger.dropped(), filed.union(served)),
             outages);
+  }
+
+  /**
+   * Returns the first records of the transactions whose ends were truncated. The leader has them,
+   * but aborts them.
+   */
+  private OffsetSet cutTransactions(OffsetSet served) {
+    OffsetSet heads = OffsetSet.EMPTY;
+    for (Saved save : events.saves().keySet()) {
+      OffsetSet tail = ledger.records(PartitionEvents.offsets(save));
+      if (!tail.minus(served).isEmpty()) {
+        heads = heads.union(SavedStatuses.offsets(PartitionEvents.statuses(save)).minus(tail));
+      }
+    }
+    return heads;
   }
 
   SavedStatuses statuses() {
@@ -203,6 +220,7 @@ final class PartitionAccount {
     return new Summary(
         List.copyOf(outages),
         all,
+        events.saved(),
         statuses.restored(),
         balance,
         RecordTotals.ofPartition(id, salvaged, terms, unknown, flags),

@@ -87,6 +87,7 @@ final class PartitionEvents {
             statuses,
             /* running= */ false,
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()),
         outage);
   }

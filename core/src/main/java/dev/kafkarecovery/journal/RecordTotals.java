@@ -145,6 +145,11 @@ public record RecordTotals(
     return has(Flag.NEEDS_REMOTE_COPY);
   }
 
+  /** The unsaved offsets that an earlier election had dropped. */
+  public long abandonedUnsaved() {
+    return count(Term.ABANDONED) + count(Term.ABANDONED_ON_DISKS);
+  }
+
   /** The brokers that may have had more. */
   public Set<Integer> unread() {
     return brokers(UnknownLoss.Cause::alarming);

@@ -30,7 +30,7 @@ public record RecordsAtRisk(
    * at risk when they are saved.
    */
   static RecordsAtRisk between(RecordTotals before, RecordTotals after, DataLoss loss) {
-    long abandoned = abandonedIn(after) - abandonedIn(before);
+    long abandoned = after.abandonedUnsaved() - before.abandonedUnsaved();
     long unsaved = after.atRisk() + after.lost() - before.atRisk() - before.lost() - abandoned;
     return new RecordsAtRisk(
         Math.max(0, unsaved),
@@ -39,11 +39,6 @@ public record RecordsAtRisk(
         Math.max(0, after.leftOut() - before.leftOut()),
         after.upperBound(),
         of(loss).unknown());
-  }
-
-  private static long abandonedIn(RecordTotals totals) {
-    return totals.count(RecordTotals.Term.ABANDONED)
-        + totals.count(RecordTotals.Term.ABANDONED_ON_DISKS);
   }
 
   public RecordsAtRisk plus(RecordsAtRisk other) {

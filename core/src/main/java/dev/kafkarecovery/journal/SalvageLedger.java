@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -49,6 +50,10 @@ public final class SalvageLedger {
 
   private final IncidentHistory history;
   private final Map<TopicPartition, PartitionAccount.Summary> summaries = new ConcurrentHashMap<>();
+
+  /** The accounts of the deleted topics whose names are in use again. */
+  private final Map<TopicPartition, List<PartitionAccount.Summary>> retired = new HashMap<>();
+
   private ComparedDisks disks = new ComparedDisks();
   private final ApplicationLedger applications = new ApplicationLedger();
   private final KeyLedger keys = new KeyLedger();
@@ -105,6 +110,28 @@ public final class SalvageLedger {
         && partitions.containsKey(diverged.divergence().id())) {
       of(diverged.divergence().id()).add(diverged.divergence());
     }
+  }
+
+  /**
+   * Closes a partition's account. Its unrestored records stay listed, like those of an earlier
+   * incident.
+   */
+  void retire(TopicPartition id) {
+    List<Outage> ended =
+        history.outages(id).stream().filter(outage -> !outage.state().open()).toList();
+    PartitionAccount.Summary last =
+        new PartitionAccount(history, of(id), history.observations().of(id), ended).sum();
+    retired.computeIfAbsent(id, any -> new ArrayList<>()).add(last);
+    earlier.computeIfAbsent(id, PartitionEvents::new).addAll(of(id), last.statuses());
+    partitions.put(id, new PartitionEvents(id));
+    disks.forget(id);
+  }
+
+  /** Returns an account for each topic that has had this partition's name, the present one last. */
+  List<PartitionAccount.Summary> summaries(TopicPartition id) {
+    List<PartitionAccount.Summary> all = new ArrayList<>(retired.getOrDefault(id, List.of()));
+    all.add(summary(id));
+    return all;
   }
 
   /** Drops what was derived, since the history has taken more events. */
@@ -242,6 +269,13 @@ public final class SalvageLedger {
   private void account(IncidentEvent.Accounted account) {
     PartitionEvents old = earlier.get(account.id());
     int outage = history.lastOutageEpoch(account.id());
+    if (account
+        .topicId()
+        .filter(source -> history.observations().isOtherTopic(account.id(), source))
+        .isPresent()) {
+      earlier.computeIfAbsent(account.id(), PartitionEvents::new).add(account, outage);
+      return;
+    }
     if (old == null || Collections.disjoint(old.directories(), account.directories())) {
       open(account.id()).add(account, outage);
       return;
@@ -271,7 +305,8 @@ public final class SalvageLedger {
                   statuses.getOrDefault(isOld, List.of()),
                   account.running(),
                   account.stoppedBy(),
-                  account.copies()),
+                  account.copies(),
+                  account.topicId()),
               outage);
     }
   }
@@ -287,6 +322,7 @@ public final class SalvageLedger {
     }
     earlier.putAll(past);
     partitions.clear();
+    retired.clear();
     disks = new ComparedDisks();
     changed();
     earlier

@@ -103,13 +103,7 @@ record SavedStatuses(
 
   private List<StatusRange> whenSaved(Saved save) {
     List<StatusRange> statuses = PartitionEvents.statuses(save);
-    OffsetSet saved = ledger.records(PartitionEvents.offsets(save));
-    if (saved.minus(served).isEmpty()) {
-      return statuses.stream().map(range -> range.withStatus(RecordStatus.NOT_TRUNCATED)).toList();
-    }
-    // The first batches of a transaction that was cut are in the leader's log, and needed all the
-    // same.
-    statuses = recast(statuses, any -> true, saved.intersect(served), RecordStatus.NOT_TRUNCATED);
+    statuses = recast(statuses, any -> true, served, RecordStatus.NOT_TRUNCATED);
     return recast(
         statuses, status -> status == RecordStatus.PENDING, abandoned(), RecordStatus.ABANDONED);
   }

@@ -36,8 +36,8 @@ final class TopicReports {
     List<IncidentEvent.Restored> restored = new ArrayList<>();
     List<SalvageBalance> balances = new ArrayList<>();
     List<RecordTotals> totals = new ArrayList<>();
-    for (TopicPartition id : ids) {
-      PartitionAccount.Summary account = salvage.summary(id);
+    for (PartitionAccount.Summary account :
+        ids.stream().sorted().flatMap(id -> salvage.summaries(id).stream()).toList()) {
       SalvageBalance balance = account.balance();
       outages.addAll(account.outages());
       totals.add(account.totals());
@@ -46,7 +46,7 @@ final class TopicReports {
           || !balance.remote().isEmpty()
           || balance.intactRemote() > 0
           || account.totals().untracked() > 0) {
-        saved.addAll(salvage.of(id).saved());
+        saved.addAll(account.saves());
         restored.addAll(account.restored());
         balances.add(balance);
       }

@@ -16,6 +16,12 @@ final class KeptRecords {
   private final EpochTree tree;
   private final OffsetSet seen;
 
+  /**
+   * A replica that has copied a compacted log lets each epoch end at the next batch that was left,
+   * and lacks the emptied epochs.
+   */
+  private final boolean mayBeCompacted;
+
   private OffsetSet kept = OffsetSet.EMPTY;
   private OffsetSet served = OffsetSet.EMPTY;
   private OffsetSet dropped = OffsetSet.EMPTY;
@@ -30,7 +36,8 @@ final class KeptRecords {
   /** The latest log start that was read. A later one is taken for retention's work. */
   private long latestStart;
 
-  KeptRecords(EpochTree tree, OffsetSet seen) {
+  KeptRecords(EpochTree tree, OffsetSet seen, boolean mayBeCompacted) {
+    this.mayBeCompacted = mayBeCompacted;
     this.tree = tree;
     this.seen = seen;
   }
@@ -80,7 +87,11 @@ final class KeptRecords {
       lacks = lacks.union(log.records(tree).from(leader.divergence(log).orElse(Long.MAX_VALUE)));
     }
     int lastClosed = reading.leaderEpoch() - (reading.leader().isPresent() ? 1 : 0);
-    take(has, lacks.inEpochs(epoch -> epoch <= lastClosed).minus(has), leader.start());
+    boolean revives = dropped.contains(leader.lastEpoch(), leader.end() - 1);
+    take(
+        mayBeCompacted && !revives ? has.minus(dropped) : has,
+        lacks.inEpochs(epoch -> epoch <= lastClosed).minus(has),
+        leader.start());
   }
 
   /**
@@ -113,13 +124,14 @@ final class KeptRecords {
       }
       boolean hasNone = remembered && end.epoch() < asked && !tree.mayHide(asked, end.epoch());
       if (asked < answer.leaderEpoch()) {
-        lacks =
-            lacks.union(
-                seen.inEpochs(epoch -> epoch == asked)
-                    .from(hasNone ? 0 : Math.max(end.endOffset(), answer.start())));
+        OffsetSet ofEpoch = seen.inEpochs(epoch -> epoch == asked);
+        lacks = lacks.union(ofEpoch.from(Math.max(end.endOffset(), answer.start())));
+        if (hasNone) {
+          lacks = lacks.union(mayBeCompacted ? ofEpoch.minus(kept) : ofEpoch);
+        }
       }
     }
-    take(has, lacks, Math.min(answer.start(), latestStart));
+    take(mayBeCompacted ? has.minus(dropped) : has, lacks, Math.min(answer.start(), latestStart));
   }
 
   private void take(OffsetSet inHistory, OffsetSet lacks, long start) {

@@ -23,6 +23,7 @@ import java.util.OptionalLong;
  * What one replica's log held.
  *
  * @param epochs newest first, as in {@link ReplicaLog#epochs}
+ * @param committed the high watermark of a live replica; 0 for a disk, which may only guess it
  * @param localStart present if the offsets before it are only in tiered storage
  * @param flawed the offsets that its broker may not serve after a start
  * @param writtenAt when its broker last ran on the disk, if the partition had a leader
@@ -31,6 +32,7 @@ public record LogReading(
     int broker,
     long start,
     long end,
+    long committed,
     List<EpochEnd> epochs,
     List<Mark> marks,
     OptionalLong localStart,
@@ -75,6 +77,7 @@ public record LogReading(
             replica.broker(),
             log.startOffset(),
             log.endOffset(),
+            replica.online() ? Math.min(log.highWatermark(), log.endOffset()) : 0,
             telling(partition, log),
             marks(partition, replica, disks),
             log.localStartOffset(),
@@ -137,7 +140,15 @@ public record LogReading(
   /** Returns the log of a replica that is created empty. */
   static LogReading empty() {
     return new LogReading(
-        -1, 0, 0, List.of(), List.of(), OptionalLong.empty(), Optional.empty(), Optional.empty());
+        -1,
+        0,
+        0,
+        0,
+        List.of(),
+        List.of(),
+        OptionalLong.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   boolean is(Mark mark) {

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.ledger;
 
+import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.EpochTree;
 import dev.kafkarecovery.cluster.OffsetSet;
 import java.util.ArrayList;
@@ -119,6 +120,22 @@ final class OfflinePeriod {
         .orElse(compared ? LeaderChange.Kind.RETURNED : LeaderChange.Kind.NOT_YET);
   }
 
+  /**
+   * Returns the epoch that our election began, and the one that it continues; none if that log was
+   * not read.
+   */
+  List<EpochEnd> electedEpochs() {
+    if (!endedByUs() || readings.isEmpty()) {
+      return List.of();
+    }
+    return readings
+        .get(readings.size() - 1)
+        .log(change.orElseThrow().leader().orElse(-1))
+        .filter(log -> !log.epochs().isEmpty())
+        .map(log -> List.of(new EpochEnd(epoch + 1, Long.MAX_VALUE), log.epochs().get(0)))
+        .orElse(List.of());
+  }
+
   boolean endedByUs() {
     return change.filter(LeaderChange::byUs).isPresent();
   }
@@ -143,14 +160,27 @@ final class OfflinePeriod {
         && !log.is(LogReading.Mark.REMEMBERED);
   }
 
-  /** An in-sync log rightly lacks what an earlier election has dropped. */
+  /**
+   * Whether a log that was read meanwhile or later may have had more. Reading the same log again
+   * settles nothing.
+   */
   boolean damaged(LogReading log) {
-    if (log.is(LogReading.Mark.DAMAGED) || !log.is(LogReading.Mark.SHRUNK)) {
-      return log.is(LogReading.Mark.DAMAGED);
+    boolean shrunk = false;
+    List<LogReading> longer = new ArrayList<>();
+    for (LogReading other : logs()) {
+      boolean same =
+          other.broker() == log.broker() && !other.endsBefore(log) && !log.endsBefore(other);
+      shrunk |= same && other.is(LogReading.Mark.SHRUNK);
+      if (log.endsBefore(other)) {
+        longer.add(other);
+        shrunk |= log.end() < other.committed() && inSync().contains(log.broker());
+      }
     }
-    List<LogReading> longer = logs().stream().filter(log::endsBefore).toList();
-    return longer.isEmpty()
-        || !longer.stream().allMatch(other -> other.continuesIn(droppedBefore, log));
+    // An in-sync log rightly lacks what an earlier election has dropped.
+    boolean explained =
+        !longer.isEmpty()
+            && longer.stream().allMatch(other -> other.continuesIn(droppedBefore, log));
+    return log.is(LogReading.Mark.DAMAGED) || (shrunk && !explained);
   }
 
   /** Returns the logs that were read whole, and had every committed record. */

@@ -74,6 +74,8 @@ public final class RecordLedger {
       List<SavedOffsets> saves,
       OffsetSet restored) {
     this.observations = observations;
+    periods = OfflinePeriod.of(changes, observations);
+    periods.forEach(period -> tree.add(period.electedEpochs(), 0, /* complete= */ true));
     observations.forEach(this::learnEpochs);
     saves.forEach(save -> tree.add(save.epochs(), 0, /* complete= */ true));
     for (Observation observation : observations) {
@@ -87,8 +89,8 @@ public final class RecordLedger {
       seen = seen.union(save.records(tree));
     }
     seen = seen.union(restored);
-    leaders = new KeptRecords(tree, seen);
-    periods = OfflinePeriod.of(changes, observations);
+    leaders = new KeptRecords(tree, seen, sparse);
+
     for (Observation observation : observations) {
       if (observation instanceof LeaderAnswer answer) {
         take(answer);

@@ -149,7 +149,7 @@ record UnreadLogs(OfflinePeriod period, KeptRecords leaders) {
             : UnknownLoss.Cause.DISK_NOT_READ;
     for (LogReading log : period.laterLogs) {
       if (log.broker() == broker && !log.is(LogReading.Mark.REMEMBERED)) {
-        if (!intact(log)) {
+        if (!intact(log) && (inTime(log) || !period.followed.contains(broker))) {
           return UnknownLoss.Cause.LOG_DAMAGED;
         }
         cause = log.writtenAt().isPresent() ? UnknownLoss.Cause.READ_TOO_LATE : cause;

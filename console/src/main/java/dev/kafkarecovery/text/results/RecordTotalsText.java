@@ -33,19 +33,15 @@ public record RecordTotalsText(RecordTotals net) {
 
   /** {@code 1,945 records were truncated}, without a full stop. */
   public String headline() {
-    String scope =
-        net.has(RecordTotals.Flag.INTERNAL_LOSS) ? " outside Kafka's internal topics" : "";
+
     if (net.nothingLost()) {
-      return (net.open()
-              ? "No record is known to be lost so far"
-              : "No record%s was lost".formatted(onDisks()))
-          + scope;
+      return net.open() ? "No record is known to be lost so far" + scope() : allClear();
     }
     long all = net.truncated();
     if (!net.anyLoss()) {
       return "No loss was seen"
           + (net.open() ? " so far" : "")
-          + scope
+          + scope()
           + (net.unreadLeaders().isEmpty() ? "" : "; " + unreadLeaders());
     }
     if (all == 0) {
@@ -62,9 +58,23 @@ public record RecordTotalsText(RecordTotals net) {
             net.unknown() ? "counted as truncated" : "truncated");
   }
 
-  /** Limits an all-clear to what a power cut has left. */
-  private String onDisks() {
-    return net.has(RecordTotals.Flag.UNFLUSHED) ? " found on a disk" : "";
+  private boolean allSaved() {
+    return net.atRisk() + net.lost() + net.untracked() == 0
+        && !net.unknown()
+        && !net.salvaged().containsKey(RecordStatus.OUT_OF_ORDER);
+  }
+
+  /** Whether an all-clear holds only for what a power cut may have left. */
+  private boolean onlyByDisks() {
+    return net.allSeen() && net.has(RecordTotals.Flag.UNFLUSHED);
+  }
+
+  private String scope() {
+    return net.has(RecordTotals.Flag.INTERNAL_LOSS) ? " outside Kafka's internal topics" : "";
+  }
+
+  private String allClear() {
+    return (onlyByDisks() ? "No record found on a disk was lost" : "No record was lost") + scope();
   }
 
   /** The whole sum, and what is not in it. */
@@ -76,11 +86,10 @@ public record RecordTotalsText(RecordTotals net) {
     for (Part part : counted()) {
       terms.add(part.amount() + " " + part.name());
     }
-    boolean allSaved = net.atRisk() + net.lost() + net.untracked() == 0 && !net.unknown();
-    if (allSaved && !net.salvaged().containsKey(RecordStatus.OUT_OF_ORDER)) {
+    if (allSaved() && !onlyByDisks()) {
       terms.add(
           (net.has(RecordTotals.Flag.INTERNAL_LOSS) ? "none of these" : "none")
-              + (net.allSeen() ? onDisks() + " lost" : " known to be lost"));
+              + (net.allSeen() ? " lost" : " known to be lost"));
     }
     return "%s: %s.".formatted(headline(), String.join(", ", terms))
         + (net.unknown() ? " How many more were lost is unknown" + unknownCause() + "." : "")
@@ -125,6 +134,9 @@ public record RecordTotalsText(RecordTotals net) {
 
   /** What a count does not cover, although nothing points to a loss there. */
   public Optional<String> unchecked() {
+    if (net.truncated() > 0 && allSaved() && onlyByDisks()) {
+      return Optional.of(allClear() + ".");
+    }
     if (net.truncated() == 0 || net.unknown() || net.unreadLeaders().isEmpty()) {
       return Optional.empty();
     }

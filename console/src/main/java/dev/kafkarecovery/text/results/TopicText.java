@@ -19,11 +19,11 @@ import dev.kafkarecovery.plan.ExternalElection;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.ResultCode;
+import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.findings.FindingTexts;
 import dev.kafkarecovery.text.partitions.ExternalElectionText;
 import dev.kafkarecovery.text.partitions.ImpactText;
-import dev.kafkarecovery.text.partitions.LossText;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -151,10 +151,15 @@ record TopicText(IncidentReport report) {
     }
     new RecordTotalsText(net).unverified().ifPresent(facts::add);
     ImpactText.revived(counted).ifPresent(facts::add);
-    if (counted.abandoned() > 0) {
+    long abandoned =
+        net.untracked() > 0
+            ? counted.abandoned()
+            : net.abandonedUnsaved() + net.salvaged().getOrDefault(RecordStatus.ABANDONED, 0L);
+    if (abandoned > 0) {
       facts.add(
           "Among the truncated records: %s. An earlier election, or a broker that returned without them, had replaced that history. They may have been acknowledged."
-              .formatted(LossText.records(counted, counted.abandoned(), "abandoned record")));
+              .formatted(
+                  (net.upperBound() ? "up to " : "") + Words.count(abandoned, "abandoned record")));
     }
   }
 

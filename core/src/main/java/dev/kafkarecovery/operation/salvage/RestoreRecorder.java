@@ -62,7 +62,8 @@ final class RestoreRecorder implements PartitionRestorer.Listener {
                     blocker.map(RestoreBlocker::detail),
                     source.id().equals(task.target()) && !copies.isEmpty()
                         ? Optional.of(copies)
-                        : Optional.empty()))
+                        : Optional.empty(),
+                    Optional.of(source.salvage().ranges().get(0).range().topicId())))
         .toList();
   }
 

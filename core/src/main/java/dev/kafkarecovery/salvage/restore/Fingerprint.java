@@ -26,6 +26,11 @@ record Fingerprint(long high, long low) {
         SpillMap.mix(~high, record.producerId()), SpillMap.mix(low, record.timestampMs()));
   }
 
+  /** The same content with the record's timestamp, whoever produced it. */
+  Fingerprint stampedAs(SalvagedRecord record) {
+    return new Fingerprint(SpillMap.mix(high, record.timestampMs()), ~low);
+  }
+
   /** Two CRCs with different polynomials: both run in hardware, unlike a digest. */
   private static long checksum(Optional<ByteBuffer> bytes) {
     if (bytes.isEmpty()) {

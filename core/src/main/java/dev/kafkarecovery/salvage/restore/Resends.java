@@ -10,7 +10,8 @@ import dev.kafkarecovery.salvage.SpillMap;
 /**
  * Finds salvaged records that their producers sent again to the new leader. Where several are
  * equal, each record of the leader stands for one of them, the last ones first. Equal content alone
- * counts only in a later leader epoch: what the leader had before is no retry.
+ * counts only in a later leader epoch: what the leader had before is the first attempt only if it
+ * has the same timestamp.
  */
 final class Resends implements AutoCloseable {
   /** A tally counts salvaged records in its upper half, and the leader's in its lower half. */
@@ -58,6 +59,7 @@ final class Resends implements AutoCloseable {
       return;
     }
     matched = true;
+    count(content.stampedAs(record), 1);
     long received = record.position().leaderEpoch() < 0 ? Long.MAX_VALUE : rank(record);
     if (received > firstSalvaged.get(content.high(), content.low())) {
       count(content, 1);
@@ -92,6 +94,7 @@ final class Resends implements AutoCloseable {
             firstSalvaged.put(content.high(), content.low(), rank(record));
           }
           count(content, SALVAGED);
+          count(content.stampedAs(record), SALVAGED);
           if (record.producerId() >= 0 && record.producerEpoch() >= 0) {
             count(content.createdAs(record), SALVAGED);
             nextEpochs.put(record.producerId(), 0, record.producerEpoch() + 1L);
@@ -111,8 +114,10 @@ final class Resends implements AutoCloseable {
       return RecordStatus.PENDING;
     }
     Fingerprint content = Fingerprint.of(record);
-    boolean equalContent =
-        amongTheLast(content) && lastReceived.get(content.high(), content.low()) > rank(record);
+    boolean receivedLater = lastReceived.get(content.high(), content.low()) > rank(record);
+    boolean sameTime = amongTheLast(content.stampedAs(record));
+    boolean sameContent = amongTheLast(content);
+    boolean equalContent = receivedLater ? sameContent : sameTime;
     if (record.producerId() >= 0) {
       boolean inNewEpoch = amongTheLast(content.createdAs(record)) && record.kind() == Kind.PLAIN;
       if (inNewEpoch || tally(content.sentAs(record)) != 0) {

@@ -1,0 +1,131 @@
+package dev.kafkarecovery.ledger;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.ElectionSources;
+import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.OffsetSet;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.plan.DataLoss;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+final class RecordLedgerTest {
+  private final List<Observation> seen = new ArrayList<>();
+  private final List<LeaderChange> changes = new ArrayList<>();
+
+  private static Partitions pay() {
+    return Partitions.partition("pay", 0);
+  }
+
+  private void elect(PartitionState offline, int leader) {
+    seen.add(PartitionReading.ofOffline(offline).orElseThrow());
+    changes.add(
+        new LeaderChange(
+            offline.leaderEpoch(),
+            LeaderChange.Kind.ELECTED,
+            OptionalInt.of(leader),
+            DataLoss.of(offline, leader, Set.of()).unreadBrokers(),
+            Optional.of(Instant.MAX)));
+  }
+
+  private void answer(int leaderEpoch, long start, Map<Integer, EpochEnd> ends) {
+    seen.add(
+        new LeaderAnswer(
+            seen.get(0).id(),
+            seen.get(0).topicId(),
+            leaderEpoch,
+            3,
+            start,
+            ends,
+            List.of(1, 3),
+            /* electionsListed= */ false));
+  }
+
+  private RecordLedger ledger() {
+    return new RecordLedger(seen, changes, List.of(), OffsetSet.EMPTY);
+  }
+
+  @Test
+  void a_leader_that_has_copied_a_compacted_log_changes_nothing() {
+    elect(
+        pay()
+            .alive(1, "0:90 1:100")
+            .onDisk(3, "0:90 1:150")
+            .with(disk -> disk.withLog(disk.log().map(log -> log.sparseIf(true))))
+            .isr(3)
+            .build(),
+        1);
+
+    answer(5, 0, Map.of(1, new EpochEnd(1, 160)));
+    assertThat(ledger().dropped()).isEqualTo(OffsetSet.of(1, 100, 150));
+    answer(6, 0, Map.of(1, new EpochEnd(0, 160)));
+    assertThat(ledger().dropped()).isEqualTo(OffsetSet.of(1, 100, 150));
+  }
+
+  @Test
+  void an_answer_at_the_log_start_proves_nothing() {
+    elect(pay().alive(1, "0:100").onDisk(3, "0:150").isr(3).build(), 1);
+    answer(5, 200, Map.of(0, new EpochEnd(0, 200)));
+
+    assertThat(ledger().dropped()).isEqualTo(OffsetSet.of(0, 100, 150));
+    assertThat(ledger().holders()).isEmpty();
+  }
+
+  @Test
+  void a_second_reading_of_a_shrunk_log_settles_nothing() {
+    Partitions logs =
+        pay().alive(1, "0:100").highWatermark(1, 100).onDisk(3, "0:50").isr(3).passedOn(4);
+    elect(logs.build(), 1);
+    seen.add(PartitionReading.besideLeader(logs.build().ledBy(1), ElectionSources.NONE));
+
+    assertThat(ledger().cut(changes.get(0)).unread())
+        .isEqualTo(Map.of(3, UnknownLoss.Cause.LOG_DAMAGED));
+  }
+
+  @Test
+  void a_reading_does_not_stand_for_a_later_outage() {
+    seen.add(
+        PartitionReading.ofOffline(pay().alive(1, "0:6").onDisk(3, "0:12").isr(3).build())
+            .orElseThrow());
+    elect(pay().alive(1, "0:12").dead(3).isr(3).passedOn(2).build(), 1);
+
+    assertThat(ledger().cut(changes.get(0)).unread()).containsOnlyKeys(3);
+  }
+
+  @Test
+  void what_the_first_of_two_elections_cut_is_not_abandoned() {
+    elect(pay().alive(1, "0:100").dead(3).isr(3).build(), 1);
+    elect(
+        pay().onDisk(1, "0:100 2:120").alive(2, "0:100 2:110").alive(3, "0:150").isr(1).build(), 2);
+
+    assertThat(ledger().dropped())
+        .isEqualTo(OffsetSet.of(0, 100, 150).union(OffsetSet.of(2, 110, 120)));
+    assertThat(ledger().abandoned()).isEqualTo(OffsetSet.EMPTY);
+    assertThat(ledger().cut(changes.get(0)).unread()).isEmpty();
+  }
+
+  @Test
+  void what_the_in_sync_replica_had_deleted_is_no_loss() {
+    PartitionState offline =
+        pay()
+            .alive(1, 60, "0:100")
+            .alive(2, "0:80")
+            .replica(3, Replica.State.ON_DISK, Observed.known(Partitions.log(50, "0:100")))
+            .isr(3)
+            .build();
+    elect(offline, 1);
+
+    assertThat(ledger().dropped()).isEqualTo(OffsetSet.of(0, 50, 60));
+    assertThat(DataLoss.of(offline, 1, Set.of()).lost()).hasValue(10);
+  }
+}
