@@ -146,7 +146,7 @@ final class RestoreOriginsTest extends RestoreFixture {
             PAY,
             SalvageContents.readAll(incident.rig.folder().resolve("saved")),
             Set.of(),
-            new KnownRecords(current, abandoned, OffsetSet.EMPTY),
+            new KnownRecords(current, abandoned, OffsetSet.EMPTY, OffsetSet.EMPTY),
             List.of(),
             List.of(),
             /* dismissed= */ false);
@@ -239,5 +239,21 @@ final class RestoreOriginsTest extends RestoreFixture {
             Set.of());
 
     assertThat(List.of(proposal.records(), proposal.candidates())).containsExactly(1L, 2L);
+  }
+
+  @Test
+  void a_retry_is_left_out_if_a_second_election_brought_its_first_attempt_back() {
+    incident.lose(plain(0, 10, "a"));
+    incident.holds(
+        1,
+        MemoryRecords.withRecords(
+            10, Compression.NONE, 2, new SimpleRecord(RestoreRig.WRITTEN_MS + 1, Utils.utf8("a"))),
+        plain(2, 11, "b"));
+    incident.elect(pay().onDisk(1, "0:10 2:12").alive(3, "0:11").isr(1));
+    incident.leaderGets(plain(0, 10, "a"));
+
+    incident.produce("--skip-possibly-resent");
+
+    assertThat(incident.restored()).isEqualTo("b");
   }
 }

@@ -5,6 +5,7 @@ import static dev.kafkarecovery.cli.RestoreRig.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.DiskFolder;
@@ -13,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -142,5 +145,50 @@ final class UnknownLossTest {
 
     assertThat(counted.get("putBack").asInt()).isEqualTo(2);
     assertThat(counted.get("saved").asInt()).isEqualTo(2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0:12, '', 0", "0:10, '', ''", "0:10, ' --lost-brokers 2,3', 12"})
+  void at_risk_without_a_candidate(String otherLog, String options, String atRisk) {
+    rig.cluster.put(
+        pay().onDisk(2, otherLog).onDisk(3, "0:12").isr(3),
+        Partitions.partition("other", 0).alive(1, "0:1").leader(1).isr(1));
+
+    sum("partitions" + options);
+
+    assertThat(sum("check").at("/counted/atRisk").asText()).isEqualTo(atRisk);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"@saved, ''", "none, TRANSACTION_CUT"})
+  void an_unsaved_marker_may_take_a_whole_transaction_with_it(String directory, String cause) {
+    incident.holds(
+        3,
+        RestoreRig.transactional(0, 8, 7, "a b"),
+        RestoreRig.marker(0, 10, 7, ControlRecordType.COMMIT));
+    rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:11").isr(3));
+    rig.cluster.commit(
+        new AffectedClients(
+            Map.of(), Map.of(RestoreRig.PAY, Map.of(1, 1)), /* complete= */ true, Map.of()));
+    sum("elect --all-offline-partitions --yes --salvage-dir " + directory);
+    rig.cluster.put(pay().alive(1, "0:10").alive(3, "0:10").leader(1).isr(1, 3).passedOn(1));
+
+    assertThat(causes(sum("check"))).isEqualTo(cause);
+  }
+
+  @Test
+  void a_tail_alone_does_not_show_all_that_the_last_leader_had() throws IOException {
+    rig.cluster.put(
+        pay().alive(1, "0:10 4:15").onDisk(3, "0:12").highWatermark(3, 12).leader(1).isr(1));
+    rig.tools.checkDisks();
+    new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID)
+        .log(rig.cluster.state(RestoreRig.PAY))
+        .fill(0, 12);
+
+    JsonNode sum = sum("check --log-dirs @disk");
+
+    assertThat(sum.at("/counted/atRisk").asInt()).isEqualTo(2);
+    assertThat(causes(sum)).isEqualTo("LAST_LEADER_UNKNOWN");
+    assertThat(sum.get("complete").asBoolean()).isFalse();
   }
 }

@@ -41,7 +41,7 @@ record AdviceCount(long putBack, long elsewhere, long lost, long destroyed, long
         faults.add("the sum leaves out records that the damage destroyed");
       }
     }
-    if (sum.putBack() > putBack) {
+    if (sum.putBack() > putBack + undecided) {
       faults.add("the sum shows more put back than is there");
     }
     if (!sum.upperBound()

@@ -2,6 +2,7 @@ package dev.kafkarecovery.advice;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.RecordsAtRisk;
 import dev.kafkarecovery.journal.RemoteCopies;
@@ -12,6 +13,7 @@ import dev.kafkarecovery.plan.ElectionCost;
 import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.plan.ReplicaDifferences;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -33,6 +35,8 @@ public final class OfflinePartitions {
           OperatorChoices.ofLost(Set.of()),
           Map.of(),
           List.of());
+
+  private static final int ANY_NEW_BROKER = Integer.MAX_VALUE;
 
   private final List<PartitionState> partitions;
   private final RecoveryPlanner planner;
@@ -153,8 +157,9 @@ public final class OfflinePartitions {
     RecordsAtRisk sum = RecordsAtRisk.of(DataLoss.NONE);
     for (OfflineGroup group : groups) {
       if (group.first().leader().isEmpty()) {
-        // Without a candidate there is no log to count against.
-        sum = sum.plus(RecordsAtRisk.of(DataLoss.UNKNOWN));
+        for (Decision one : group.decisions()) {
+          sum = sum.plus(withoutCandidate(one, ledger));
+        }
       } else if (ledger.isEmpty()
           || group.decisions().stream().noneMatch(one -> ledger.get().hasPast(one.id()))) {
         sum = sum.plus(RecordsAtRisk.of(group.loss()));
@@ -165,6 +170,25 @@ public final class OfflinePartitions {
       }
     }
     return sum;
+  }
+
+  /** Without a candidate, only a recreation or equal logs tell what the next leader will have. */
+  private RecordsAtRisk withoutCandidate(Decision decision, Optional<SalvageLedger> ledger) {
+    PartitionState partition = decision.partition();
+    if (decision.allLost()) {
+      PartitionState recreated = partition.withEmptyReplica(ANY_NEW_BROKER);
+      DataLoss loss = DataLoss.of(recreated, ANY_NEW_BROKER, choices.lost());
+      return ledger.isPresent()
+          ? ledger.get().ifElected(recreated, ANY_NEW_BROKER, loss)
+          : RecordsAtRisk.of(loss);
+    }
+    if (partition.replicas().stream()
+        .anyMatch(replica -> replica.state() != Replica.State.ON_DISK)) {
+      return RecordsAtRisk.of(DataLoss.UNKNOWN);
+    }
+    ReplicaDifferences differences = ReplicaDifferences.of(partition);
+    boolean equal = differences.unread().isEmpty() && differences.tails().isEmpty();
+    return RecordsAtRisk.of(equal ? DataLoss.NONE : DataLoss.UNKNOWN);
   }
 
   private int leader(Decision decision) {

@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
@@ -198,5 +199,13 @@ public record PartitionState(
       }
     }
     return false;
+  }
+
+  /** Returns the partition with a new, empty replica in first place. */
+  public PartitionState withEmptyReplica(int broker) {
+    ReplicaLog empty = new ReplicaLog(0, 0, List.of(), 0, OptionalLong.empty());
+    List<Replica> all = new ArrayList<>(replicas);
+    all.add(0, new Replica(broker, Replica.State.ONLINE, Observed.known(empty)));
+    return withReplicas(all);
   }
 }

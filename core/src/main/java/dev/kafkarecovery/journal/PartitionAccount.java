@@ -174,7 +174,8 @@ final class PartitionAccount {
             .minus(accounted)
             .minusOffsets(accounted.inEpochs(epoch -> epoch < 0))
             .union(vanished.minus(precautions(accounted)))
-            .minus(statuses.copies().redundant());
+            .minus(statuses.copies().redundant())
+            .minus(ledger.unacknowledged());
     List<RemoteRange> remote = events.remote().open(leader());
     OffsetSet inRemoteStorage = OffsetSet.EMPTY;
     for (RemoteRange range : remote) {
@@ -305,7 +306,7 @@ final class PartitionAccount {
                             || !outage.impact().get().loss().equals(DataLoss.UNKNOWN)));
     long records = all.stream().mapToLong(StatusRange::records).sum();
     long truncated = 0;
-    for (StatusRange range : without(all, precautions(accounted))) {
+    for (StatusRange range : without(all, precautions(accounted).union(ledger.unacknowledged()))) {
       if (range.status() != RecordStatus.NOT_TRUNCATED
           && range.status() != RecordStatus.DUPLICATE) {
         salvaged.merge(range.status(), range.records(), Long::sum);
@@ -432,6 +433,11 @@ final class PartitionAccount {
             .map(Impact::unreadLeader)
             .orElse(OptionalInt.empty())
             .ifPresent(broker -> unread.put(broker, UnknownLoss.Cause.RETURNED_UNREAD));
+        boolean onlyTraces =
+            outage.external().filter(found -> found.elected().isEmpty()).isPresent();
+        if (onlyTraces && unread.isEmpty() && ledger.anyReading()) {
+          addUnknown(UnknownLoss.Cause.LAST_LEADER_UNKNOWN, Set.of());
+        }
       }
       OptionalLong from = outage.impact().map(Impact::fromOffset).orElse(OptionalLong.empty());
       if (from.isPresent() && !unread.isEmpty()) {
@@ -442,11 +448,14 @@ final class PartitionAccount {
                 .newest()
                 .map(EpochRange::to)
                 .orElse(0L);
+        // Where the known histories have parted, an unread one may leave them anywhere.
         from =
-            OptionalLong.of(
-                Math.max(
-                    Math.max(end, events.remote().lostEnd(leader())),
-                    from.getAsLong() + loss.lost().orElse(0) - loss.older()));
+            loss.abandoned() + loss.revived() > 0
+                ? OptionalLong.empty()
+                : OptionalLong.of(
+                    Math.max(
+                        Math.max(end, events.remote().lostEnd(leader())),
+                        from.getAsLong() + loss.lost().orElse(0) - loss.older()));
       }
       addUnread(unread, from);
       cuts.get(i).stillStopped().stream()
@@ -459,9 +468,24 @@ final class PartitionAccount {
           .forEach(broker -> toSave.putIfAbsent(broker, last().map(Outage::leaderEpoch).orElse(0)));
     }
     notCompared.ifPresent(cause -> addUnknown(cause, Set.of()));
+    if (mayHaveLostCommitMarker()) {
+      addUnknown(UnknownLoss.Cause.TRANSACTION_CUT, Set.of());
+    }
     if (history.observations().recreated(id) && !saved.isEmpty()) {
       addUnknown(UnknownLoss.Cause.NOT_COUNTED, Set.of());
     }
+  }
+
+  /** Without its marker, a committed transaction loses the records that the leader has kept too. */
+  private boolean mayHaveLostCommitMarker() {
+    boolean lostUnsaved =
+        terms.getOrDefault(RecordTotals.Term.UNSAVED, 0L)
+            > terms.getOrDefault(RecordTotals.Term.ABANDONED, 0L);
+    return lostUnsaved
+        && (history.repairs().abortedIn(id)
+            || outages.stream()
+                .flatMap(outage -> outage.impact().stream())
+                .anyMatch(impact -> impact.openTransactions() > 0));
   }
 
   private void addUnread(Map<Integer, UnknownLoss.Cause> unread, OptionalLong from) {

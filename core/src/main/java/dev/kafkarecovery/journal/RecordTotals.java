@@ -242,7 +242,11 @@ public record RecordTotals(
 
   /** Whether no loss can have gone unnoticed. */
   public boolean allSeen() {
-    return unreadLeaders().isEmpty() && !has(Flag.UNWATCHED) && count(Term.UNVERIFIED) == 0;
+    return unreadLeaders().isEmpty()
+        && unknowns.stream()
+            .noneMatch(loss -> loss.cause() == UnknownLoss.Cause.LAST_LEADER_UNKNOWN)
+        && !has(Flag.UNWATCHED)
+        && count(Term.UNVERIFIED) == 0;
   }
 
   /** Whether it is certain that no record was lost at any time. */

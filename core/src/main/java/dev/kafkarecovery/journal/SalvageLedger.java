@@ -241,7 +241,10 @@ public final class SalvageLedger {
     // The same positions may be of another topic, or have been current in an earlier incident.
     boolean ambiguous = earlier.containsKey(id) || history.observations().reusesPositions(id);
     return new KnownRecords(
-        statuses.current(), ambiguous ? OffsetSet.EMPTY : statuses.abandoned(), statuses.served());
+        statuses.current(),
+        ambiguous ? OffsetSet.EMPTY : statuses.abandoned(),
+        statuses.served(),
+        statuses.revived());
   }
 
   /**

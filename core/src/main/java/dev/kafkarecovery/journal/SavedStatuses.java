@@ -97,6 +97,10 @@ record SavedStatuses(
     return current;
   }
 
+  OffsetSet revived() {
+    return ledger.everDropped().minus(ledger.dropped()).intersect(current());
+  }
+
   OffsetSet abandoned() {
     return ledger.abandoned().minus(current());
   }

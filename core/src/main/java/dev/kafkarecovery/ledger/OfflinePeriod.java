@@ -89,11 +89,10 @@ final class OfflinePeriod {
     int epoch = reading.leaderEpoch();
     OfflinePeriod found = null;
     for (OfflinePeriod period : periods) {
-      boolean seenByCluster =
-          period.change.isPresent() || period.readings.get(0).leaderEpoch() >= 0;
+
       boolean spans =
           period.firstEpoch >= 0 && period.firstEpoch <= epoch && epoch <= period.epoch + 1;
-      found = seenByCluster && spans ? period : found;
+      found = period.seenByCluster() && spans ? period : found;
     }
     if (found == null) {
       // Without a cluster, only the logs tell which epoch the partition has reached.
@@ -134,6 +133,11 @@ final class OfflinePeriod {
         .filter(log -> !log.epochs().isEmpty())
         .map(log -> List.of(new EpochEnd(epoch + 1, Long.MAX_VALUE), log.epochs().get(0)))
         .orElse(List.of());
+  }
+
+  /** False if only disks were compared, while no broker answered. */
+  boolean seenByCluster() {
+    return change.isPresent() || readings.get(0).leaderEpoch() >= 0;
   }
 
   boolean endedByUs() {

@@ -356,6 +356,31 @@ public final class RecordLedger {
     return others.minus(tree.hiddenIn(others, current));
   }
 
+  /**
+   * Returns the dropped records of an internal topic that were never acknowledged. Coordinators
+   * wait for every in-sync replica, and one that has lost nothing lacks them.
+   */
+  public OffsetSet unacknowledged() {
+    OffsetSet records = OffsetSet.EMPTY;
+    if (!anyReading() || !observations.get(0).id().internal()) {
+      return records;
+    }
+    for (OfflinePeriod period : periods) {
+      if (period.kind() != LeaderChange.Kind.RETURNED) {
+        // After an unclean election, in-sync replicas may lack acknowledged records too.
+        break;
+      }
+      for (LogReading log : period.witnesses()) {
+        if (log.is(LogReading.Mark.FLUSHED)) {
+          records =
+              records.union(
+                  period.dropped.inEpochs(epoch -> epoch >= log.lastEpoch()).from(log.end()));
+        }
+      }
+    }
+    return records;
+  }
+
   /** Whether these offsets may be more than their records, or count some of the others again. */
   public boolean mayOvercount(OffsetSet offsets, OffsetSet others) {
     return !offsets.isEmpty()
@@ -390,7 +415,9 @@ public final class RecordLedger {
     return new Cut(
         read,
         period.compared,
-        period.dropped.isEmpty() ? period.dropped : period.dropped.minus(abandoned()),
+        period.dropped.isEmpty()
+            ? period.dropped
+            : period.dropped.minus(abandoned()).minus(unacknowledged()),
         unread,
         stopped);
   }
@@ -410,8 +437,14 @@ public final class RecordLedger {
     if (cutUnseen) {
       return Optional.of(UnknownLoss.Cause.NOT_COUNTED);
     }
-    if (periods.isEmpty() || !anyReading() || awaitsLeader()) {
+    if (periods.isEmpty() || !anyReading()) {
       return Optional.empty();
+    }
+    if (awaitsLeader()) {
+      // A partition that is known to be offline has lost nothing yet.
+      return periods.get(periods.size() - 1).seenByCluster()
+          ? Optional.empty()
+          : Optional.of(UnknownLoss.Cause.LEADER_NOT_ASKED);
     }
     if (periods.get(periods.size() - 1).compared && undecided().minus(saved).isEmpty()) {
       return Optional.empty();

@@ -27,16 +27,20 @@ public record UnknownLoss(Cause cause, Set<String> topics, Set<Integer> brokers)
     NOT_COMPARABLE,
     /** No log shows what a change of leader has truncated. */
     NOT_COUNTED,
+    /** A transaction was left open, and its commit marker may be among the lost offsets. */
+    TRANSACTION_CUT,
     /**
      * These in-sync brokers returned unread, and nothing rules out an unclean election before that.
      */
     RETURNED_UNREAD,
+    /** A disk or a commit shows a truncation, but not that the last leader had no more. */
+    LAST_LEADER_UNKNOWN,
     /** Saved records count as unsaved, because their files are not where they were. */
     FILES_MISSING;
 
     /** Whether there is a reason to think that more was lost than is counted. */
     public boolean alarming() {
-      return this != RETURNED_UNREAD && this != FILES_MISSING;
+      return this != RETURNED_UNREAD && this != LAST_LEADER_UNKNOWN && this != FILES_MISSING;
     }
   }
 

@@ -95,12 +95,20 @@ record UnreadLogs(OfflinePeriod period, KeptRecords leaders) {
    */
   boolean rulesOutPowerCut() {
     Set<Integer> inSync = period.inSync();
-    return period.laterLogs.stream()
-        .anyMatch(
-            log ->
-                log.is(LogReading.Mark.FLUSHED)
-                    && (inSync.isEmpty() || inSync.contains(log.broker()))
-                    && inTime(log));
+    Set<Integer> read = new TreeSet<>();
+    Set<Integer> flushed = new TreeSet<>();
+    for (LogReading log : period.laterLogs) {
+      if (log.is(LogReading.Mark.ON_DISK) && inTime(log)) {
+        read.add(log.broker());
+        if (log.is(LogReading.Mark.FLUSHED)) {
+          flushed.add(log.broker());
+        }
+      }
+    }
+    // Where the ISR is unknown, any of the disks may be the one that counts.
+    return inSync.isEmpty()
+        ? !read.isEmpty() && flushed.equals(read)
+        : !Collections.disjoint(inSync, flushed);
   }
 
   private boolean inTime(LogReading log) {

@@ -233,7 +233,7 @@ public final class ExternalElections {
     for (Elected election : elections.values()) {
       drafts.add(recorded(election, leader));
     }
-    leader.ifPresent(this::addCutByReturns);
+    leader.ifPresent(log -> addCutByReturns(log, commits));
     tails.sort(Comparator.comparingInt(Tail::epoch).thenComparingLong(Tail::offsets).reversed());
     for (Tail tail : tails) {
       assign(tail, drafts, leader);
@@ -254,28 +254,42 @@ public final class ExternalElections {
   }
 
   /**
-   * Makes tails of the saved records that a returned leader lacks, since groups may have read them.
+   * Makes tails of what a returned leader lacks and a save or a commit shows, since groups may have
+   * read it.
    */
-  private void addCutByReturns(LeaderLog leader) {
-    for (int epoch : returns.keySet()) {
+  private void addCutByReturns(LeaderLog leader, List<GroupCommit> commits) {
+    for (Elected back : returns.values()) {
+      int epoch = back.epoch();
       long end = leader.endOf(epoch).map(EpochEnd::endOffset).orElse(-1L);
+      if (end < 0 || isDeleted(end, leader.startOffset())) {
+        continue;
+      }
       for (Tail saved : salvaged) {
-        if (saved.from() <= end && end < saved.to() && !isDeleted(end, leader.startOffset())) {
-          tails.add(
-              new Tail(
-                  saved.broker(),
-                  Source.DISK,
-                  epoch,
-                  end,
-                  end,
-                  saved.to(),
-                  end,
-                  saved.whole(),
-                  saved.sparse(),
-                  OptionalInt.empty()));
+        if (saved.from() <= end && end < saved.to()) {
+          tails.add(cutAt(end, epoch, saved.broker(), saved.to(), saved.whole()));
         }
       }
+      boolean listed =
+          tails.stream().anyMatch(tail -> tail.broker() == back.leader() && tail.epoch() == epoch);
+      long read = readUpTo(commits, epoch);
+      if (!listed && read > end) {
+        tails.add(cutAt(end, epoch, back.leader(), read, /* whole= */ false));
+      }
     }
+  }
+
+  private static Tail cutAt(long leaderEnd, int epoch, int broker, long to, boolean whole) {
+    return new Tail(
+        broker,
+        Source.DISK,
+        epoch,
+        leaderEnd,
+        leaderEnd,
+        to,
+        leaderEnd,
+        whole,
+        /* sparse= */ true,
+        OptionalInt.empty());
   }
 
   private Draft recorded(Elected election, Optional<LeaderLog> leader) {
@@ -430,18 +444,24 @@ public final class ExternalElections {
     return order.compare(other, one) > 0 ? other : one;
   }
 
-  private ExternalElection finish(Draft draft, List<GroupCommit> commits, Instant now) {
+  /** Returns the highest commit in the history that ended with this epoch. */
+  private static long readUpTo(List<GroupCommit> commits, int epoch) {
     long readUpTo = 0;
     for (GroupCommit commit : commits) {
       // Some clients keep committing an old epoch, so only the epochs of the lost history count.
       boolean ofLostHistory =
           commit.epoch().isPresent()
-              && commit.epoch().getAsInt() <= draft.epoch
-              && commit.epoch().getAsInt() >= draft.epoch - 1;
+              && commit.epoch().getAsInt() <= epoch
+              && commit.epoch().getAsInt() >= epoch - 1;
       if (ofLostHistory) {
         readUpTo = Math.max(readUpTo, commit.offset());
       }
     }
+    return readUpTo;
+  }
+
+  private ExternalElection finish(Draft draft, List<GroupCommit> commits, Instant now) {
+    long readUpTo = readUpTo(commits, draft.epoch);
     ExternalElection election = of(draft, readUpTo, now);
     for (ExternalElection earlier : known) {
       if (election.sameAs(earlier)) {
@@ -451,7 +471,6 @@ public final class ExternalElections {
           draft.holders.addAll(earlier.holders());
           draft.holders.addAll(draft.tails.keySet());
         }
-        // Later commits are in the new history, whatever their epoch.
         return of(
             draft,
             earlier.readUpTo() > 0 ? earlier.readUpTo() : readUpTo,

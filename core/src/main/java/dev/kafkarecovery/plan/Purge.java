@@ -57,16 +57,18 @@ public record Purge(PartitionState partition, Optional<TopicPolicy> policy) {
       return OptionalLong.of(deleted);
     }
     // The leader has forgotten where the disk's last epoch ended, which can hide a truncation.
-    return passedOnCleanly(own)
+    return passedOnCleanly(stopped)
         ? OptionalLong.of(Math.min(deleted, own.highWatermark()))
         : OptionalLong.empty();
   }
 
   /**
-   * Whether the leadership passed straight to an in-sync replica after a log's last record. Losing
-   * the leader and electing another would have taken two epochs.
+   * Whether a controlled shutdown left the leadership with an in-sync replica. Losing the leader
+   * and electing another would have taken two epochs. After a crash it may have taken one, under a
+   * setting that was turned off since.
    */
-  boolean passedOnCleanly(ReplicaLog own) {
+  boolean passedOnCleanly(Replica stopped) {
+    ReplicaLog own = stopped.latestLog().orElseThrow();
     ReplicaLog led = leader().log().asOptional().orElseThrow();
     boolean ledNext =
         epochsSince(own) == 1
@@ -74,7 +76,9 @@ public record Purge(PartitionState partition, Optional<TopicPolicy> policy) {
                 .anyMatch(
                     end ->
                         end.epoch() == own.lastEpoch() + 1 && end.endOffset() > led.startOffset());
-    return ledNext && policy.filter(topic -> !topic.uncleanElections()).isPresent();
+    return ledNext
+        && stopped.storage().flatMap(Replica.Storage::closedCleanly).isPresent()
+        && policy.filter(topic -> !topic.uncleanElections()).isPresent();
   }
 
   /**

@@ -156,10 +156,8 @@ public final class StartRisks {
 
   /** Whether a controlled shutdown passed the leadership straight to an in-sync replica. */
   private boolean handedOver(PartitionState partition, Replica own) {
-    return new Purge(partition, expiry(partition).retention())
-            .passedOnCleanly(own.latestLog().orElseThrow())
-        && own.flaws().isEmpty()
-        && own.storage().flatMap(Replica.Storage::closedCleanly).isPresent();
+    return new Purge(partition, expiry(partition).retention()).passedOnCleanly(own)
+        && own.flaws().isEmpty();
   }
 
   /** A follower fetches only from its log end, so it would keep a hole and lead with it later. */

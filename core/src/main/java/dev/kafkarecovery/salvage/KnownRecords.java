@@ -9,8 +9,11 @@ import dev.kafkarecovery.cluster.OffsetSet;
  * @param current records that were in the partition's history at an outage of this incident
  * @param abandoned records that are proved not to have been. Of all others, the saved logs decide
  * @param served records that a leader was shown to have, and none to lack since
+ * @param revived current records that one election dropped and a later one brought back, so that
+ *     their producers may have sent them again
  */
-public record KnownRecords(OffsetSet current, OffsetSet abandoned, OffsetSet served) {
+public record KnownRecords(
+    OffsetSet current, OffsetSet abandoned, OffsetSet served, OffsetSet revived) {
   public static final KnownRecords NONE =
-      new KnownRecords(OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY);
+      new KnownRecords(OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY);
 }

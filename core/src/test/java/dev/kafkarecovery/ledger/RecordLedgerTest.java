@@ -18,6 +18,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class RecordLedgerTest {
   private final List<Observation> seen = new ArrayList<>();
@@ -127,5 +129,19 @@ final class RecordLedgerTest {
 
     assertThat(ledger().dropped()).isEqualTo(OffsetSet.of(0, 50, 60));
     assertThat(DataLoss.of(offline, 1, Set.of()).lost()).hasValue(10);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"__consumer_offsets, true, 3", "__consumer_offsets, false, 0", "pay, true, 0"})
+  void a_coordinator_acknowledges_only_what_every_in_sync_replica_has(
+      String topic, boolean onlyKilled, int unacknowledged) {
+    Partitions live = Partitions.partition(topic, 0).alive(1, "0:50").highWatermark(1, 47);
+    PartitionState offline =
+        (onlyKilled ? live.killed(3, "0:47") : live.onDisk(3, "0:47")).isr(3).build();
+    seen.add(PartitionReading.ofOffline(offline).orElseThrow());
+    answer(offline.leaderEpoch() + 1, 0, Map.of(0, new EpochEnd(0, 47)));
+
+    assertThat(ledger().dropped()).isEqualTo(OffsetSet.of(0, 47, 50));
+    assertThat(ledger().unacknowledged().size()).isEqualTo(unacknowledged);
   }
 }

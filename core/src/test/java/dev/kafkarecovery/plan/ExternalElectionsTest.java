@@ -422,5 +422,11 @@ final class ExternalElectionsTest {
     assertThat(shown(cut)).containsExactly("epoch 5, unproven, 20 lost from 100, unread []");
     assertThat(cut.get(0).divergence().orElseThrow().rewindTo(110)).hasValue(100);
     assertThat(find(List.of(), cut, evidence)).isEqualTo(cut);
+
+    GroupCommit beyond = new GroupCommit(130, OptionalInt.of(4), "");
+    assertThat(find(List.of(), List.of(), found -> found.add(back), beyond))
+        .singleElement()
+        .satisfies(
+            shown -> assertThat(shown.divergence().orElseThrow().rewindTo(130)).hasValue(100));
   }
 }

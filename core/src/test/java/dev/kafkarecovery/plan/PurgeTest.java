@@ -19,18 +19,25 @@ final class PurgeTest {
   /** The disk has 100 records of epoch 0, and knows 90 of them to be committed. */
   @ParameterizedTest(name = "{0}")
   @CsvSource({
-    "same leader, 0, 105, 0:110, false, 100",
-    "same leader and a part, 0, 50, 0:110, false, 100",
-    "same leader and everything, 0, 110, '', false, 100",
-    "next leader purged into its own epoch, 1, 105, 1:110, false, 90",
-    "next leader may have lost segments, 1, 50, 0:100 1:110, false, 0",
-    "later leader may have lost segments, 4, 105, 0:108 4:110, false, 0",
-    "later leader begins inside a segment, 4, 105, 0:108 4:110, true, 100",
-    "truncation beyond the purge, 2, 50, 0:80 2:110, true, 80",
-    "purge may hide an unclean election, 2, 105, 2:110, true, 0"
+    "same leader, 0, 105, 0:110, false, true, 100",
+    "same leader and a part, 0, 50, 0:110, false, true, 100",
+    "same leader and everything, 0, 110, '', false, true, 100",
+    "next leader purged into its own epoch, 1, 105, 1:110, false, true, 90",
+    "the same after a crash, 1, 105, 1:110, false, false, 0",
+    "next leader may have lost segments, 1, 50, 0:100 1:110, false, true, 0",
+    "later leader may have lost segments, 4, 105, 0:108 4:110, false, true, 0",
+    "later leader begins inside a segment, 4, 105, 0:108 4:110, true, true, 100",
+    "truncation beyond the purge, 2, 50, 0:80 2:110, true, true, 80",
+    "purge may hide an unclean election, 2, 105, 2:110, true, true, 0"
   })
   void only_records_that_the_leader_had_and_deleted_need_no_save(
-      String story, int leaderEpoch, long start, String epochs, boolean trimmed, long saveFrom) {
+      String story,
+      int leaderEpoch,
+      long start,
+      String epochs,
+      boolean trimmed,
+      boolean clean,
+      long saveFrom) {
     Partitions builder =
         Partitions.partition("t", 0)
             .alive(1, start, epochs)
@@ -47,10 +54,7 @@ final class PurgeTest {
                             .storage()
                             .map(
                                 place ->
-                                    place.onDisk(
-                                        OptionalLong.of(1),
-                                        /* clean= */ false,
-                                        OptionalLong.empty()))))
+                                    place.onDisk(OptionalLong.of(1), clean, OptionalLong.empty()))))
             .highWatermark(3, 90)
             .leader(1)
             .isr(1);

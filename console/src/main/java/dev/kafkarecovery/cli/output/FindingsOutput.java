@@ -130,7 +130,9 @@ public record FindingsOutput(
     }
     output.line(FindingText.verdict(advice));
     if (details) {
-      findings.report().ifPresent(report -> output.lines(new ReportText(report, "").records()));
+      findings
+          .report()
+          .ifPresent(report -> output.lines(new ReportText(report, "").recordsAndLimits()));
       FindingText.limit(findings).ifPresent(output::line);
       FindingText.leftOut(findings).ifPresent(output::line);
     }

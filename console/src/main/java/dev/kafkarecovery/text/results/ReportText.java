@@ -178,13 +178,20 @@ public record ReportText(IncidentReport report, String cluster) {
   }
 
   /** What became of the records, in a few lines. */
-  public List<String> records() {
+  private List<String> records() {
     RecordTotalsText sum = new RecordTotalsText(report.net());
     List<String> lines = new ArrayList<>();
     if (!report.topics(/* internal= */ false).isEmpty()) {
       lines.add(sum.sentence());
     }
     sum.details().forEach(detail -> lines.add("- " + detail));
+    return lines;
+  }
+
+  /** What became of the records, and what that sum does not cover. */
+  public List<String> recordsAndLimits() {
+    List<String> lines = records();
+    lines.addAll(limits(report.net()));
     return lines;
   }
 

@@ -279,7 +279,7 @@ public final class ResultText {
     Impact impact = other.impact(AffectedClients.UNKNOWN);
     DataLoss loss = impact.loss();
     if (!seen.lastInSync().contains(leader)) {
-      return "broker %d was not in sync and was elected from elsewhere; lost: %s"
+      return "broker %d was not in sync and was elected from elsewhere; truncated: %s"
           .formatted(leader, ImpactText.truncated(impact));
     }
     if (seen.log(leader).filter(log -> log.endOffset() == 0).isPresent()) {

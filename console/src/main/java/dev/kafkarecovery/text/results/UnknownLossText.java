@@ -41,13 +41,19 @@ final class UnknownLossText {
       case LOG_DAMAGED ->
           "what only %s had, since a log is damaged, gone or perhaps an old copy. An intact, current copy would settle that."
               .formatted(brokers);
-      case LEADER_NOT_ASKED -> "which records the leaders have. A check asks them.";
+      case LEADER_NOT_ASKED ->
+          "which records the leaders have. A check asks them, once they serve.";
       case NOT_COMPARABLE ->
           "which records the leaders kept, since their logs no longer tell. " + BY_SOURCE;
       case NOT_COUNTED -> "what a change of leader truncated, since no log shows it. " + BY_SOURCE;
+      case TRANSACTION_CUT ->
+          "whether a transaction that lost its end had been committed. An abort hides its earlier records too. "
+              + BY_SOURCE;
       case RETURNED_UNREAD ->
           "whether %s was the next leader, and on its old disk. A check with --broker-shell or --metadata-log may settle that."
               .formatted(brokers);
+      case LAST_LEADER_UNKNOWN ->
+          "whether the last leader had more than was found. If somebody else elected, a check with --metadata-log may settle that.";
       case FILES_MISSING ->
           "where their saved files are, so those records count as unsaved. Put the salvage directory back, or restore from its new place.";
     };

@@ -189,7 +189,7 @@ public final class ProposalText {
       return "all records";
     }
     ElectionCost cost = proposal.cost(election);
-    if (proposal.newReplicas().isEmpty() && cost.saved() > 0) {
+    if (cost.saved() > 0) {
       CostText text = new CostText(cost);
       return "%s; %s saved first".formatted(text.lost(), text.saved());
     }

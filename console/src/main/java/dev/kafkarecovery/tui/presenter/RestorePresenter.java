@@ -147,7 +147,7 @@ public final class RestorePresenter {
     String cost =
         finding.step().waits()
             ? "after " + FindingStepText.earlier(finding.step())
-            : "puts them back at new offsets";
+            : "only what the topics lack";
     return List.of(
         operations.withFailure(
             row(

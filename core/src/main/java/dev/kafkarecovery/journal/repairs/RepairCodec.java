@@ -38,6 +38,14 @@ final class RepairCodec {
         what, stored.status(), stored.detail(), stored.detail().startsWith(MOVED_ON));
   }
 
+  /** Returns the partition in which a change aborts a transaction; empty for any other change. */
+  static Optional<TopicPartition> abortsIn(RepairChange change) {
+    boolean aborts = change.action() == Action.ABORT || change.action() == Action.FENCE;
+    return aborts
+        ? TopicPartition.parse(change.subject().substring(change.subject().lastIndexOf(' ') + 1))
+        : Optional.empty();
+  }
+
   private static Optional<RepairChange> typed(RepairChange.Journalled text) {
     return switch (text.action()) {
       case MOVE ->

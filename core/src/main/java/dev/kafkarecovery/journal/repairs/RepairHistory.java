@@ -78,6 +78,7 @@ public final class RepairHistory {
   private final Set<String> accepted = new HashSet<>();
   private final Map<SettingKey, Setting> settings = new LinkedHashMap<>();
   private final Map<List<Object>, Entry> results = new LinkedHashMap<>();
+  private final Set<TopicPartition> withAborts = new HashSet<>();
   private final Map<TopicPartition, Set<String>> storedGroups = new HashMap<>();
 
   private final List<LastCheck> checks = new ArrayList<>();
@@ -151,6 +152,9 @@ public final class RepairHistory {
                 ? new Entry(old.at(), old.by(), result.done())
                 : next);
     reassignments.take(result);
+    if (result.sent()) {
+      RepairCodec.abortsIn(result.what()).ifPresent(withAborts::add);
+    }
     if (result.what() instanceof RepairChange.Abandon abandon) {
       abandoned.add(abandon.transactionalId());
     }
@@ -181,6 +185,7 @@ public final class RepairHistory {
   /** Forgets what belongs to the last report. Evidence and what is left to undo stay. */
   public void newIncident() {
     results.clear();
+    withAborts.clear();
     accepted.clear();
     reassignments.newIncident();
     checks.clear();
@@ -344,6 +349,11 @@ public final class RepairHistory {
 
   public List<Entry> results() {
     return List.copyOf(results.values());
+  }
+
+  /** Whether a repair of this incident has aborted a transaction in the partition. */
+  public boolean abortedIn(TopicPartition id) {
+    return withAborts.contains(id);
   }
 
   public Optional<LastCheck> lastCheck() {

@@ -1,10 +1,7 @@
 package dev.kafkarecovery.operation.election;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
-import dev.kafkarecovery.cluster.Replica;
-import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.plan.Decision;
@@ -26,18 +23,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Recreates partitions empty whose replicas are all lost, after saving what supplied disks hold.
  */
 public final class EmptyReplicasOperation extends LeaderOperation {
-  private static final Observed<ReplicaLog> EMPTY =
-      Observed.known(new ReplicaLog(0, 0, List.of(), 0, OptionalLong.empty()));
 
   private EmptyReplicasOperation(RecoveryContext context, ElectionProposal proposal) {
     super(context, proposal);
@@ -86,14 +79,7 @@ public final class EmptyReplicasOperation extends LeaderOperation {
                 ""));
       } else {
         // With the new leader as a replica, loss and salvage are those of any other election.
-        PartitionState partition =
-            decision
-                .partition()
-                .withReplicas(
-                    Stream.concat(
-                            Stream.of(new Replica(brokers.get(0), Replica.State.ONLINE, EMPTY)),
-                            decision.partition().replicas().stream())
-                        .toList());
+        PartitionState partition = decision.partition().withEmptyReplica(brokers.get(0));
         byId.put(decision.id(), planner.decide(partition));
         elections.add(PlannedElection.of(partition, brokers.get(0), declaredLost, note));
       }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage.restore;
 
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvagedRecord;
@@ -11,7 +12,7 @@ import dev.kafkarecovery.salvage.SpillMap;
  * Finds salvaged records that their producers sent again to the new leader. Where several are
  * equal, each record of the leader stands for one of them, the last ones first. Equal content alone
  * counts only in a later leader epoch: what the leader had before is the first attempt only if it
- * has the same timestamp.
+ * has the same timestamp, or was itself missing for a while in this incident.
  */
 final class Resends implements AutoCloseable {
   /** A tally counts salvaged records in its upper half, and the leader's in its lower half. */
@@ -19,6 +20,9 @@ final class Resends implements AutoCloseable {
 
   private final SalvageContents salvage;
   private final Runnable checkStop;
+
+  /** See {@link dev.kafkarecovery.salvage.KnownRecords#revived}. */
+  private final OffsetSet revived;
 
   /** Holds only content that was salvaged, however much the leader has received since. */
   private final SpillMap tallies = new SpillMap();
@@ -41,7 +45,8 @@ final class Resends implements AutoCloseable {
   private boolean indexed;
   private boolean matched;
 
-  Resends(SalvageContents salvage, Runnable checkStop) {
+  Resends(SalvageContents salvage, OffsetSet revived, Runnable checkStop) {
+    this.revived = revived;
     this.salvage = salvage;
     this.checkStop = checkStop;
   }
@@ -60,7 +65,9 @@ final class Resends implements AutoCloseable {
     }
     matched = true;
     count(content.stampedAs(record), 1);
-    long received = record.position().leaderEpoch() < 0 ? Long.MAX_VALUE : rank(record);
+    int epoch = record.position().leaderEpoch();
+    boolean anyOrder = epoch < 0 || revived.contains(epoch, record.position().offset());
+    long received = anyOrder ? Long.MAX_VALUE : rank(record);
     if (received > firstSalvaged.get(content.high(), content.low())) {
       count(content, 1);
       lastReceived.put(

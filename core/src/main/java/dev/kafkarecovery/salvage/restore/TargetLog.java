@@ -104,7 +104,10 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
     sources = SourceTopic.of(task);
     reader = new TargetReader(id, this);
     markers = new LateMarkers(home);
-    resends = task.home().map(source -> new Resends(source.salvage(), this::checkStop));
+    resends =
+        task.home()
+            .map(
+                source -> new Resends(source.salvage(), source.known().revived(), this::checkStop));
     logStart = client.call(topics -> topics.logStart(id));
     divergence = divergence();
     elected =
