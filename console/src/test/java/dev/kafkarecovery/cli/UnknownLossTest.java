@@ -184,11 +184,23 @@ final class UnknownLossTest {
     new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID)
         .log(rig.cluster.state(RestoreRig.PAY))
         .fill(0, 12);
+    rig.tools.file("disk/replication-offset-checkpoint", "0\n1\npay 0 12\n");
 
     JsonNode sum = sum("check --log-dirs @disk");
 
     assertThat(sum.at("/counted/atRisk").asInt()).isEqualTo(2);
     assertThat(causes(sum)).isEqualTo("LAST_LEADER_UNKNOWN");
     assertThat(sum.get("complete").asBoolean()).isFalse();
+  }
+
+  @Test
+  void one_watched_outage_says_nothing_of_elections_in_other_partitions() {
+    rig.cluster.put(
+        pay().alive(1, "0:10").killed(3, "0:12").isr(3),
+        Partitions.partition("other", 0).alive(1, "0:10").dead(3).leader(1).isr(1).passedOn(2));
+    sum("check");
+    rig.cluster.put(pay().alive(1, "0:12").alive(3, "0:12").leader(3).isr(1, 3).passedOn(1));
+
+    assertThat(sum("check").get("complete").asBoolean()).isFalse();
   }
 }

@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -431,9 +432,14 @@ public final class IncidentHistory {
     return election.proven() && election.foundAt().isAfter(begun);
   }
 
-  /** Whether runs have seen this incident's outages, and nothing points to others. */
-  public boolean allOutagesSeen() {
-    return !observations.readOffline().isEmpty() && externalElections().isEmpty();
+  /** Whether runs have read every partition offline that could have had an unclean election. */
+  public boolean allOutagesSeen(Collection<PartitionHealth> partitions) {
+    Set<TopicPartition> read = observations.readOffline();
+    return !read.isEmpty()
+        && externalElections().isEmpty()
+        && partitions.stream()
+            .filter(partition -> partition.replicas().size() > 1 && partition.leaderEpoch() != 0)
+            .allMatch(partition -> read.contains(partition.id()));
   }
 
   /** The elections of this incident that others made. */

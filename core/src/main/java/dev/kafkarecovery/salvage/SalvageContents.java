@@ -159,9 +159,9 @@ public record SalvageContents(
     List<SavedRange> absent = present.stream().filter(this::lacksFiles).toList();
     present.removeAll(absent);
     present.forEach(this::requireIntact);
-    for (SavedRange saved : absent) {
-      if (present.stream().noneMatch(other -> hasAllOf(other, saved))) {
-        verify(saved).forEach(passedOver);
+    for (SavedRange gone : absent) {
+      if (present.stream().noneMatch(saved -> hasAllOf(saved, gone))) {
+        verify(gone).forEach(passedOver);
       }
     }
     return present;
