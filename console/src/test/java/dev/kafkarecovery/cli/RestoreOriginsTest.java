@@ -36,6 +36,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
@@ -255,5 +256,27 @@ final class RestoreOriginsTest extends RestoreFixture {
     incident.produce("--skip-possibly-resent");
 
     assertThat(incident.restored()).isEqualTo("b");
+  }
+
+  @Test
+  void a_transaction_that_was_cut_inside_the_saved_range_is_restored_whole() {
+    MemoryRecords[] kept = {
+      RestoreRig.transactional(0, 10, 7, "earlier"),
+      RestoreRig.marker(0, 11, 7, ControlRecordType.COMMIT),
+      RestoreRig.transactional(0, 12, 7, "first")
+    };
+    incident.lose(
+        kept[0],
+        kept[1],
+        kept[2],
+        RestoreRig.transactional(0, 13, 7, "second"),
+        RestoreRig.marker(0, 14, 7, ControlRecordType.COMMIT));
+    incident.leaderGets(kept);
+    incident.leaderGets(RestoreRig.marker(9, 13, 7, ControlRecordType.ABORT));
+    leader.aborted.put(7L, 12L);
+
+    incident.produce();
+
+    assertThat(incident.restored()).isEqualTo("first second");
   }
 }

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -202,5 +203,19 @@ final class UnknownLossTest {
     rig.cluster.put(pay().alive(1, "0:12").alive(3, "0:12").leader(3).isr(1, 3).passedOn(1));
 
     assertThat(sum("check").get("complete").asBoolean()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0:10 2:30, 10", "0:12 2:30, 12"})
+  void a_group_is_rewound_if_the_leader_returned_without_what_it_read(String log, long commit) {
+    rig.cluster.put(pay().alive(1, "0:10").killed(3, "0:12").isr(3));
+    rig.cluster.repairs().committed("billing", RestoreRig.PAY, 12, OptionalInt.empty());
+    sum("check");
+    rig.cluster.put(pay().alive(1, log).alive(3, log).leader(3).isr(1, 3));
+
+    rig.tools.verb("repair offsets --yes");
+
+    assertThat(rig.cluster.repairs().commits.get("billing").get(RestoreRig.PAY).offset())
+        .isEqualTo(commit);
   }
 }

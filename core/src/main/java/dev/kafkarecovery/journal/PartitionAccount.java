@@ -133,7 +133,10 @@ final class PartitionAccount {
     for (Saved save : events.saves().keySet()) {
       OffsetSet tail = ledger.records(PartitionEvents.offsets(save));
       if (!tail.minus(served).isEmpty()) {
-        heads = heads.union(SavedStatuses.offsets(PartitionEvents.statuses(save)).minus(tail));
+        OffsetSet all = SavedStatuses.offsets(PartitionEvents.statuses(save));
+        // A save before the election has them among its other records, where only a restore finds
+        // them.
+        heads = heads.union(history.repairs().abortedIn(id) ? all : all.minus(tail));
       }
     }
     return heads;
@@ -433,9 +436,8 @@ final class PartitionAccount {
             .map(Impact::unreadLeader)
             .orElse(OptionalInt.empty())
             .ifPresent(broker -> unread.put(broker, UnknownLoss.Cause.RETURNED_UNREAD));
-        boolean onlyTraces =
-            outage.external().filter(found -> found.elected().isEmpty()).isPresent();
-        if (onlyTraces && unread.isEmpty() && ledger.anyReading()) {
+
+        if (onlyTraced(outage) && unread.isEmpty() && ledger.anyReading()) {
           addUnknown(UnknownLoss.Cause.LAST_LEADER_UNKNOWN, Set.of());
         }
       }
@@ -474,6 +476,15 @@ final class PartitionAccount {
     if (history.observations().recreated(id) && !saved.isEmpty()) {
       addUnknown(UnknownLoss.Cause.NOT_COUNTED, Set.of());
     }
+  }
+
+  /** Whether an outage is known from its traces, and no controller's record shows how it ended. */
+  private boolean onlyTraced(Outage outage) {
+    return outage.external().isPresent()
+        && outages.stream()
+            .filter(other -> other.leaderEpoch() == outage.leaderEpoch())
+            .flatMap(other -> other.external().stream())
+            .allMatch(election -> election.elected().isEmpty());
   }
 
   /** Without its marker, a committed transaction loses the records that the leader has kept too. */

@@ -5,10 +5,12 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.Unfinished;
+import dev.kafkarecovery.ledger.LeaderAnswer;
 import dev.kafkarecovery.ledger.LeaderQuestion;
 import dev.kafkarecovery.ledger.Observation;
 import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.salvage.KnownRecords;
 import dev.kafkarecovery.salvage.RecordStatus;
@@ -201,6 +203,23 @@ public final class SalvageLedger {
         summary(id).totals(),
         new PartitionAccount(history, of(id), observations, outages).sum().totals(),
         loss);
+  }
+
+  /**
+   * Returns where groups may have read more than this leader has, if it came back with less and
+   * nothing is journalled about that.
+   */
+  public Optional<Divergence> cutByReturn(LeaderAnswer answer) {
+    List<Outage> outages = summary(answer.id()).outages();
+    if (outages.isEmpty()) {
+      return Optional.empty();
+    }
+    Outage last = outages.get(outages.size() - 1);
+
+    boolean journalled =
+        history.repairs().journalled(answer.id()).stream()
+            .anyMatch(election -> election.divergence().epoch() >= last.leaderEpoch());
+    return journalled ? Optional.empty() : last.cutByReturn(answer);
   }
 
   /** Empty if nothing was read of the partition that its leader could be asked about. */

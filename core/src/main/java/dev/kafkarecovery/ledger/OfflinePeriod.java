@@ -175,7 +175,9 @@ final class OfflinePeriod {
       boolean same =
           other.broker() == log.broker() && !other.endsBefore(log) && !log.endsBefore(other);
       shrunk |= same && other.is(LogReading.Mark.SHRUNK);
-      if (log.endsBefore(other)) {
+      boolean mayBeCommitted =
+          other.is(LogReading.Mark.ON_DISK) || other.committed() > log.divergence(other).orElse(0);
+      if (log.endsBefore(other) && mayBeCommitted) {
         longer.add(other);
         shrunk |= log.end() < other.committed() && inSync().contains(log.broker());
       }

@@ -192,7 +192,8 @@ public final class RecordLedger {
       decide(
           () -> {
             leaders.compare(reading, log);
-            if (period.endedByUs() && !period.inSync().contains(leader)) {
+            boolean inSyncKnown = period.endedByUs() || !period.inSync().isEmpty();
+            if (inSyncKnown && !period.inSync().contains(leader)) {
               leaders.cutBefore(reading, log);
             }
           });

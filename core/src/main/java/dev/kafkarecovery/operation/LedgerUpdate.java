@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentHistory;
+import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.ledger.LeaderAnswer;
 import dev.kafkarecovery.ledger.LeaderQuestion;
 import dev.kafkarecovery.store.FileException;
@@ -54,7 +55,24 @@ public record LedgerUpdate(RecoveryContext context) {
                 .toList());
     List<IncidentEvent> news = history.salvage().testFiles();
     news.addAll(answers(history, health, electionsListed));
-    return context.withEvents(history, news, notJournalled);
+    return withNews(history, news, notJournalled);
+  }
+
+  /** Journals the news, and then the divergences that its answers show. */
+  private IncidentHistory withNews(
+      IncidentHistory history, List<IncidentEvent> news, Consumer<FileException> notJournalled) {
+    IncidentHistory updated = context.withEvents(history, news, notJournalled);
+    List<IncidentEvent> divergences = new ArrayList<>();
+    for (IncidentEvent event : news) {
+      if (event instanceof IncidentEvent.Answered answered) {
+        updated
+            .salvage()
+            .cutByReturn(answered.answer())
+            .ifPresent(
+                cut -> divergences.add(new IncidentEvent.Repairs(new RepairEvent.Diverged(cut))));
+      }
+    }
+    return context.withEvents(updated, divergences, notJournalled);
   }
 
   /**
@@ -80,7 +98,7 @@ public record LedgerUpdate(RecoveryContext context) {
       if (!topics.isEmpty()) {
         ClusterHealth health =
             context.cluster().repairs().assignments(topics, context.settings().readTimeout());
-        return context.withEvents(
+        return withNews(
             history,
             answers(history, health, /* electionsListed= */ false),
             failure -> DebugLog.failure("journalling the leaders' answers", failure));

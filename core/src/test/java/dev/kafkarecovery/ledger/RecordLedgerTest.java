@@ -144,4 +144,13 @@ final class RecordLedgerTest {
     assertThat(ledger().dropped()).isEqualTo(OffsetSet.of(0, 47, 50));
     assertThat(ledger().unacknowledged().size()).isEqualTo(unacknowledged);
   }
+
+  @Test
+  void a_stale_leader_that_others_elect_cuts_what_lies_before_its_log() {
+    PartitionState offline = pay().alive(3, 60, "0:100").onDisk(1, "0:150").isr(1).build();
+    seen.add(PartitionReading.ofOffline(offline).orElseThrow());
+    answer(offline.leaderEpoch() + 1, 60, Map.of(0, new EpochEnd(0, 100)));
+
+    assertThat(ledger().dropped().size()).isEqualTo(110);
+  }
 }

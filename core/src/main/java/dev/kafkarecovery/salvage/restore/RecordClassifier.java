@@ -123,15 +123,15 @@ final class RecordClassifier implements AutoCloseable {
         && !task.options().included().contains(RecordStatus.REMOVED_SINCE)) {
       return RecordStatus.REMOVED_SINCE;
     }
-    if (head) {
-      return log.split.orElseThrow().hides(record)
+    if (head || (home && log.hasOriginal(position))) {
+      return log.split.filter(split -> split.hides(record)).isPresent()
           ? RecordStatus.PENDING
           : RecordStatus.NOT_TRUNCATED;
     }
     boolean expired =
         position.offset() < log.logStart()
             && source.known().served().contains(position.leaderEpoch(), position.offset());
-    if (home && (log.hasOriginal(position) || expired)) {
+    if (home && expired) {
       return RecordStatus.NOT_TRUNCATED;
     }
     return duplicate(record) ? RecordStatus.DUPLICATE : resent;

@@ -12,9 +12,11 @@ import dev.kafkarecovery.salvage.TruncatedRange;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -38,22 +40,32 @@ final class SplitTransactions {
   private final OptionalLong blockedFrom;
 
   /**
-   * @param saved a range that continues the leader's log without a gap
+   * The first offset of the range that the leader lacks. A save before the election can begin
+   * earlier.
    */
-  SplitTransactions(RetryingClient client, Path salvage, SavedRange saved) {
+  private final long cut;
+
+  /**
+   * @param outline of a range that continues the leader's log without a gap
+   */
+  SplitTransactions(RetryingClient client, Path salvage, RangeOutline outline) {
     this.client = client;
+    saved = outline.saved;
     range = saved.range();
     this.salvage = salvage;
-    this.saved = saved;
+    cut = sharedEnd(outline);
     Map<Long, TopicClient.ProducerState> producers =
         client.call(topics -> topics.producers(range.partition()));
-    hidden.putAll(client.call(topics -> topics.abortedAt(range.partition(), range.from())));
+    hidden.putAll(client.call(topics -> topics.abortedAt(range.partition(), cut)));
     Map<Long, Kind> firstMarkers = new HashMap<>();
+    Set<Long> endedBeforeCut = new HashSet<>();
     SavedBatches.forEach(
         salvage,
         saved,
         batch -> {
-          if (batch.isControlBatch()
+          if (batch.isControlBatch() && batch.baseOffset() < cut) {
+            endedBeforeCut.add(batch.producerId());
+          } else if (batch.isControlBatch()
               && (hidden.containsKey(batch.producerId())
                   || producers.containsKey(batch.producerId()))) {
             firstMarkers.computeIfAbsent(
@@ -67,7 +79,7 @@ final class SplitTransactions {
     blockedFrom =
         producers.values().stream()
             .flatMapToLong(state -> state.openTransaction().stream())
-            .filter(first -> first <= range.from() && !firstMarkers.isEmpty())
+            .filter(first -> first <= cut && !firstMarkers.isEmpty())
             .min();
 
     forEachCopied(batch -> copied.putIfAbsent(batch.producerId(), batch.baseOffset()));
@@ -80,7 +92,20 @@ final class SplitTransactions {
                 cleaned.remove(batch.producerId());
               }
             });
+    cleaned.keySet().removeAll(endedBeforeCut);
     cleaned.forEach(hidden::putIfAbsent);
+  }
+
+  private long sharedEnd(RangeOutline outline) {
+    long end = range.from();
+    long to = Math.min(range.to(), client.call(topics -> topics.logEnd(range.partition())));
+    LeaderBatches batches = new LeaderBatches(client, range.partition(), end, to, batch -> false);
+    while (batches.hasNext()
+        && batches.peek().nextOffset()
+            <= outline.epochEnds.getOrDefault(batches.peek().partitionLeaderEpoch(), 0L)) {
+      end = batches.next().nextOffset();
+    }
+    return end;
   }
 
   void continueWith(RetryingClient other) {
@@ -110,7 +135,8 @@ final class SplitTransactions {
    * Whether consumers miss one of the first records. The leader may have committed it after all.
    */
   boolean hides(SalvagedRecord record) {
-    return hidden.containsKey(record.producerId());
+    long offset = record.position().offset();
+    return hidden.getOrDefault(record.producerId(), Long.MAX_VALUE) <= offset && offset < cut;
   }
 
   /** Visits them in the order of their offsets. */

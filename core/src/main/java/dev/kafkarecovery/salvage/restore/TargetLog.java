@@ -134,7 +134,7 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
             .map(
                 range ->
                     new SplitTransactions(
-                        client, task.home().orElseThrow().salvage().directory(), range.saved));
+                        client, task.home().orElseThrow().salvage().directory(), range));
     long first = Math.min(divergence, split.map(SplitTransactions::start).orElse(divergence));
     start =
         Math.max(logStart, Math.min(first, unverified.map(UnverifiedWrite::from).orElse(first)));
