@@ -149,10 +149,10 @@ final class UnknownLossTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0:12, '', 0", "0:10, '', ''", "0:10, ' --lost-brokers 2,3', 12"})
-  void at_risk_without_a_candidate(String otherLog, String options, String atRisk) {
+  @CsvSource({"'', ''", "' --lost-brokers 2,3', 12"})
+  void at_risk_without_a_candidate(String options, String atRisk) {
     rig.cluster.put(
-        pay().onDisk(2, otherLog).onDisk(3, "0:12").isr(3),
+        pay().onDisk(2, "0:10").onDisk(3, "0:12").isr(3),
         Partitions.partition("other", 0).alive(1, "0:1").leader(1).isr(1));
 
     sum("partitions" + options);

@@ -2,7 +2,6 @@ package dev.kafkarecovery.advice;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
-import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.RecordsAtRisk;
 import dev.kafkarecovery.journal.RemoteCopies;
@@ -13,7 +12,6 @@ import dev.kafkarecovery.plan.ElectionCost;
 import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.plan.RecoveryPlanner;
-import dev.kafkarecovery.plan.ReplicaDifferences;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -172,23 +170,16 @@ public final class OfflinePartitions {
     return sum;
   }
 
-  /** Without a candidate, only a recreation or equal logs tell what the next leader will have. */
+  /** Without a candidate, only a recreation tells what the next leader will have. */
   private RecordsAtRisk withoutCandidate(Decision decision, Optional<SalvageLedger> ledger) {
-    PartitionState partition = decision.partition();
-    if (decision.allLost()) {
-      PartitionState recreated = partition.withEmptyReplica(ANY_NEW_BROKER);
-      DataLoss loss = DataLoss.of(recreated, ANY_NEW_BROKER, choices.lost());
-      return ledger.isPresent()
-          ? ledger.get().ifElected(recreated, ANY_NEW_BROKER, loss)
-          : RecordsAtRisk.of(loss);
-    }
-    if (partition.replicas().stream()
-        .anyMatch(replica -> replica.state() != Replica.State.ON_DISK)) {
+    if (!decision.allLost()) {
       return RecordsAtRisk.of(DataLoss.UNKNOWN);
     }
-    ReplicaDifferences differences = ReplicaDifferences.of(partition);
-    boolean equal = differences.unread().isEmpty() && differences.tails().isEmpty();
-    return RecordsAtRisk.of(equal ? DataLoss.NONE : DataLoss.UNKNOWN);
+    PartitionState recreated = decision.partition().withEmptyReplica(ANY_NEW_BROKER);
+    DataLoss loss = DataLoss.of(recreated, ANY_NEW_BROKER, choices.lost());
+    return ledger.isPresent()
+        ? ledger.get().ifElected(recreated, ANY_NEW_BROKER, loss)
+        : RecordsAtRisk.of(loss);
   }
 
   private int leader(Decision decision) {

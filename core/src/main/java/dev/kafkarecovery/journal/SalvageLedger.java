@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
+import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.journal.repairs.Unfinished;
 import dev.kafkarecovery.ledger.LeaderAnswer;
 import dev.kafkarecovery.ledger.LeaderQuestion;
@@ -218,7 +219,11 @@ public final class SalvageLedger {
 
     boolean journalled =
         history.repairs().journalled(answer.id()).stream()
-            .anyMatch(election -> election.divergence().epoch() >= last.leaderEpoch());
+            .map(RepairHistory.Election::divergence)
+            .anyMatch(
+                known ->
+                    known.topicId().equals(answer.topicId())
+                        && known.epoch() >= last.leaderEpoch());
     return journalled ? Optional.empty() : last.cutByReturn(answer);
   }
 

@@ -367,16 +367,16 @@ public final class RecordLedger {
       return records;
     }
     for (OfflinePeriod period : periods) {
-      if (period.kind() != LeaderChange.Kind.RETURNED) {
-        // After an unclean election, in-sync replicas may lack acknowledged records too.
-        break;
-      }
       for (LogReading log : period.witnesses()) {
         if (log.is(LogReading.Mark.FLUSHED)) {
           records =
               records.union(
                   period.dropped.inEpochs(epoch -> epoch >= log.lastEpoch()).from(log.end()));
         }
+      }
+      if (period.kind() != LeaderChange.Kind.RETURNED) {
+        // After an unclean election, in-sync replicas may lack acknowledged records too.
+        break;
       }
     }
     return records;

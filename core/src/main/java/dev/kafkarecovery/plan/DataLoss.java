@@ -224,7 +224,8 @@ public record DataLoss(
       }
       Collections.sort(unseen);
     }
-    long expired = leader.startOffset() == 0 ? 0 : expiredBefore(partition);
+    // An in-sync log is no witness of its own deletions.
+    long expired = inSync || leader.startOffset() == 0 ? 0 : expiredBefore(partition);
     long newer = 0;
     long older = 0;
     long abandoned = 0;

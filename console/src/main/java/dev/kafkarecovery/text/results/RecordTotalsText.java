@@ -33,7 +33,6 @@ public record RecordTotalsText(RecordTotals net) {
 
   /** {@code 1,945 records were truncated}, without a full stop. */
   public String headline() {
-
     if (net.nothingLost()) {
       return net.open() ? "No record is known to be lost so far" + scope() : allClear();
     }

@@ -242,8 +242,7 @@ public final class FindingStepText {
       case RESET_TO_LOG_START ->
           new StepWords(
               "reset to the log start", "To go on with the oldest record, once they are stopped");
-      case RESET_TO_EPOCH_END ->
-          new StepWords("see details", "Only if there was an unclean election");
+      case RESET_TO_EPOCH_END -> new StepWords("see details", "Only if records were truncated");
       case TELL_OWNERS -> new StepWords("tell their owners", "", Optional.empty());
 
       // Transactions.

@@ -37,7 +37,10 @@ public final class ReportKeeper {
   private Optional<IncidentEvent.Silence> silence = Optional.empty();
 
   private boolean refused;
-  private boolean disksCompared;
+
+  /** The brokers whose disks were compared with each other while none answered. */
+  private final Set<Integer> compared = new HashSet<>();
+
   private final Set<Integer> seenStarting = new HashSet<>();
   private volatile boolean written;
 
@@ -90,7 +93,7 @@ public final class ReportKeeper {
   public void unanswered(Instant since, boolean refused) {
     silentSince = Optional.of(since);
     this.refused |= refused;
-    disksCompared |= console.state().advice().stopped().behind().size() > 1;
+    compared.addAll(console.state().advice().stopped().behind().keySet());
     for (BrokerRecovery broker : console.state().recovery().values()) {
       if (broker.comingBack()) {
         seenStarting.add(broker.broker());
@@ -106,6 +109,9 @@ public final class ReportKeeper {
         snapshot.brokers().stream().filter(Broker::serving).map(Broker::id).toList();
     boolean confirmed = refused || (!live.isEmpty() && seenStarting.containsAll(live));
     if (silentSince.isPresent() && confirmed) {
+      boolean disksCompared =
+          compared.size() > 1
+              && snapshot.brokers().stream().map(Broker::id).allMatch(compared::contains);
       IncidentEvent.Silence ended =
           new IncidentEvent.Silence(
               silentSince.get(), now, Optional.of(true).filter(any -> disksCompared));
@@ -113,7 +119,7 @@ public final class ReportKeeper {
     }
     silentSince = Optional.empty();
     refused = false;
-    disksCompared = false;
+    compared.clear();
     seenStarting.clear();
     List<IncidentEvent> news = new ArrayList<>(console.context().log().observe(snapshot));
     if (!news.isEmpty()) {

@@ -201,7 +201,6 @@ public final class DiskComparison {
    */
   private static boolean expired(
       PartitionState partition, Replica stopped, Map<String, TopicPolicy> policies, Instant now) {
-
     Optional<TopicPolicy> policy = Optional.ofNullable(policies.get(partition.id().topic()));
     return ReplicaDifferences.expired(partition, stopped, policy, now);
   }
