@@ -265,7 +265,7 @@ final class SaveCommand extends VerbCommand {
       disks.listing().contents().forEach((broker, disk) -> result.volume(after, broker, disk));
       output.line(SaveText.complete(after));
     } else {
-      output.error(SaveText.incomplete(after.brokers()));
+      output.error(SaveText.incomplete(after.incomplete()));
       output.error(
           environment.stop().requested() ? SaveText.STOPPED : SaveText.afterIncomplete(collected));
     }

@@ -101,6 +101,9 @@ final class DrawnHistory {
   /** The brokers whose logs no run was given since the last outage began. */
   private final Set<Integer> unread = new HashSet<>();
 
+  /** The brokers that were still unread when another outage began. */
+  private final Set<Integer> unreadSinceEarlier = new HashSet<>();
+
   /** The records that a power cut took, and that no run was given on another replica. */
   private final Set<Entry> cutUnread = new HashSet<>();
 
@@ -177,11 +180,13 @@ final class DrawnHistory {
       cutUnread.addAll(cut);
       // A log that is seen to have shrunk was read too late: nobody can tell how much more it had.
       tooLate |=
-          SimulatedPartition.BROKERS.stream()
-              .anyMatch(broker -> !Collections.disjoint(partition.log(broker).records(), cut));
+          partition.records(partition.leader).isEmpty()
+              || SimulatedPartition.BROKERS.stream()
+                  .anyMatch(broker -> !Collections.disjoint(partition.log(broker).records(), cut));
       tell("a power cut takes " + cut.size(), Event.POWER_CUT);
     }
     stop(partition.leader, cut.isEmpty() && chance(50));
+    unreadSinceEarlier.addAll(unread);
     unread.addAll(SimulatedPartition.BROKERS);
     leaderAsked = false;
   }
@@ -344,6 +349,8 @@ final class DrawnHistory {
     Utils.delete(files.disk(broker).toFile());
     Set<Entry> before = partition.log(broker).records();
     partition.start(broker);
+    // A disk that was written after an election proves nothing about that election.
+    tooLate |= unreadSinceEarlier.contains(broker);
     if (!partition.log(broker).history().containsAll(before)) {
       played.events().add(Event.TRUNCATING_START);
     }
@@ -438,6 +445,7 @@ final class DrawnHistory {
       sources += " +metadata";
     }
     unread.removeAll(readable);
+    unreadSinceEarlier.removeAll(readable);
     readable.forEach(broker -> cutUnread.removeAll(partition.log(broker).records()));
 
     Rig.Run run = rig.verb(words, options.toArray(String[]::new));

@@ -41,8 +41,8 @@ import org.junit.jupiter.api.parallel.Isolated;
  * </ol>
  *
  * <p>{@code -Drecovery.histories=N} sets the number of histories, and {@code -Drecovery.stories=N}
- * how many are told for each fault. {@code -Drecovery.history=SEED} replays one, and keeps its
- * journals and each run's output in {@code target/history}.
+ * how many are told for each fault. {@code -Drecovery.history=SEED,...} replays some, and keeps
+ * their journals and each run's output in {@code target/history}.
  */
 @Isolated
 final class RecordSumPropertyTest {
@@ -86,8 +86,8 @@ final class RecordSumPropertyTest {
   @Test
   void the_sum_follows_from_the_records(@TempDir(factory = InMemory.class) Path folder)
       throws Exception {
-    Integer seed = Integer.getInteger("recovery.history");
-    List<Played> histories = seed == null ? playAll(folder) : List.of(replay(seed));
+    String seeds = System.getProperty("recovery.history");
+    List<Played> histories = seeds == null ? playAll(folder) : replay(seeds);
 
     Map<Event, Integer> events = new EnumMap<>(Event.class);
     histories.forEach(
@@ -146,8 +146,16 @@ final class RecordSumPropertyTest {
     return history;
   }
 
+  private static List<Played> replay(String seeds) throws IOException {
+    List<Played> histories = new ArrayList<>();
+    for (String seed : seeds.split(",", -1)) {
+      histories.add(replay(Integer.parseInt(seed)));
+    }
+    return histories;
+  }
+
   private static Played replay(int seed) throws IOException {
-    Path folder = Path.of("target", "history").toAbsolutePath();
+    Path folder = Path.of("target", "history", "seed-" + seed).toAbsolutePath();
     Utils.delete(folder.toFile());
     Played history = new DrawnHistory(seed, folder, /* keepsOutput= */ true).play();
     System.out.printf("  %s%nIts files are in %s%n", String.join("\n  ", history.story()), folder);

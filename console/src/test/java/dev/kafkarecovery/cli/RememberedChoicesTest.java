@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cli.options.Journals;
 import dev.kafkarecovery.cluster.DiskProof;
 import dev.kafkarecovery.cluster.DiskProofs;
+import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
@@ -191,7 +192,7 @@ final class RememberedChoicesTest {
                 /* current= */ false,
                 /* onlySuspect= */ false,
                 List.of()));
-    log.lastSeen().share(proofs);
+    log.lastSeen().share(proofs, ElectionSources.NONE);
     log.record(List.of(), log.lastSeen().takeNews().memory());
 
     List<String> commands =

@@ -190,7 +190,8 @@ final class AdviceTest {
             Optional.empty(),
             OptionalLong.empty(),
             Optional.empty(),
-            OptionalLong.empty());
+            OptionalLong.empty(),
+            Optional.empty());
     assertThat(
             everything(
                 snapshot(

@@ -144,7 +144,7 @@ public final class Collector {
       return false;
     }
     context = answered;
-    answered.log().lastSeen().share(disks.proofs());
+    answered.log().lastSeen().share(disks.proofs(), answered.sources());
     errorLog = logs;
     check = newCheck();
     journals = notRead();

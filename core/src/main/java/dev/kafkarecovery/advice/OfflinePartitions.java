@@ -4,7 +4,6 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.RecordsAtRisk;
-import dev.kafkarecovery.journal.RemoteCopies;
 import dev.kafkarecovery.journal.SalvageLedger;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
@@ -142,7 +141,7 @@ public final class OfflinePartitions {
         boolean copied =
             ledger.isPresent()
                 && decision.risksRemote()
-                && RemoteCopies.settled(ledger.get(), decision, leader);
+                && ledger.get().remote(decision.id()).settled(decision.partition(), leader);
         sum =
             sum.plus(
                 ElectionCost.of(decision.partition(), leader, loss(decision, choices), copied));

@@ -4,7 +4,6 @@ import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.TopicPolicy;
-import dev.kafkarecovery.journal.RemoteCopies;
 import dev.kafkarecovery.journal.SalvageLedger;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.OfflineCase;
@@ -36,7 +35,7 @@ final class PartitionSteps {
       if (alike.get(0).state() == OfflineGroup.State.ELECTING) {
         steps.add(Step.of(Stage.AFTER_ELECTIONS, Action.AWAIT_ELECTIONS, List.of(), alike));
       } else {
-        beforeElection(alike, nodes.keySet()).ifPresent(steps::add);
+        beforeElection(alike, nodes.keySet()).ifPresent(step -> addOnce(step, steps));
         election(alike).or(() -> electionForVerdict(alike, nodes)).ifPresent(steps::add);
       }
     }
@@ -45,6 +44,22 @@ final class PartitionSteps {
       steps.add(Step.of(Stage.REMOTE_SEGMENTS, Action.COPY_SEGMENTS, List.of(), remote));
     }
     return steps;
+  }
+
+  /** Adds a step, or joins it with the one that asks for the same on the same brokers. */
+  private static void addOnce(Step step, List<Step> steps) {
+    for (int i = 0; i < steps.size(); i++) {
+      Step other = steps.get(i);
+      if (!step.nodes().isEmpty()
+          && other.action() == step.action()
+          && other.nodes().equals(step.nodes())) {
+        List<OfflineGroup> both = new ArrayList<>(other.groups());
+        both.addAll(step.groups());
+        steps.set(i, Step.of(step.stage(), step.action(), step.nodes(), both));
+        return;
+      }
+    }
+    steps.add(step);
   }
 
   private static Optional<Step> beforeElection(List<OfflineGroup> alike, Set<Integer> stopped) {
@@ -141,11 +156,14 @@ final class PartitionSteps {
             !decision.loss().unreadBrokers().isEmpty()
                 && RemoteRange.mayExist(decision.id(), evidence.policies(), clusterTiered)
                 && ledger
-                    .filter(known -> RemoteCopies.listed(known, decision.partition(), leader))
+                    .filter(
+                        known -> known.remote(decision.id()).listed(decision.partition(), leader))
                     .isEmpty();
         boolean uncopied =
             (risksRemote || journalled.contains(decision.id()))
-                && ledger.map(known -> RemoteCopies.due(known, decision, leader)).orElse(true);
+                && ledger
+                    .map(known -> known.remote(decision.id()).due(decision.partition(), leader))
+                    .orElse(true);
         if (unlisted || uncopied) {
           open.add(decision.id());
         }

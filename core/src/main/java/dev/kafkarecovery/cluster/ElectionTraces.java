@@ -74,7 +74,7 @@ public record ElectionTraces(
       return lastInSync.contains(leader);
     }
 
-    Elected asReturn() {
+    public Elected asReturn() {
       return new Elected(
           id, topicId, epoch, leader, List.of(leader), rejoined, offlineSince, at, source);
     }

@@ -5,4 +5,12 @@ package dev.kafkarecovery.cluster;
  *
  * @param endOffset the offset after the last record of that epoch
  */
-public record EpochEnd(int epoch, long endOffset) {}
+public record EpochEnd(int epoch, long endOffset) {
+  /**
+   * Whether an epoch may have ended earlier than a broker says. It answers with its log start for
+   * every epoch that ended before that.
+   */
+  public static boolean mayBeForgotten(long answeredEnd, long logStart) {
+    return logStart > 0 && answeredEnd <= logStart;
+  }
+}

@@ -37,8 +37,7 @@ public record Replica(
    * @param closedCleanly present if its disk shows a clean shutdown after its last write
    * @param killedAtMs about when its broker was killed, if its disk rules out a power cut at that
    *     time
-   * @param trimmed present if a leader's log is shown to begin inside a segment, as after
-   *     DeleteRecords
+   * @param trimmed present if its log is shown to begin inside a segment, as after DeleteRecords
    */
   public record Storage(
       String logDir,
@@ -75,28 +74,6 @@ public record Replica(
           clean ? Optional.of(true) : Optional.empty(),
           killedMs,
           trimmed);
-    }
-
-    /** Creates the storage of a log that is not shown to be trimmed. */
-    public Storage(
-        String logDir,
-        long sizeBytes,
-        Optional<String> notLoadable,
-        Optional<List<LogFlaw>> flaws,
-        Optional<Boolean> guessed,
-        OptionalLong deletedTimestampMs,
-        Optional<Boolean> closedCleanly,
-        OptionalLong killedAtMs) {
-      this(
-          logDir,
-          sizeBytes,
-          notLoadable,
-          flaws,
-          guessed,
-          deletedTimestampMs,
-          closedCleanly,
-          killedAtMs,
-          Optional.empty());
     }
 
     public Storage(String logDir, long sizeBytes) {

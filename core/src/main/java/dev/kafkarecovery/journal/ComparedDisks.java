@@ -36,7 +36,13 @@ final class ComparedDisks {
         of(disk.broker()).put(id, new Comparison(epoch, runs.getOrDefault(disk.broker(), 0)));
       }
       unfinished.remove(disk.broker());
-      (disk.running() ? unfinished : sinceLastLoss).add(disk.broker());
+      if (!disk.running()) {
+        sinceLastLoss.add(disk.broker());
+      } else if (disk.leaderEpochs().isEmpty()) {
+        // A save that ends with failures journals its epochs, and its readings tell what it has
+        // left.
+        unfinished.add(disk.broker());
+      }
     } else if (event instanceof IncidentEvent.BrokerSeen seen && seen.change().serving()) {
       runs.merge(seen.change().broker(), 1, Integer::sum);
     } else if (event instanceof IncidentEvent.FilesMissing missing) {
@@ -80,7 +86,7 @@ final class ComparedDisks {
     return sinceLastLoss.contains(broker);
   }
 
-  /** The brokers whose last save was incomplete, was killed or is still running. */
+  /** The brokers whose last save may have read or written more than is journalled. */
   Set<Integer> unfinished() {
     return unfinished;
   }

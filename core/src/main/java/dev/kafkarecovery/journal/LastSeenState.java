@@ -3,6 +3,7 @@ package dev.kafkarecovery.journal;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.DiskProof;
 import dev.kafkarecovery.cluster.DiskProofs;
+import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.MetadataGap;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -45,6 +46,7 @@ public final class LastSeenState {
   private final Map<Integer, Instant> read = new HashMap<>();
 
   private DiskProofs proofs = new DiskProofs();
+  private ElectionSources disks = ElectionSources.NONE;
   private @Nullable ResumedState past;
   private @Nullable Uptimes uptimes;
   private @Nullable Map<TopicPartition, PartitionReading> lastReadings;
@@ -78,7 +80,7 @@ public final class LastSeenState {
 
   private void addReadings(Collection<PartitionState> partitions) {
     for (PartitionState partition : partitions) {
-      PartitionReading reading = PartitionReading.ofOffline(partition).orElse(null);
+      PartitionReading reading = PartitionReading.ofOffline(partition, disks).orElse(null);
       if (reading != null) {
         if (lastReadings == null) {
           lastReadings = log.recentReadings();
@@ -113,7 +115,8 @@ public final class LastSeenState {
   }
 
   /** Gives the disks the journalled proofs, and makes their new ones part of the news. */
-  public synchronized void share(DiskProofs ofDisks) {
+  public synchronized void share(DiskProofs ofDisks, ElectionSources sources) {
+    disks = sources;
     proofs = ofDisks;
     recall(ofDisks, clusterId -> log);
   }

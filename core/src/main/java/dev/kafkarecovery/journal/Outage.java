@@ -184,10 +184,10 @@ public record Outage(
     boolean withLess =
         state == State.RETURNED && external.isEmpty() && !loss.none() && loss.lost().isPresent();
     EpochEnd inherited = answer.ends().get(leaderEpoch);
-    // For an epoch that it has forgotten, a broker answers with its log start.
+
     if (!withLess
         || inherited == null
-        || (answer.start() > 0 && inherited.endOffset() <= answer.start())) {
+        || EpochEnd.mayBeForgotten(inherited.endOffset(), answer.start())) {
       return Optional.empty();
     }
     long end = inherited.endOffset();

@@ -120,7 +120,7 @@ final class PartitionAccount {
             events,
             ledger,
             served,
-            CutCopies.of(copies, ledger.dropped(), filed.union(served)),
+            CutCopies.of(copies, ledger.dropped(), filed.union(served), ledger.onDisks()),
             outages);
   }
 
@@ -169,7 +169,7 @@ final class PartitionAccount {
     OffsetSet accounted = saved.union(SavedStatuses.offsets(all).minus(unreadable));
     OffsetSet suspected =
         ledger.anyReading() && !awaitsLeader()
-            ? records(history.unsaved().checked(id)).minus(statuses.served())
+            ? records(history.unsaved().checked(id)).minus(statuses.served()).minus(ledger.purged())
             : OffsetSet.EMPTY;
     OffsetSet missing = ledger.dropped().union(suspected);
     OffsetSet unsaved =
@@ -333,15 +333,14 @@ final class PartitionAccount {
       return;
     }
     OffsetSet abandoned = statuses.abandoned();
-    OffsetSet held = OffsetSet.EMPTY;
-    for (int broker : ledger.holders()) {
-      held = held.union(ledger.heldBy(broker).orElseThrow());
-    }
+
     // A tail that no leader is shown to lack has no holder in the ledger.
-    held =
-        held.union(
-            records(history.unsaved().savable(id, outages, history.uptimes()))
-                .minus(ledger.dropped()));
+    OffsetSet held =
+        ledger
+            .onDisks()
+            .union(
+                records(history.unsaved().savable(id, outages, history.uptimes()))
+                    .minus(ledger.dropped()));
     OffsetSet remote = unsaved.minus(abandoned).atOffsets(inRemoteStorage);
     OffsetSet onDisks =
         unsaved

@@ -51,7 +51,7 @@ final class PartitionEvents {
 
   private final Set<Saved> withoutFiles = new HashSet<>();
   private final Set<String> directories = new LinkedHashSet<>();
-  private final RemoteLedger remote = new RemoteLedger();
+  private final RemoteOffsets remote = new RemoteOffsets();
   private Optional<IncidentEvent.Untracked> untracked = Optional.empty();
   private Optional<Divergence> lastDivergence = Optional.empty();
 
@@ -147,7 +147,7 @@ final class PartitionEvents {
     return withoutFiles;
   }
 
-  RemoteLedger remote() {
+  RemoteOffsets remote() {
     return remote;
   }
 

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.journal;
 
+import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -12,10 +13,8 @@ import dev.kafkarecovery.ledger.Observation;
 import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Divergence;
-import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.salvage.KnownRecords;
 import dev.kafkarecovery.salvage.RecordStatus;
-import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.salvage.StatusRange;
 import dev.kafkarecovery.salvage.Unrestored;
 import java.nio.file.Path;
@@ -30,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -190,7 +188,7 @@ public final class SalvageLedger {
     TopicPartition id = partition.id();
     Optional<PartitionReading> now =
         hasPast(id) && loss.lost().isPresent()
-            ? PartitionReading.ofOffline(partition)
+            ? PartitionReading.ofOffline(partition, ElectionSources.NONE)
             : Optional.empty();
     if (now.isEmpty()) {
       return RecordsAtRisk.of(loss);
@@ -484,32 +482,13 @@ public final class SalvageLedger {
         .collect(Collectors.toSet());
   }
 
-  /** Those offsets under this leader, whether or not they were copied since. */
-  public List<RemoteRange> remote(TopicPartition id, int leader) {
-    return of(id).remote().all(OptionalInt.of(leader));
+  public RemoteOffsets remote(TopicPartition id) {
+    return of(id).remote();
   }
 
   /** The last comparison of a partition's remote segments with its leader. */
   public Optional<IncidentEvent.Segments> segments(TopicPartition id) {
     return of(id).remote().compared();
-  }
-
-  /** Whether these remote offsets need no copy any more if this broker leads. */
-  public boolean settles(RemoteRange range, int leader) {
-    return of(range.id()).remote().unsaved(range, OptionalInt.of(leader)).isEmpty();
-  }
-
-  /** Whether they still need one, and the operator has not given them up. */
-  public boolean toCopy(RemoteRange range, int leader) {
-    List<Offsets> givenUp =
-        segments(range.id()).map(IncidentEvent.Segments::dismissed).orElse(List.of());
-    return of(range.id()).remote().unsaved(range, OptionalInt.of(leader)).stream()
-        .anyMatch(left -> !left.without(givenUp).isEmpty());
-  }
-
-  /** Whether every offset that is known to be lost under this leader is saved or dismissed. */
-  public boolean nothingToCopy(TopicPartition id, int leader) {
-    return of(id).remote().open(OptionalInt.of(leader)).stream().noneMatch(RemoteRange::lost);
   }
 
   public boolean anySavedFrom(int broker) {

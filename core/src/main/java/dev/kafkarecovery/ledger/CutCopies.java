@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.salvage.RestoredCopy;
 import java.util.Collection;
+import java.util.function.UnaryOperator;
 
 /**
  * Follows restored records through later elections. A copy has a new position, and must not count
@@ -19,18 +20,18 @@ public record CutCopies(OffsetSet back, OffsetSet cut, OffsetSet redundant, bool
   /**
    * Compares the copies with what the leader lacks.
    *
-   * @param available the originals that are in a salvage file or in the leader's log
+   * @param available the records that are in a salvage file or in the leader's log
+   * @param onDisks the records that stopped brokers still have
    */
   public static CutCopies of(
-      Collection<RestoredCopy> copies, OffsetSet dropped, OffsetSet available) {
+      Collection<RestoredCopy> copies, OffsetSet dropped, OffsetSet available, OffsetSet onDisks) {
     OffsetSet back = OffsetSet.EMPTY;
     OffsetSet cut = OffsetSet.EMPTY;
     boolean exact = true;
     for (RestoredCopy copy : copies) {
       OffsetSet gone = OffsetSet.of(copy.copy()).intersect(dropped);
       OffsetSet originals = OffsetSet.of(copy.original());
-      OffsetSet ofGone =
-          copy.exact() || gone.isEmpty() ? moved(gone, copy.copy(), copy.original()) : originals;
+      OffsetSet ofGone = mapped(gone, copy::originalOf);
       exact &= copy.exact() || gone.isEmpty();
       cut = cut.union(ofGone);
       back = back.union(originals.minus(ofGone));
@@ -39,23 +40,18 @@ public record CutCopies(OffsetSet back, OffsetSet cut, OffsetSet redundant, bool
     for (RestoredCopy copy : copies) {
       OffsetSet gone = OffsetSet.of(copy.copy()).intersect(dropped);
       if (copy.exact() && !gone.isEmpty()) {
-        OffsetSet originals = moved(gone, copy.copy(), copy.original());
-        OffsetSet replaced = originals.minus(back).minus(available);
+        OffsetSet originals = mapped(gone, copy::originalOf);
+        OffsetSet withSavedCopy = mapped(gone.intersect(available), copy::originalOf);
+        OffsetSet replaced =
+            originals.minus(back).minus(available).minus(onDisks.minus(withSavedCopy));
         redundant =
-            redundant
-                .union(replaced)
-                .union(moved(originals.minus(replaced), copy.original(), copy.copy()));
+            redundant.union(replaced).union(mapped(originals.minus(replaced), copy::copyOf));
       }
     }
     return new CutCopies(back, cut.minus(back), redundant, exact);
   }
 
-  /** Returns the same part of another range. */
-  private static OffsetSet moved(OffsetSet part, EpochRange from, EpochRange to) {
-    long shift = to.from() - from.from();
-    return new OffsetSet(
-        part.ranges().stream()
-            .map(range -> new EpochRange(to.epoch(), range.from() + shift, range.to() + shift))
-            .toList());
+  private static OffsetSet mapped(OffsetSet records, UnaryOperator<EpochRange> mapping) {
+    return new OffsetSet(records.ranges().stream().map(mapping).toList());
   }
 }

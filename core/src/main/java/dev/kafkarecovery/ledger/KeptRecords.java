@@ -95,16 +95,11 @@ final class KeptRecords {
   }
 
   /**
-   * The followers of a stale leader delete what lies before its log start. An in-sync replica shows
-   * what retention had deleted anyway.
+   * The followers of a stale leader delete what lies before its log start.
+   *
+   * @param expired the offset before which the in-sync replicas had deleted the records anyway
    */
-  void cutBefore(PartitionReading reading, LogReading leader) {
-    long expired =
-        reading.logs().stream()
-            .filter(log -> reading.inSync().contains(log.broker()))
-            .mapToLong(log -> log.flawed().isEmpty() ? log.start() : 0)
-            .min()
-            .orElse(0);
+  void cutBefore(PartitionReading reading, LogReading leader, long expired) {
     for (LogReading log : reading.logs()) {
       beforeLogStart = beforeLogStart.union(log.records(tree).from(expired).before(leader.start()));
     }
@@ -117,8 +112,8 @@ final class KeptRecords {
     for (Map.Entry<Integer, EpochEnd> entry : answer.ends().entrySet()) {
       int asked = entry.getKey();
       EpochEnd end = entry.getValue();
-      // For an epoch that it has forgotten, a broker answers with its log start.
-      boolean remembered = end.endOffset() > answer.start();
+      boolean remembered =
+          end.endOffset() > 0 && !EpochEnd.mayBeForgotten(end.endOffset(), answer.start());
       if (remembered) {
         has = has.union(tree.history(end.epoch(), 0, end.endOffset()));
       }

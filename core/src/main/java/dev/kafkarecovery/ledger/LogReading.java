@@ -26,7 +26,7 @@ import java.util.OptionalLong;
  * @param committed the high watermark of a live replica; 0 for a disk, which may only guess it
  * @param localStart present if the offsets before it are only in tiered storage
  * @param flawed the offsets that its broker may not serve after a start
- * @param writtenAt when its broker last ran on the disk, if the partition had a leader
+ * @param writtenAt when its broker last ran on the disk, if it may have missed an election
  */
 public record LogReading(
     int broker,
@@ -53,6 +53,8 @@ public record LogReading(
     SHRUNK,
     /** Its disk shows that no power cut has taken unflushed records. */
     FLUSHED,
+    /** It begins inside a segment, which only a deliberate deletion causes. */
+    TRIMMED,
     /** Offsets may outnumber records. */
     SPARSE
   }
@@ -72,6 +74,7 @@ public record LogReading(
         flawed.add(new Offsets(flaw.from(), flaw.to()));
       }
     }
+    boolean lastInSync = partition.offline() && partition.wasInSync(replica.broker());
     return Optional.of(
         new LogReading(
             replica.broker(),
@@ -82,7 +85,7 @@ public record LogReading(
             marks(partition, replica, disks),
             log.localStartOffset(),
             flawed.isEmpty() ? Optional.empty() : Optional.of(flawed),
-            replica.onDisk() ? disks.lastUsed(replica.broker()) : Optional.empty()));
+            replica.onDisk() && !lastInSync ? disks.lastUsed(replica.broker()) : Optional.empty()));
   }
 
   /** Returns the recent epochs, and those that show where the log leaves each other one. */
@@ -133,6 +136,9 @@ public record LogReading(
     }
     if (replica.latestLog().flatMap(ReplicaLog::sparse).isPresent()) {
       marks.add(Mark.SPARSE);
+    }
+    if (replica.storage().flatMap(Replica.Storage::trimmed).isPresent()) {
+      marks.add(Mark.TRIMMED);
     }
     return List.copyOf(marks);
   }

@@ -3,6 +3,7 @@ package dev.kafkarecovery.ledger;
 import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.EpochTree;
 import dev.kafkarecovery.cluster.OffsetSet;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -23,6 +24,9 @@ final class OfflinePeriod {
 
   /** The brokers that were live under a later leader. */
   final Set<Integer> followed = new HashSet<>();
+
+  /** The disks that were read under a later leader, and were not written under any. */
+  private final List<LogReading> readAfterwards = new ArrayList<>(0);
 
   private final int firstEpoch;
   int epoch;
@@ -82,7 +86,16 @@ final class OfflinePeriod {
       }
     }
     periods.sort(Comparator.comparingInt(period -> period.epoch));
+    periods.forEach(period -> period.addReadAfterwards(observations));
     return periods;
+  }
+
+  private void addReadAfterwards(List<Observation> observations) {
+    for (Observation seen : observations) {
+      if (seen instanceof PartitionReading reading && reading.leaderEpoch() > epoch) {
+        reading.stopped().stream().filter(this::stayedDown).forEach(readAfterwards::add);
+      }
+    }
   }
 
   private static OfflinePeriod find(List<OfflinePeriod> periods, PartitionReading reading) {
@@ -208,7 +221,27 @@ final class OfflinePeriod {
     for (LogReading log : logs) {
       differing = differing.union(all.minus(log.records(tree)).from(log.start()));
     }
-    // What the in-sync replicas had deleted is no longer wanted.
-    return differing.from(witnesses().stream().mapToLong(LogReading::start).min().orElse(0));
+    return differing.from(deletedBefore());
+  }
+
+  /**
+   * Returns the offset before which the in-sync replicas had deleted the records, so that no leader
+   * loses them.
+   */
+  long deletedBefore() {
+    List<LogReading> logs = logs();
+    logs.addAll(readAfterwards);
+    Set<Integer> inSync = inSync();
+    logs.removeIf(log -> !inSync.contains(log.broker()));
+    return logs.stream()
+        .mapToLong(log -> log.flawed().isEmpty() && !damaged(log) ? log.start() : 0)
+        .min()
+        .orElse(0);
+  }
+
+  /** Whether a disk's broker has not run since before the next leader. */
+  boolean stayedDown(LogReading log) {
+    Instant led = change.flatMap(LeaderChange::notBefore).orElse(Instant.MIN);
+    return !log.writtenAt().orElse(Instant.MAX).isAfter(led);
   }
 }

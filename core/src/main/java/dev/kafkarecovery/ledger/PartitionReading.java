@@ -32,11 +32,12 @@ public record PartitionReading(
     implements Observation {
 
   /** Empty if the partition has a leader, or a log shows that its metadata are out of date. */
-  public static Optional<PartitionReading> ofOffline(PartitionState partition) {
+  public static Optional<PartitionReading> ofOffline(
+      PartitionState partition, ElectionSources disks) {
     if (!partition.offline()) {
       return Optional.empty();
     }
-    PartitionReading reading = leaderless(partition, partition.leaderEpoch());
+    PartitionReading reading = leaderless(partition, partition.leaderEpoch(), disks);
     for (LogReading log : reading.logs) {
       if (log.lastEpoch() > partition.leaderEpoch()) {
         return Optional.empty();
@@ -47,15 +48,16 @@ public record PartitionReading(
 
   /** For disks that were compared with each other while no controller answered. */
   public static PartitionReading withoutCluster(PartitionState partition) {
-    return leaderless(partition, ReplicaLog.NO_EPOCH);
+    return leaderless(partition, ReplicaLog.NO_EPOCH, ElectionSources.NONE);
   }
 
-  private static PartitionReading leaderless(PartitionState partition, int epoch) {
+  private static PartitionReading leaderless(
+      PartitionState partition, int epoch, ElectionSources disks) {
     List<LogReading> logs = new ArrayList<>();
     Set<Integer> unread = new TreeSet<>();
     Set<Integer> inSync = new TreeSet<>();
     for (Replica replica : partition.replicas()) {
-      LogReading.of(partition, replica, ElectionSources.NONE)
+      LogReading.of(partition, replica, disks)
           .ifPresentOrElse(logs::add, () -> unread.add(replica.broker()));
       if (partition.wasInSync(replica.broker())) {
         inSync.add(replica.broker());

@@ -1,6 +1,5 @@
 package dev.kafkarecovery.ledger;
 
-import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.EpochTree;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.OffsetSet;
@@ -194,7 +193,7 @@ public final class RecordLedger {
             leaders.compare(reading, log);
             boolean inSyncKnown = period.endedByUs() || !period.inSync().isEmpty();
             if (inSyncKnown && !period.inSync().contains(leader)) {
-              leaders.cutBefore(reading, log);
+              leaders.cutBefore(reading, log, period.deletedBefore());
             }
           });
     }
@@ -303,6 +302,15 @@ public final class RecordLedger {
         .map(log -> log.records(tree).from(log.localStart().orElse(0)).minusOffsets(log.holes()));
   }
 
+  /** Returns the records on the disks of the {@link #holders}. */
+  public OffsetSet onDisks() {
+    OffsetSet held = OffsetSet.EMPTY;
+    for (int broker : holders()) {
+      held = held.union(heldBy(broker).orElseThrow());
+    }
+    return held;
+  }
+
   /** The brokers whose stopped disks have dropped records. */
   public Set<Integer> holders() {
     Set<Integer> brokers = new TreeSet<>();
@@ -338,12 +346,36 @@ public final class RecordLedger {
     OffsetSet current = OffsetSet.EMPTY;
     OffsetSet known = seen.union(leaders.kept());
     for (OfflinePeriod period : anyReading() ? periods : List.<OfflinePeriod>of()) {
-      EpochRange newest = known.inEpochs(epoch -> epoch <= period.epoch).newest().orElse(null);
-      if (newest != null) {
-        current = current.union(tree.history(newest.epoch(), 0, newest.to()));
-      }
+      OffsetSet written = known.inEpochs(epoch -> epoch <= period.epoch);
+      // An earlier election may have replaced the newest records with an older history.
+      current =
+          current.union(historyOf(written)).union(historyOf(written.minus(period.droppedBefore)));
     }
     return current;
+  }
+
+  private OffsetSet historyOf(OffsetSet records) {
+    return records
+        .newest()
+        .map(last -> tree.history(last.epoch(), 0, last.to()))
+        .orElse(OffsetSet.EMPTY);
+  }
+
+  /**
+   * Returns the records of stale logs that the in-sync replicas had deleted on request before the
+   * outage which followed them.
+   */
+  public OffsetSet purged() {
+    OffsetSet purged = OffsetSet.EMPTY;
+    OffsetSet later = seen.inEpochs(epoch -> epoch >= 0);
+    for (OfflinePeriod period : periods) {
+      OffsetSet written = later.inEpochs(epoch -> epoch <= period.epoch);
+      if (period.witnesses().stream().anyMatch(log -> log.is(LogReading.Mark.TRIMMED))) {
+        purged = purged.union(written.before(period.deletedBefore()));
+      }
+      later = later.minus(written);
+    }
+    return purged.minus(everDropped());
   }
 
   /** The records that a leader had dropped before the outage which followed them. */

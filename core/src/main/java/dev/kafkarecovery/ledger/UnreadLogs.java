@@ -2,7 +2,6 @@ package dev.kafkarecovery.ledger;
 
 import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.OffsetSet;
-import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -137,13 +136,12 @@ record UnreadLogs(OfflinePeriod period, KeptRecords leaders) {
     boolean hasTail =
         endsIn(log, period.dropped)
             || period.elected.filter(leader -> leader.endsBefore(log)).isPresent();
-    Instant elected = period.change.flatMap(LeaderChange::notBefore).orElse(Instant.MIN);
-    boolean stayedDown = !log.writtenAt().orElse(Instant.MAX).isAfter(elected);
+
     boolean compared =
         period.elected.isPresent()
             || log.start() == log.end()
             || endsIn(log, leaders.kept().union(leaders.dropped()));
-    return hasTail || (stayedDown && compared);
+    return hasTail || (period.stayedDown(log) && compared);
   }
 
   private static boolean endsIn(LogReading log, OffsetSet records) {

@@ -261,7 +261,7 @@ public final class ExternalElections {
     for (Elected back : returns.values()) {
       int epoch = back.epoch();
       long end = leader.endOf(epoch).map(EpochEnd::endOffset).orElse(-1L);
-      if (end < 0 || isDeleted(end, leader.startOffset())) {
+      if (end < 0 || EpochEnd.mayBeForgotten(end, leader.startOffset())) {
         continue;
       }
       for (Tail saved : salvaged) {
@@ -338,13 +338,8 @@ public final class ExternalElections {
                     .orElse(0L));
       }
     }
-    boolean certain = lowest == end.endOffset() && !isDeleted(lowest, logStart);
+    boolean certain = lowest == end.endOffset() && !EpochEnd.mayBeForgotten(lowest, logStart);
     return certain ? OptionalLong.empty() : OptionalLong.of(Math.max(lowest, logStart));
-  }
-
-  /** A leader answers with its log start for every epoch that ended before it. */
-  private static boolean isDeleted(long offset, long logStart) {
-    return logStart > 0 && offset <= logStart;
   }
 
   private void assign(Tail tail, List<Draft> drafts, Optional<LeaderLog> leader) {
@@ -380,7 +375,7 @@ public final class ExternalElections {
   private Draft unrecorded(Tail tail, List<Draft> drafts, Optional<LeaderLog> leader) {
     Draft draft = new Draft(tail.epoch(), Optional.empty(), OptionalLong.of(tail.leaderEnd()));
     draft.holders.addAll(partition.down());
-    if (leader.isPresent() && isDeleted(tail.from(), leader.get().startOffset())) {
+    if (leader.isPresent() && EpochEnd.mayBeForgotten(tail.from(), leader.get().startOffset())) {
       draft.notBefore = OptionalLong.of(tail.from());
     }
     drafts.add(draft);

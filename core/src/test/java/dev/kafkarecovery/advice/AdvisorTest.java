@@ -398,7 +398,8 @@ final class AdvisorTest {
                 Optional.empty(),
                 OptionalLong.empty(),
                 Optional.empty(),
-                OptionalLong.empty()));
+                OptionalLong.empty(),
+                Optional.empty()));
     cluster.put(
         partition("a", 0)
             .alive(1, "0:10")

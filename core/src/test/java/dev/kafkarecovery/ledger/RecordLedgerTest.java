@@ -30,7 +30,7 @@ final class RecordLedgerTest {
   }
 
   private void elect(PartitionState offline, int leader) {
-    seen.add(PartitionReading.ofOffline(offline).orElseThrow());
+    seen.add(PartitionReading.ofOffline(offline, ElectionSources.NONE).orElseThrow());
     changes.add(
         new LeaderChange(
             offline.leaderEpoch(),
@@ -97,7 +97,8 @@ final class RecordLedgerTest {
   @Test
   void a_reading_does_not_stand_for_a_later_outage() {
     seen.add(
-        PartitionReading.ofOffline(pay().alive(1, "0:6").onDisk(3, "0:12").isr(3).build())
+        PartitionReading.ofOffline(
+                pay().alive(1, "0:6").onDisk(3, "0:12").isr(3).build(), ElectionSources.NONE)
             .orElseThrow());
     elect(pay().alive(1, "0:12").dead(3).isr(3).passedOn(2).build(), 1);
 
@@ -138,7 +139,7 @@ final class RecordLedgerTest {
     Partitions live = Partitions.partition(topic, 0).alive(1, "0:50").highWatermark(1, 47);
     PartitionState offline =
         (onlyKilled ? live.killed(3, "0:47") : live.onDisk(3, "0:47")).isr(3).build();
-    seen.add(PartitionReading.ofOffline(offline).orElseThrow());
+    seen.add(PartitionReading.ofOffline(offline, ElectionSources.NONE).orElseThrow());
     answer(offline.leaderEpoch() + 1, 0, Map.of(0, new EpochEnd(0, 47)));
 
     assertThat(ledger().dropped()).isEqualTo(OffsetSet.of(0, 47, 50));
@@ -148,7 +149,7 @@ final class RecordLedgerTest {
   @Test
   void a_stale_leader_that_others_elect_cuts_what_lies_before_its_log() {
     PartitionState offline = pay().alive(3, 60, "0:100").onDisk(1, "0:150").isr(1).build();
-    seen.add(PartitionReading.ofOffline(offline).orElseThrow());
+    seen.add(PartitionReading.ofOffline(offline, ElectionSources.NONE).orElseThrow());
     answer(offline.leaderEpoch() + 1, 60, Map.of(0, new EpochEnd(0, 100)));
 
     assertThat(ledger().dropped().size()).isEqualTo(110);

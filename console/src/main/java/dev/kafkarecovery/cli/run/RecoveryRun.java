@@ -20,7 +20,6 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.BackgroundTask;
-import dev.kafkarecovery.journal.RemoteCopies;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.log.ServerLogSources;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
@@ -256,7 +255,8 @@ public final class RecoveryRun {
       List<Decision> decisions = decide(snapshot, basis.advice());
       if (decisions.stream().anyMatch(Decision::risksRemote)) {
         copied =
-            RemoteCopies.settled(context.log(), plan(snapshot, decisions).elections(), decisions);
+            ElectionOperation.segmentsSettled(
+                context.log(), plan(snapshot, decisions).elections(), decisions);
       }
       Runnable print =
           () -> {

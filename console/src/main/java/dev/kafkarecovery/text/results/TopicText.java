@@ -256,9 +256,7 @@ record TopicText(IncidentReport report) {
       case RETURNED ->
           outage.external().flatMap(ExternalElection::elected).isPresent()
               ? leader + " elected uncleanly by somebody else"
-              : leader
-                  + " became leader without an election by this tool"
-                  + (failed(outage) ? ", and may lack records" : "");
+              : leader + " became leader" + howItReturned(outage);
       case DELETED -> "topic deleted, or no longer visible";
       case UNVERIFIED -> "election sent, leader not verified";
       case OFFLINE ->
@@ -266,6 +264,15 @@ record TopicText(IncidentReport report) {
               ? "still offline; at the last attempt, " + lastAttempt(topic, outage, designated)
               : "still offline";
     };
+  }
+
+  private static String howItReturned(Outage outage) {
+    DataLoss loss = outage.impact().map(Impact::loss).orElse(DataLoss.UNKNOWN);
+    long lacking = loss.lost().orElse(0);
+    if (failed(outage) && lacking > 0 && loss.unreadBrokers().isEmpty()) {
+      return " without up to %s that another replica had".formatted(Words.count(lacking, "record"));
+    }
+    return " without an election by this tool" + (failed(outage) ? ", and may lack records" : "");
   }
 
   private static String lastAttempt(String topic, Outage outage, int designated) {

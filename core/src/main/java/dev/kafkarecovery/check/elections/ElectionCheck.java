@@ -121,8 +121,14 @@ public final class ElectionCheck implements Check {
 
   /** Whether nothing has looked for all elections, and no run of ours explains the incident. */
   public static boolean unsearched(Findings findings) {
-    return !allElectionsSeen(findings)
-        && (!findings.history().anyJournalled() || anyByOthers(findings));
+    return !allElectionsSeen(findings) && (!anyByUs(findings) || anyByOthers(findings));
+  }
+
+  /** Whether a run has sent an election. A leader that returned with less has a divergence too. */
+  private static boolean anyByUs(Findings findings) {
+    return findings.history().anyJournalled()
+        && findings.health().partitions().values().stream()
+            .anyMatch(partition -> !findings.incident().ownElections(partition).isEmpty());
   }
 
   /**

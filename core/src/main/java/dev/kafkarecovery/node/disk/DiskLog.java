@@ -64,6 +64,7 @@ final class DiskLog {
   private volatile @Nullable Observed<ReplicaLog> log;
   private volatile String topicId = NO_TOPIC_ID;
   private volatile long sizeBytes;
+  private volatile boolean trimmed;
   private volatile Optional<Integer> recordedEpoch = Optional.empty();
   private volatile Optional<String> notLoadable = Optional.empty();
 
@@ -170,6 +171,7 @@ final class DiskLog {
           new LogScan(id, folder, segments, checkpoints, epochs, damage, plain, cache).read(tiered);
       if (found instanceof Observed.Known<ReplicaLog> known) {
         plain.check(known.value(), segments, epochs);
+        trimmed = known.value().startOffset() > segments.present().firstKey();
       }
       found.why().ifPresent(why -> damage.add(why.detail()));
       log = found;
@@ -231,7 +233,8 @@ final class DiskLog {
         Optional.empty(),
         OptionalLong.empty(),
         Optional.empty(),
-        OptionalLong.empty());
+        OptionalLong.empty(),
+        trimmed ? Optional.of(true) : Optional.empty());
   }
 
   /** The signs so far that it held more than can be read. Each names a file. */

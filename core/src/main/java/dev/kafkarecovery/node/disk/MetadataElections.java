@@ -209,7 +209,10 @@ public final class MetadataElections {
     }
     // A reassignment can complete by adding a replica to the ISR and electing it in one change, so
     // the ISR alone does not tell.
-    if (leader != NO_LEADER && partition.recovering && !inSync.contains(leader)) {
+    boolean backAfterCrash = partition.leader == NO_LEADER && fields.recovering.orElse(false);
+    if (leader != NO_LEADER
+        && partition.recovering
+        && (backAfterCrash || !inSync.contains(leader))) {
 
       Elected elected =
           new Elected(
@@ -224,7 +227,7 @@ public final class MetadataElections {
               Source.METADATA_LOG,
               partition.lastLeader);
       partition.elections.add(elected);
-      elections.add(elected, lastKnownElr);
+      elections.add(elected.returned() ? elected.asReturn() : elected, lastKnownElr);
     }
     if (leader != partition.leader) {
       partition.offlineSince =

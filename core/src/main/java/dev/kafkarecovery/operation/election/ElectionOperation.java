@@ -3,7 +3,8 @@ package dev.kafkarecovery.operation.election;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.journal.RemoteCopies;
+import dev.kafkarecovery.journal.IncidentLog;
+import dev.kafkarecovery.journal.SalvageLedger;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -93,7 +95,7 @@ public final class ElectionOperation extends LeaderOperation {
             maxLoss,
             wait,
             context.salvageDirectory(),
-            RemoteCopies.settled(context.log(), plan.elections(), decisions)),
+            segmentsSettled(context.log(), plan.elections(), decisions)),
         wait);
   }
 
@@ -226,5 +228,25 @@ public final class ElectionOperation extends LeaderOperation {
         listener,
         stop,
         released -> elect.accept(released::contains, proposal.snapshot().with(List.of())));
+  }
+
+  /** Returns the partitions whose remote segments are at risk, and need no copy any more. */
+  public static Set<TopicPartition> segmentsSettled(
+      IncidentLog log, List<PlannedElection> elections, Collection<Decision> decisions) {
+    List<Decision> atRisk = decisions.parallelStream().filter(Decision::risksRemote).toList();
+    if (atRisk.isEmpty()) {
+      return Set.of();
+    }
+    Map<TopicPartition, Integer> leaders = new HashMap<>();
+    elections.forEach(election -> leaders.put(election.id(), election.leader()));
+    SalvageLedger ledger = log.history().salvage();
+    Set<TopicPartition> settled = new HashSet<>();
+    for (Decision decision : atRisk) {
+      Integer leader = leaders.get(decision.id());
+      if (leader != null && ledger.remote(decision.id()).settled(decision.partition(), leader)) {
+        settled.add(decision.id());
+      }
+    }
+    return settled;
   }
 }

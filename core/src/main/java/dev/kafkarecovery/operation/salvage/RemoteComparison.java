@@ -234,7 +234,8 @@ public final class RemoteComparison {
     LostHistory lostHistory = new LostHistory(partition, leader, epochs, segments, ranges);
     List<Offsets> remote = new ArrayList<>(lostHistory.remote());
     List<Offsets> atRisk = new ArrayList<>();
-    List<RemoteRange> known = new ArrayList<>(history.salvage().remote(id, leader));
+    List<RemoteRange> known =
+        new ArrayList<>(history.salvage().remote(id).all(OptionalInt.of(leader)));
     if (partition.offline()) {
       RemoteRange.of(partition, leader).stream().filter(range -> !range.lost()).forEach(known::add);
     }

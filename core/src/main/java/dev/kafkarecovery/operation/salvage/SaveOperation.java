@@ -249,12 +249,11 @@ public final class SaveOperation
         epochs.add(partition.leaderEpoch());
       }
     }
-    boolean unfinished =
-        after.unlisted().containsKey(broker)
-            || after.unsaved().stream().anyMatch(tail -> tail.broker() == broker)
-            || after.unreadable().stream().anyMatch(log -> log.replica().broker() == broker);
     return new IncidentEvent.Collected(
-        broker, /* running= */ unfinished, List.copyOf(complete), Optional.of(epochs));
+        broker,
+        /* running= */ after.leavesSomeOf(broker),
+        List.copyOf(complete),
+        Optional.of(epochs));
   }
 
   /** Saving the records matters more than reporting it. */

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
@@ -106,8 +107,7 @@ public record SaveProposal(
             || snapshot.has(MissingEvidence.Kind.CONTROLLER)
             || damaged(snapshot, broker)
             || !undecided.isEmpty()
-            || unreadable.stream().anyMatch(unreadable -> unreadable.replica().broker() == broker)
-            || unlisted.containsKey(broker)
+            || leavesSomeOf(broker)
             || unread.containsKey(broker)
             || withHoles.contains(broker)
             || disk.folders().values().stream().anyMatch(count -> count > 1)
@@ -122,6 +122,24 @@ public record SaveProposal(
     boolean votes =
         snapshot.controllers().filter(quorum -> quorum.voters().containsKey(broker)).isPresent();
     return votes ? Volume.VOTER : Volume.RELEASABLE;
+  }
+
+  /** Whether a log of this broker is unsaved, unreadable, or in a directory that was not read. */
+  boolean leavesSomeOf(int broker) {
+    return unlisted.containsKey(broker)
+        || unsaved.stream().anyMatch(tail -> tail.broker() == broker)
+        || unreadable.stream().anyMatch(log -> log.replica().broker() == broker);
+  }
+
+  /**
+   * Returns the brokers because of which a save is incomplete; all if the cause is no broker's own.
+   */
+  public Set<Integer> incomplete() {
+    Set<Integer> some = new TreeSet<>(brokers);
+    some.removeIf(id -> !leavesSomeOf(id) && !damaged(snapshot, id) && !running().contains(id));
+    return some.isEmpty() || !undecided.isEmpty() || snapshot.has(MissingEvidence.Kind.TOPIC)
+        ? brokers
+        : some;
   }
 
   static boolean damaged(ClusterSnapshot seen, int broker) {

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage.restore;
 
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.SalvagedRecord;
@@ -181,7 +182,13 @@ final class RecordClassifier implements AutoCloseable {
             .min()
             .orElse(0);
     Map.Entry<Integer, Long> older = log.epochEnds.floorEntry(position.leaderEpoch());
-    boolean deletedOnlyOlder = older != null && older.getValue() >= log.logStart();
+    OffsetSet lastDeleted = source.known().served().from(log.logStart() - 1).before(log.logStart());
+    boolean deletedOnlyOlder =
+        (older != null && older.getValue() >= log.logStart())
+            || lastDeleted
+                .newest()
+                .filter(last -> last.epoch() <= position.leaderEpoch())
+                .isPresent();
     return parted < log.logStart() && !deletedOnlyOlder;
   }
 

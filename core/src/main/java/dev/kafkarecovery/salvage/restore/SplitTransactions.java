@@ -98,14 +98,23 @@ final class SplitTransactions {
 
   private long sharedEnd(RangeOutline outline) {
     long end = range.from();
-    long to = Math.min(range.to(), client.call(topics -> topics.logEnd(range.partition())));
-    LeaderBatches batches = new LeaderBatches(client, range.partition(), end, to, batch -> false);
-    while (batches.hasNext()
-        && batches.peek().nextOffset()
-            <= outline.epochEnds.getOrDefault(batches.peek().partitionLeaderEpoch(), 0L)) {
-      end = batches.next().nextOffset();
+    for (Map.Entry<Integer, Long> own : outline.epochEnds.entrySet()) {
+      if (own.getKey() < 0) {
+        continue;
+      }
+      long led = client.call(topics -> topics.epochEnd(range.partition(), own.getKey())).orElse(0);
+      long shared = Math.min(led, own.getValue());
+      if (shared > end && continuesInEpoch(end, shared, own.getKey())) {
+        end = shared;
+      }
     }
     return end;
+  }
+
+  /** Whether the leader has this epoch. If not, it answers with the end of an older one. */
+  private boolean continuesInEpoch(long from, long to, int epoch) {
+    LeaderBatches batches = new LeaderBatches(client, range.partition(), from, to, batch -> false);
+    return batches.hasNext() && batches.peek().partitionLeaderEpoch() == epoch;
   }
 
   void continueWith(RetryingClient other) {

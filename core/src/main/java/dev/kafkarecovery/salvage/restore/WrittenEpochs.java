@@ -70,13 +70,6 @@ final class WrittenEpochs {
   }
 
   private static RestoredCopy part(RestoredCopy run, EpochRange copy) {
-    EpochRange original = run.original();
-    long shift = original.from() - run.copy().from();
-    return new RestoredCopy(
-        run.exact()
-            ? new EpochRange(original.epoch(), copy.from() + shift, copy.to() + shift)
-            : original,
-        copy,
-        run.exact());
+    return new RestoredCopy(run.originalOf(copy), copy, run.exact());
   }
 }

@@ -3,6 +3,7 @@ package dev.kafkarecovery.node.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -172,13 +173,13 @@ final class LastUseTest {
       throws InterruptedException {
     IncidentLog log = journals();
     var unused = disks.addLogs(partitions, Set.of(902), DiskHints.NONE, gaps, DiskWait.of(LIMIT));
-    log.lastSeen().share(disks.proofs());
+    log.lastSeen().share(disks.proofs(), ElectionSources.NONE);
     log.record(List.of(), log.lastSeen().takeNews().memory());
   }
 
   private BrokerDisks laterRun(String... named) throws InterruptedException {
     BrokerDisks disks = open(named);
-    journals().lastSeen().share(disks.proofs());
+    journals().lastSeen().share(disks.proofs(), ElectionSources.NONE);
     return disks;
   }
 

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.journal;
 
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.util.ArrayList;
@@ -14,9 +15,11 @@ import java.util.Set;
  * The offsets that one partition has only in remote storage, and which of them are still to be
  * copied.
  */
-final class RemoteLedger {
+public final class RemoteOffsets {
   private final Set<RemoteRange> ranges = new LinkedHashSet<>();
   private Optional<IncidentEvent.Segments> compared = Optional.empty();
+
+  RemoteOffsets() {}
 
   void add(RemoteRange range) {
     ranges.add(range);
@@ -35,10 +38,8 @@ final class RemoteLedger {
     return !ranges.isEmpty() || compared.isPresent();
   }
 
-  /**
-   * @param leader empty if none is known
-   */
-  List<RemoteRange> all(OptionalInt leader) {
+  /** Returns them under this leader, whether or not they were copied since. */
+  public List<RemoteRange> all(OptionalInt leader) {
     List<RemoteRange> all = new ArrayList<>(ranges);
     if (compared.isPresent() && (leader.isEmpty() || holdsFor(compared.get(), leader))) {
       for (Offsets lost : compared.get().lost()) {
@@ -60,8 +61,7 @@ final class RemoteLedger {
   /** What is still to be copied under this leader, in order and without overlaps. */
   List<RemoteRange> open(OptionalInt leader) {
     List<RemoteRange> open = new ArrayList<>();
-    List<Offsets> listed =
-        new ArrayList<>(compared.map(IncidentEvent.Segments::dismissed).orElse(List.of()));
+    List<Offsets> listed = new ArrayList<>(dismissed());
     for (RemoteRange range : all(leader)) {
       for (Offsets left : unsaved(range, leader)) {
         for (Offsets part : left.without(listed)) {
@@ -75,10 +75,48 @@ final class RemoteLedger {
   }
 
   /** The parts that are neither saved nor safe under this leader. */
-  List<Offsets> unsaved(RemoteRange range, OptionalInt leader) {
+  private List<Offsets> unsaved(RemoteRange range, OptionalInt leader) {
     List<Offsets> done = new ArrayList<>(range.lost() ? List.of() : intact(leader));
     compared.ifPresent(event -> done.addAll(event.saved()));
     return new Offsets(range.from(), range.to()).without(done);
+  }
+
+  private List<Offsets> dismissed() {
+    return compared.map(IncidentEvent.Segments::dismissed).orElse(List.of());
+  }
+
+  /**
+   * Whether the segments that an election endangers are saved, or lie within the new leader's
+   * history.
+   */
+  public boolean settled(PartitionState partition, int leader) {
+    return !anyLeft(partition, leader, List.of());
+  }
+
+  /** Whether any of them is neither settled nor dismissed. */
+  public boolean due(PartitionState partition, int leader) {
+    return anyLeft(partition, leader, dismissed());
+  }
+
+  private boolean anyLeft(PartitionState partition, int leader, List<Offsets> givenUp) {
+    OptionalInt next = OptionalInt.of(leader);
+    for (RemoteRange range : RemoteRange.of(partition, leader)) {
+      if (!Offsets.setOf(unsaved(range, next)).minus(Offsets.setOf(givenUp)).isEmpty()) {
+        return true;
+      }
+    }
+    return open(next).stream().anyMatch(RemoteRange::lost);
+  }
+
+  /** Whether the segments of an offline partition were compared with this leader in this outage. */
+  public boolean listed(PartitionState partition, int leader) {
+    return compared
+        .filter(last -> last.nextLeader().equals(OptionalInt.of(leader)))
+        .filter(
+            last ->
+                last.listedInEpoch().stream()
+                    .anyMatch(epoch -> PartitionState.sameOutage(epoch, partition.leaderEpoch())))
+        .isPresent();
   }
 
   List<Offsets> intact(OptionalInt leader) {
