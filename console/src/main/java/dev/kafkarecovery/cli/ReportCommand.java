@@ -22,6 +22,7 @@ import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.results.ReportText;
+import dev.kafkarecovery.text.steps.AdviceStepText;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -88,7 +89,7 @@ final class ReportCommand extends VerbCommand {
           context.report().map(incidentReport -> incidentReport.checked(found.asCheck()));
       int status = print(context.log(), report, run.name(), context.readOnly().isEmpty());
       if (!advice.steps().isEmpty() || !environment.released()) {
-        sources.next(advice).forEach(output::error);
+        AdviceStepText.afterReport(advice, sources.options()).forEach(output::error);
       }
       return status;
     } catch (ClusterException e) {

@@ -6,33 +6,32 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cluster.AffectedClients;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.DiskFolder;
+import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the sum leaves unknown, and what settles it. */
-final class UnknownLossTest {
-  @TempDir private Path folder;
-  private RestoreRig incident;
+final class UnknownLossTest extends RestoreFixture {
   private OperationRig rig;
 
   @BeforeEach
-  void start() throws IOException {
-    incident = new RestoreRig(folder);
+  void takeRig() {
     rig = incident.rig;
   }
 
@@ -194,13 +193,14 @@ final class UnknownLossTest {
     assertThat(sum.get("complete").asBoolean()).isFalse();
   }
 
-  @Test
-  void one_watched_outage_says_nothing_of_elections_in_other_partitions() {
+  @ParameterizedTest
+  @ValueSource(strings = {"0:12", "0:10"})
+  void one_watched_outage_says_nothing_of_elections_in_other_partitions(String log) {
     rig.cluster.put(
         pay().alive(1, "0:10").killed(3, "0:12").isr(3),
         Partitions.partition("other", 0).alive(1, "0:10").dead(3).leader(1).isr(1).passedOn(2));
     sum("check");
-    rig.cluster.put(pay().alive(1, "0:12").alive(3, "0:12").leader(3).isr(1, 3).passedOn(1));
+    rig.cluster.put(pay().alive(1, log).alive(3, log).leader(3).isr(1, 3).passedOn(1));
 
     assertThat(sum("check").get("complete").asBoolean()).isFalse();
   }
@@ -217,5 +217,33 @@ final class UnknownLossTest {
 
     assertThat(rig.cluster.repairs().commits.get("billing").get(RestoreRig.PAY).offset())
         .isEqualTo(commit);
+  }
+
+  @Test
+  void a_row_shows_the_loss_once_another_run_has_read_the_disk() throws Exception {
+    rig.cluster.put(pay().alive(1, "0:10").dead(3).isr(3));
+    sum("elect --all-offline-partitions --yes");
+    incident.leaveRecordsOnDisk();
+    sum("save @saved --log-dirs @disk");
+    HeadlessConsole console = rig.console();
+    console.select("Back online");
+
+    assertThat(console.press("enter")).containsPattern("pay-0 .*up to 2 records");
+  }
+
+  @Test
+  void a_transaction_that_a_repair_aborts_may_have_lost_its_marker() {
+    rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:11").isr(3));
+    sum("elect --all-offline-partitions --yes --salvage-dir none");
+    rig.cluster.put(pay().alive(1, "0:10").alive(3, "0:10").leader(1).isr(1, 3).passedOn(1));
+    assertThat(causes(sum("check"))).isEmpty();
+
+    rig.cluster
+        .repairs()
+        .open
+        .add(new OpenTransaction(RestoreRig.PAY, 7, 3, 0, 8, 1, Observed.known(Optional.empty())));
+    sum("repair transactions --yes");
+
+    assertThat(causes(sum("check"))).isEqualTo("TRANSACTION_CUT");
   }
 }

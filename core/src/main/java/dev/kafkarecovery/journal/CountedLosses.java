@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.journal.IncidentEvent.Saved;
 import dev.kafkarecovery.ledger.RecordLedger;
 import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.ExternalElection;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
@@ -71,7 +72,9 @@ final class CountedLosses {
           read || impact.toOffset().isEmpty()
               ? Math.max(remoteEnd, from + lost - loss.older())
               : impact.toOffset().getAsLong();
-      located.addAll(Offsets.listOf(OffsetSet.plain(from, end).minusOffsets(own)));
+      located.addAll(
+          Offsets.listOf(
+              OffsetSet.plain(from, end).minusOffsets(own).minusOffsets(countedFromSaves(outage))));
       unlocated += loss.older();
       ofEarlierOutages = ofEarlierOutages.union(own.inEpochs(written -> written >= 0).from(from));
     } else if (own.isEmpty()) {
@@ -88,6 +91,19 @@ final class CountedLosses {
     abandoned = Math.max(abandoned, onlyGaps ? 0 : loss.abandoned() - counted - saved);
     counted += impact.loss().lost().orElse(0);
     previous = outage;
+  }
+
+  /**
+   * Returns the known records from whose files an election by others has its count. They may be of
+   * later epochs.
+   */
+  private OffsetSet countedFromSaves(Outage outage) {
+    return outage
+        .external()
+        .flatMap(ExternalElection::newest)
+        .filter(ExternalElection.Tail::salvaged)
+        .map(tail -> known.from(tail.from()).before(tail.to()))
+        .orElse(OffsetSet.EMPTY);
   }
 
   /**

@@ -38,6 +38,7 @@ final class PartitionAccount {
    * What is kept of an account, since an incident can have 100,000.
    *
    * @param statuses also of the records whose files are missing
+   * @param lastCut the current offsets that the last outage has cost, if they are all known
    * @param toSave the stopped brokers that may have unsaved records, each with the epoch of its
    *     outage
    */
@@ -49,7 +50,8 @@ final class PartitionAccount {
       SalvageBalance balance,
       RecordTotals totals,
       Optional<LeaderQuestion> question,
-      Map<Integer, Integer> toSave) {}
+      Map<Integer, Integer> toSave,
+      OptionalLong lastCut) {}
 
   private final IncidentHistory history;
   private final PartitionEvents events;
@@ -169,7 +171,7 @@ final class PartitionAccount {
     OffsetSet accounted = saved.union(SavedStatuses.offsets(all).minus(unreadable));
     OffsetSet suspected =
         ledger.anyReading() && !awaitsLeader()
-            ? records(history.unsaved().checked(id)).minus(statuses.served()).minus(ledger.purged())
+            ? records(history.unsaved().checked(id)).minus(statuses.served())
             : OffsetSet.EMPTY;
     OffsetSet missing = ledger.dropped().union(suspected);
     OffsetSet unsaved =
@@ -231,7 +233,10 @@ final class PartitionAccount {
         ledger.question(
             toSave.keySet(),
             unknown.stream().anyMatch(loss -> loss.cause() == UnknownLoss.Cause.RETURNED_UNREAD)),
-        Map.copyOf(toSave));
+        Map.copyOf(toSave),
+        cuts.isEmpty() || !unknown.isEmpty()
+            ? OptionalLong.empty()
+            : cuts.get(cuts.size() - 1).count());
   }
 
   private Optional<Outage> last() {

@@ -7,7 +7,8 @@ import dev.kafkarecovery.plan.DataLoss;
  *
  * @param unsaved offsets of the current history
  * @param abandoned unsaved offsets that an earlier election had dropped
- * @param saved the records that were saved ahead of that, and can be put back
+ * @param saved the records that were saved ahead of that, and can be put back; negative if the
+ *     leaders bring back more
  * @param leftOut the others that were saved
  * @param upperBound whether the unsaved offsets may hold fewer records
  * @param unknown whether there may be more
@@ -30,13 +31,16 @@ public record RecordsAtRisk(
    * at risk when they are saved.
    */
   static RecordsAtRisk between(RecordTotals before, RecordTotals after, DataLoss loss) {
-    long abandoned = after.abandonedUnsaved() - before.abandonedUnsaved();
-    long unsaved = after.atRisk() + after.lost() - before.atRisk() - before.lost() - abandoned;
+    long all = after.atRisk() + after.lost() - before.atRisk() - before.lost();
+    long current = all - (after.abandonedUnsaved() - before.abandonedUnsaved());
+    // What earlier elections of the incident have dropped is restored too, but no choice of a
+    // leader loses it.
+    long unsaved = Math.max(0, Math.min(current, loss.lost().orElse(0)));
     return new RecordsAtRisk(
-        Math.max(0, unsaved),
-        Math.max(0, abandoned),
-        Math.max(0, after.restorable() - before.restorable()),
-        Math.max(0, after.leftOut() - before.leftOut()),
+        unsaved,
+        Math.max(0, all - unsaved),
+        after.restorable() - before.restorable(),
+        after.leftOut() - before.leftOut(),
         after.upperBound(),
         of(loss).unknown());
   }

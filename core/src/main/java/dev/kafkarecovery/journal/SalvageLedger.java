@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -223,6 +224,16 @@ public final class SalvageLedger {
                     known.topicId().equals(answer.topicId())
                         && known.epoch() >= last.leaderEpoch());
     return journalled ? Optional.empty() : last.cutByReturn(answer);
+  }
+
+  /**
+   * Returns how many current offsets the outage in this epoch has cost, if it is the last one and
+   * all are known.
+   */
+  public OptionalLong cutBy(TopicPartition id, int leaderEpoch) {
+    return PartitionState.sameOutage(history.lastOutageEpoch(id), leaderEpoch)
+        ? summary(id).lastCut()
+        : OptionalLong.empty();
   }
 
   /** Empty if nothing was read of the partition that its leader could be asked about. */

@@ -107,8 +107,7 @@ record SavedStatuses(
 
   private List<StatusRange> whenSaved(Saved save) {
     List<StatusRange> statuses = PartitionEvents.statuses(save);
-    statuses =
-        recast(statuses, any -> true, served.union(ledger.purged()), RecordStatus.NOT_TRUNCATED);
+    statuses = recast(statuses, any -> true, served, RecordStatus.NOT_TRUNCATED);
     return recast(
         statuses, status -> status == RecordStatus.PENDING, abandoned(), RecordStatus.ABANDONED);
   }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -43,7 +44,14 @@ public final class RecordLedger {
       boolean compared,
       OffsetSet dropped,
       Map<Integer, UnknownLoss.Cause> unread,
-      Set<Integer> stillStopped) {}
+      Set<Integer> stillStopped) {
+    /** Returns how many offsets it has cost; empty while it may have cost more. */
+    public OptionalLong count() {
+      return read && compared && unread.isEmpty()
+          ? OptionalLong.of(dropped.size())
+          : OptionalLong.empty();
+    }
+  }
 
   private final EpochTree tree = new EpochTree();
   private final List<Observation> observations;
@@ -289,9 +297,12 @@ public final class RecordLedger {
     return leaders.everDropped();
   }
 
-  /** The records that need no restore, because the leader is shown to have them. */
+  /**
+   * The records that need no restore, because the leader is shown to have them or to have purged
+   * them.
+   */
   public OffsetSet served() {
-    return leaders.served();
+    return leaders.served().union(purged());
   }
 
   /**
@@ -365,7 +376,7 @@ public final class RecordLedger {
    * Returns the records of stale logs that the in-sync replicas had deleted on request before the
    * outage which followed them.
    */
-  public OffsetSet purged() {
+  private OffsetSet purged() {
     OffsetSet purged = OffsetSet.EMPTY;
     OffsetSet later = seen.inEpochs(epoch -> epoch >= 0);
     for (OfflinePeriod period : periods) {

@@ -158,7 +158,11 @@ record UnreadLogs(OfflinePeriod period, KeptRecords leaders) {
         if (!intact(log) && (inTime(log) || !period.followed.contains(broker))) {
           return UnknownLoss.Cause.LOG_DAMAGED;
         }
-        cause = log.writtenAt().isPresent() ? UnknownLoss.Cause.READ_TOO_LATE : cause;
+        boolean ranSince =
+            log.writtenAt().isPresent()
+                || !log.is(LogReading.Mark.ON_DISK)
+                || log.lastEpoch() > period.epoch;
+        cause = ranSince ? UnknownLoss.Cause.READ_TOO_LATE : cause;
       }
     }
     return cause;

@@ -75,6 +75,11 @@ public record ExternalElection(
       return committed > from;
     }
 
+    /** Whether it is known only as a saved range. */
+    public boolean salvaged() {
+      return source == Source.DISK && epoch == Divergence.NO_EPOCH;
+    }
+
     /** Whether its broker has removed the records. */
     public boolean truncated() {
       return source == Source.LOG;

@@ -335,11 +335,34 @@ public final class ExternalElections {
                 lowest,
                 answered(earlier.epoch())
                     .map(externalElection -> externalElection.leaderEnd().orElseThrow())
-                    .orElse(0L));
+                    .orElseGet(() -> partedSince(earlier)));
       }
     }
     boolean certain = lowest == end.endOffset() && !EpochEnd.mayBeForgotten(lowest, logStart);
     return certain ? OptionalLong.empty() : OptionalLong.of(Math.max(lowest, logStart));
+  }
+
+  /**
+   * Returns the lowest offset at which the log of an earlier leader can part from the present one.
+   * A later election of ours has compared them, unless that leader followed another in between.
+   */
+  private long partedSince(Elected earlier) {
+    boolean followed =
+        elections.values().stream()
+            .anyMatch(
+                later ->
+                    later.epoch() > earlier.epoch()
+                        && later.rejoined().contains(earlier.leader())
+                        && own.stream().anyMatch(ours -> ours.epoch() > later.epoch()));
+    for (Divergence ours : own) {
+      boolean read =
+          !partition.down().contains(earlier.leader())
+              || ours.branches().stream().allMatch(branch -> branch.to().isPresent());
+      if (ours.epoch() > earlier.epoch() && read && !followed) {
+        return ours.lowest();
+      }
+    }
+    return 0;
   }
 
   private void assign(Tail tail, List<Draft> drafts, Optional<LeaderLog> leader) {

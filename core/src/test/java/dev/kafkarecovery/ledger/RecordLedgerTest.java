@@ -154,4 +154,31 @@ final class RecordLedgerTest {
 
     assertThat(ledger().dropped().size()).isEqualTo(110);
   }
+
+  @Test
+  void what_an_election_has_revived_is_current_in_the_next_outage() {
+    elect(pay().onDisk(1, "0:7 1:9").alive(3, "0:8").isr(1).build(), 3);
+    elect(pay().alive(1, "0:7 1:9").dead(3).isr(3).passedOn(2).build(), 1);
+
+    assertThat(ledger().current().from(7))
+        .isEqualTo(OffsetSet.of(0, 7, 8).union(OffsetSet.of(1, 7, 9)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 100", "false, 0"})
+  void a_stale_log_needs_no_restore_if_the_last_leader_had_purged_it(boolean trimmed, int purged) {
+    PartitionState offline =
+        pay()
+            .alive(1, "0:100")
+            .replica(3, Replica.State.ON_DISK, Observed.known(Partitions.log(120, "2:150")))
+            .with(
+                disk ->
+                    disk.withStorage(
+                        disk.storage().map(place -> trimmed ? place.asTrimmed() : place)))
+            .isr(3)
+            .build();
+    seen.add(PartitionReading.ofOffline(offline, ElectionSources.NONE).orElseThrow());
+
+    assertThat(ledger().served().size()).isEqualTo(purged);
+  }
 }

@@ -360,7 +360,7 @@ public final class CommandAdvice {
   }
 
   /** The options that a printed command needs. */
-  String options() {
+  public String options() {
     return connection.withAllSources(journal);
   }
 }

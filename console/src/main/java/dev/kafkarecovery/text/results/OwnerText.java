@@ -14,9 +14,11 @@ import dev.kafkarecovery.text.partitions.BalanceText;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -70,7 +72,7 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
         topic.outages().stream().collect(Collectors.groupingBy(Outage::partition));
     List<String> places = new ArrayList<>();
     for (SalvageBalance balance : topic.balances()) {
-      List<String> ranges = new ArrayList<>();
+      Set<String> ranges = new LinkedHashSet<>();
       if (balance.untracked().isEmpty()) {
         for (SalvageBalance.Gone gone : balance.gone()) {
           boolean openEnded = gone.fromOffset().isPresent() && gone.toOffset().isEmpty();

@@ -156,13 +156,14 @@ public record ReportText(IncidentReport report, String cluster) {
     if (!internal.anyLoss()) {
       return Optional.empty();
     }
-    String amount = "an unknown number of records";
-    if (internal.truncated() > 0) {
-      amount =
-          (internal.upperBound() ? "up to " : "")
-              + Words.count(internal.truncated(), "record")
-              + (internal.unknown() ? " and perhaps more" : "");
+    if (internal.truncated() == 0) {
+      return Optional.of(
+          "Besides, Kafka's internal topics may have lost records, which cannot be put back.");
     }
+    String amount =
+        (internal.upperBound() ? "up to " : "")
+            + Words.count(internal.truncated(), "record")
+            + (internal.unknown() ? " and perhaps more" : "");
     return Optional.of(
         "Besides, Kafka's internal topics lost %s, which cannot be put back.".formatted(amount));
   }

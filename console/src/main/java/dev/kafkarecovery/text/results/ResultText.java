@@ -141,6 +141,12 @@ public final class ResultText {
         + outage.impact().map(impact -> "; truncated: " + ImpactText.truncated(impact)).orElse("");
   }
 
+  /** For a partition whose loss was unknown when it got its leader. */
+  public static String counted(long offsets) {
+    return "has a leader again; truncated: "
+        + (offsets == 0 ? "no current record" : "up to " + Words.count(offsets, "record"));
+  }
+
   private static String notOnline(ElectionResult result, int broker) {
     Optional<Replica> replica = result.seen().flatMap(seen -> seen.replica(broker));
     if (replica.isEmpty()) {

@@ -36,7 +36,7 @@ final class UnknownLossText {
       case DISK_NOT_READ ->
           "what only %s had. Reading the disk before a start would settle that.".formatted(brokers);
       case READ_TOO_LATE ->
-          "what only %s had, since no disk was read before it could truncate. A copy of the disk from before the start would settle that."
+          "what only %s had before an election, since no log was read before it could truncate. A copy of the disk from before the start would settle that."
               .formatted(brokers);
       case LOG_DAMAGED ->
           "what only %s had, since a log is damaged, gone or perhaps an old copy. An intact, current copy would settle that."

@@ -38,6 +38,7 @@ import java.util.TreeSet;
 
 /** A step of the advisor in words, the same in the console and in every command. */
 public record AdviceStepText(Advice advice, Step step) {
+  private static final String DONE = "No required step is left.";
   static final String CONTROLLERS = "a majority of the controllers, or ZooKeeper";
 
   /**
@@ -79,9 +80,16 @@ public record AdviceStepText(Advice advice, Step step) {
             .isPresent();
     if (lines.isEmpty() && afterIncident) {
       lines.addAll(decisions(advice, connection));
-      lines.add("No required step is left. For what was lost: " + Verb.REPORT.command(connection));
+      lines.add(DONE + " For what was lost: " + Verb.REPORT.command(connection));
     }
     return lines;
+  }
+
+  /** Returns the next steps for the end of a report, which does not refer to itself. */
+  public static List<String> afterReport(Advice advice, String connection) {
+    return lines(advice, connection).stream()
+        .map(line -> line.startsWith(DONE) ? DONE : line)
+        .toList();
   }
 
   /** Warns if the command of a move would give up stopped brokers that nobody has declared lost. */

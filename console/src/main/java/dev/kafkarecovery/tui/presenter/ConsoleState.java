@@ -5,6 +5,7 @@ import dev.kafkarecovery.advice.Advisor;
 import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.advice.OperatorChoices;
 import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -97,7 +98,18 @@ public final class ConsoleState {
       benefits = null;
       changes++;
     }
+    countLosses(earlier);
     return advice;
+  }
+
+  @SuppressWarnings("ReferenceEquality") // The findings are passed on until the next check.
+  private void countLosses(Advice earlier) {
+    Findings found = advice.findings().orElse(null);
+    if (found != null
+        && found != earlier.findings().orElse(null)
+        && elections.count(found.incident().salvage())) {
+      changes++;
+    }
   }
 
   public Optional<ClusterSnapshot> snapshot() {

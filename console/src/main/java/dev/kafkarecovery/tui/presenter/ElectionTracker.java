@@ -3,6 +3,7 @@ package dev.kafkarecovery.tui.presenter;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.Outage;
+import dev.kafkarecovery.journal.SalvageLedger;
 import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionResult;
@@ -102,12 +103,25 @@ public final class ElectionTracker {
           } else {
             ElectionResult result = ElectionResult.returned(last.partition(), state);
             returned.add(result);
-            recovered.put(id, RecoveredPartition.of(state, result, ResultText.clause(result)));
+            recovered.put(
+                id,
+                RecoveredPartition.of(last.partition(), state, result, ResultText.clause(result)));
           }
         });
     recovered.keySet().removeAll(decisions.keySet());
     results.keySet().removeIf(id -> !decisions.containsKey(id) && !recovered.containsKey(id));
     return returned;
+  }
+
+  /** Takes the losses that have become known; true if there was any. */
+  boolean count(SalvageLedger ledger) {
+    boolean any = false;
+    for (Map.Entry<TopicPartition, RecoveredPartition> entry : recovered.entrySet()) {
+      Optional<RecoveredPartition> counted = entry.getValue().countedBy(ledger);
+      counted.ifPresent(entry::setValue);
+      any |= counted.isPresent();
+    }
+    return any;
   }
 
   void resumeRecovered(TopicPartition id, RecoveredPartition partition) {
@@ -141,6 +155,7 @@ public final class ElectionTracker {
       recovered.put(
           result.id(),
           RecoveredPartition.of(
+              before,
               before.ledBy(result.leader().getAsInt()),
               result,
               ResultText.clause(result, proposal)));

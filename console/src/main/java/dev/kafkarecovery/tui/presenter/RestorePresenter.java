@@ -144,18 +144,20 @@ public final class RestorePresenter {
       details.add(Words.count(saved.records(), "record") + " in " + Words.place(saved.directory()));
     }
     Finding<?> finding = step.get().finding();
+    // Which of the saved records a leader lacks is unknown until there is one.
+    boolean anyOffline =
+        pending.stream()
+            .flatMap(saved -> saved.partitions().stream())
+            .anyMatch(id -> console.state().decision(id).isPresent());
+    String title =
+        anyOffline
+            ? "Restore the saved records"
+            : "Restore up to " + Words.count(finding.count(), "saved record");
     String cost =
         finding.step().waits()
             ? "after " + FindingStepText.earlier(finding.step())
             : "only what the topics lack";
-    return List.of(
-        operations.withFailure(
-            row(
-                StepRow.State.OPEN,
-                "Restore up to " + Words.count(finding.count(), "saved record"),
-                cost,
-                details,
-                review)));
+    return List.of(operations.withFailure(row(StepRow.State.OPEN, title, cost, details, review)));
   }
 
   /** The way back to the review, while an application may still need its records. */

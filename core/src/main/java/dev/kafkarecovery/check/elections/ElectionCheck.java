@@ -137,7 +137,7 @@ public final class ElectionCheck implements Check {
    */
   public static boolean mayHideElections(Findings findings) {
     return unsearched(findings)
-        && findings.history().anyElection()
+        && findings.history().external().any()
         && findings.incident().continuedBy(findings.health().cluster()).isPresent()
         && !zooKeeperLogsRead(findings);
   }

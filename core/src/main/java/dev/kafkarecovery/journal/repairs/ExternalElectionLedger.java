@@ -87,7 +87,7 @@ public final class ExternalElectionLedger {
     return all;
   }
 
-  boolean any() {
+  public boolean any() {
     return partitions.values().stream()
         .flatMap(List::stream)
         .anyMatch(entry -> entry.election().isPresent() && entry.found().proven());

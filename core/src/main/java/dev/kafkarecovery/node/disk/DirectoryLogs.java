@@ -115,6 +115,10 @@ record DirectoryLogs(
           listed.resolve(KafkaFiles.REMOTE_INDEX_CACHE).exists(),
           running);
     } catch (NoSuchFileException e) {
+      if (directory.path().toString().contains("{id}")) {
+        throw refused(
+            directory, "{id} needs --ssh or --broker-shell: write ID=DIR for each broker");
+      }
       throw refused(
           directory,
           exists(directory)

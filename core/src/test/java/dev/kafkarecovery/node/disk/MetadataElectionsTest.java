@@ -55,8 +55,10 @@ final class MetadataElectionsTest {
     return read("orders").elections().stream()
         .map(
             one ->
-                "%d>%d of %s back %s"
-                    .formatted(one.epoch(), one.leader(), one.lastInSync(), one.rejoined()))
+                one.returned()
+                    ? "%d>%d returns".formatted(one.epoch(), one.leader())
+                    : "%d>%d of %s back %s"
+                        .formatted(one.epoch(), one.leader(), one.lastInSync(), one.rejoined()))
         .toList();
   }
 
@@ -73,7 +75,7 @@ final class MetadataElectionsTest {
       isr=1,2 leader=2                                                                 |
       isr=3; leader=-1; leader=3                                                       |
       isr=3 elr=2; isr= elr=2,3 leader=-1; isr=2 elr=3 leader=2                        |
-      isr= elr=3 leader=-1 last=3; elr=; isr=3 leader=3 recovering=1 last=             |
+      isr= elr=3 leader=-1 last=3; elr=; isr=3 leader=3 recovering=1 last=             | 1>3 returns
       isr=3; isr=4 leader=4                                                            |
       isr=3; isr=2 leader=2 recovering=1; leader=-1; leader=2                          | 0>2 of [3] back []
       """)
