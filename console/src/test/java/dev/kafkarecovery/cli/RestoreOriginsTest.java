@@ -30,6 +30,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -278,5 +279,36 @@ final class RestoreOriginsTest extends RestoreFixture {
     incident.produce();
 
     assertThat(incident.restored()).isEqualTo("first second");
+  }
+
+  @Test
+  void transactions_that_two_elections_cut_are_restored_in_order() {
+    incident.leaderGets(RestoreRig.transactional(0, 8, 7, "a"), plain(0, 9, "kept"));
+    incident.lose(plain(0, 10, "b"), RestoreRig.marker(0, 11, 7, ControlRecordType.COMMIT));
+    incident.leaderGets(
+        RestoreRig.marker(2, 10, 7, ControlRecordType.ABORT),
+        plain(2, 11, "x y"),
+        RestoreRig.transactional(2, 13, 8, "c"));
+    incident.holds(2, plain(2, 14, "d"), RestoreRig.marker(2, 15, 8, ControlRecordType.COMMIT));
+    incident.elect(pay().alive(1, "0:10 2:14").onDisk(2, "0:10 2:16").isr(2));
+    incident.leaderGets(RestoreRig.marker(9, 14, 8, ControlRecordType.ABORT));
+    leader.aborted.putAll(Map.of(7L, 8L, 8L, 13L));
+
+    incident.produce();
+
+    assertThat(incident.restored()).isEqualTo("a b c d");
+  }
+
+  @Test
+  void a_transaction_that_its_coordinator_has_not_decided_is_not_left_out() {
+    incident.lose(RestoreRig.transactional(0, 10, 7, "a"));
+    leader.running.add(7L);
+    assertThat(incident.rig.tools.verb("restore @saved --yes").status()).isEqualTo(1);
+    assertThat(incident.restored()).isEmpty();
+
+    incident.leaderGets(RestoreRig.marker(9, 10, 7, ControlRecordType.COMMIT));
+    incident.rig.tools.verb("restore @saved --yes");
+
+    assertThat(incident.restored()).isEqualTo("a");
   }
 }

@@ -39,6 +39,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
@@ -284,6 +285,11 @@ final class SimulatedCluster {
     @Override
     public Map<Long, Long> abortedAt(TopicPartition id, long offset) {
       return Map.of();
+    }
+
+    @Override
+    public Set<Long> inTransaction(TopicPartition id, Set<Long> producers) {
+      return Set.of();
     }
 
     @Override

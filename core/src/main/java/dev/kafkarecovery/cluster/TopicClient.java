@@ -94,6 +94,10 @@ public interface TopicClient extends AutoCloseable {
 
   Map<Long, ProducerState> producers(TopicPartition partition) throws InterruptedException;
 
+  /** Returns those of the producers whose coordinators are seen to owe this partition a marker. */
+  Set<Long> inTransaction(TopicPartition partition, Set<Long> producers)
+      throws InterruptedException;
+
   /** An ID for an idempotent producer, whose epoch is 0. */
   long newProducerId() throws InterruptedException;
 

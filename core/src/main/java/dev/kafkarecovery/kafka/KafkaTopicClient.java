@@ -301,6 +301,12 @@ final class KafkaTopicClient implements TopicClient {
   }
 
   @Override
+  public Set<Long> inTransaction(TopicPartition partition, Set<Long> producers)
+      throws InterruptedException {
+    return new RunningTransactions(router).in(partition, producers);
+  }
+
+  @Override
   public long newProducerId() throws InterruptedException {
     var request =
         new InitProducerIdRequestData()

@@ -176,6 +176,11 @@ public record LogReading(
     return asLog().endsBefore(other.lastEpoch(), other.end);
   }
 
+  /** Whether both are of one broker, and end in the same record. */
+  boolean sameAs(LogReading other) {
+    return broker == other.broker && !endsBefore(other) && !other.endsBefore(this);
+  }
+
   OptionalLong divergence(LogReading other) {
     return Truncation.divergence(asLog(), other.asLog());
   }

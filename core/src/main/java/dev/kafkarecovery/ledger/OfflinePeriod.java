@@ -25,6 +25,9 @@ final class OfflinePeriod {
   /** The brokers that were live under a later leader. */
   final Set<Integer> followed = new HashSet<>();
 
+  /** The disks that were read just before it, while no broker answered. */
+  private final List<LogReading> readBefore = new ArrayList<>(0);
+
   /** The disks that were read under a later leader, and were not written under any. */
   private final List<LogReading> readAfterwards = new ArrayList<>(0);
 
@@ -77,6 +80,9 @@ final class OfflinePeriod {
         OfflinePeriod period = find(periods, reading);
         if (previous != null && !previous.equals(period)) {
           previous.mayGoOn = previous.goesOnWith(reading);
+          if (!previous.seenByCluster()) {
+            period.readBefore.addAll(previous.logs());
+          }
         }
         period.readings.add(reading);
         period.epoch = Math.max(period.epoch, reading.leaderEpoch());
@@ -185,9 +191,7 @@ final class OfflinePeriod {
     boolean shrunk = false;
     List<LogReading> longer = new ArrayList<>();
     for (LogReading other : logs()) {
-      boolean same =
-          other.broker() == log.broker() && !other.endsBefore(log) && !log.endsBefore(other);
-      shrunk |= same && other.is(LogReading.Mark.SHRUNK);
+      shrunk |= other.sameAs(log) && other.is(LogReading.Mark.SHRUNK);
       boolean mayBeCommitted =
           other.is(LogReading.Mark.ON_DISK) || other.committed() > log.divergence(other).orElse(0);
       if (log.endsBefore(other) && mayBeCommitted) {
@@ -208,6 +212,20 @@ final class OfflinePeriod {
     Set<Integer> inSync = inSync();
     logs.removeIf(log -> !whole(log) || !inSync.contains(log.broker()));
     return logs;
+  }
+
+  /**
+   * Whether a log has lost nothing to a power cut, also by what its disk showed before the broker
+   * started.
+   */
+  boolean flushed(LogReading log) {
+    boolean noneGrew =
+        logs().stream()
+            .allMatch(now -> readBefore.stream().anyMatch(then -> !then.endsBefore(now)));
+    return log.is(LogReading.Mark.FLUSHED)
+        || (noneGrew
+            && readBefore.stream()
+                .anyMatch(disk -> disk.sameAs(log) && disk.is(LogReading.Mark.FLUSHED)));
   }
 
   /** Returns the records that one of its logs had and another's history lacked. */

@@ -411,7 +411,7 @@ public final class RecordLedger {
     }
     for (OfflinePeriod period : periods) {
       for (LogReading log : period.witnesses()) {
-        if (log.is(LogReading.Mark.FLUSHED)) {
+        if (period.flushed(log)) {
           records =
               records.union(
                   period.dropped.inEpochs(epoch -> epoch >= log.lastEpoch()).from(log.end()));

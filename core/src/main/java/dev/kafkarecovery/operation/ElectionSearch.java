@@ -233,7 +233,7 @@ public final class ElectionSearch {
   private static List<RepairEvent> news(
       Traced traced, Map<TopicPartition, LeaderLog> leaders, ConsumerGroups groups, Instant now) {
     List<RepairEvent> news = new ArrayList<>();
-    Map<TopicPartition, List<GroupCommit>> commits = commits(groups, traced.partitions().keySet());
+    Map<TopicPartition, List<GroupCommit>> commits = takeCommits(groups, traced);
     traced
         .partitions()
         .forEach(
@@ -288,14 +288,18 @@ public final class ElectionSearch {
     }
   }
 
-  private static Map<TopicPartition, List<GroupCommit>> commits(
-      ConsumerGroups groups, Set<TopicPartition> wanted) {
+  private static Map<TopicPartition, List<GroupCommit>> takeCommits(
+      ConsumerGroups groups, Traced traced) {
+    Set<TopicPartition> wanted = traced.partitions().keySet();
     Map<TopicPartition, List<GroupCommit>> commits = new HashMap<>();
     for (ConsumerGroups.Group group :
         wanted.isEmpty() ? List.<ConsumerGroups.Group>of() : groups.groups()) {
       for (var commit : group.commits().entrySet()) {
         if (wanted.contains(commit.getKey())) {
           commits.computeIfAbsent(commit.getKey(), any -> new ArrayList<>()).add(commit.getValue());
+          if (!group.active()) {
+            traced.of(commit.getKey()).addIdle(commit.getValue());
+          }
         }
       }
     }

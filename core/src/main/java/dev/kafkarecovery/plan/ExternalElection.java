@@ -172,7 +172,16 @@ public record ExternalElection(
   }
 
   public Impact impact() {
-    if (!located() || !holdersKnown() || (lostAtLeast() == 0 && anyHolderReturned())) {
+    // A commit alone may just as well carry a stale epoch.
+    boolean onlyByCommit =
+        elected.isEmpty()
+            && newest()
+                .filter(tail -> !tail.whole() && !tail.truncated() && tail.to() <= readUpTo)
+                .isPresent();
+    if (onlyByCommit
+        || !located()
+        || !holdersKnown()
+        || (lostAtLeast() == 0 && anyHolderReturned())) {
       return Impact.of(DataLoss.UNKNOWN);
     }
     long from = from().orElseThrow();

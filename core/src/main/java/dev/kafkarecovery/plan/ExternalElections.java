@@ -72,6 +72,7 @@ public final class ExternalElections {
 
   private final List<Tail> tails = new ArrayList<>();
   private final List<Tail> salvaged = new ArrayList<>();
+  private final List<GroupCommit> idleCommits = new ArrayList<>();
   private final Map<Integer, Instant> lastUses = new TreeMap<>();
 
   /**
@@ -193,6 +194,14 @@ public final class ExternalElections {
             OptionalInt.empty()));
   }
 
+  /**
+   * Takes the commit of a group without members. A running client either follows a truncation by
+   * itself, or keeps committing an old epoch.
+   */
+  public void addIdle(GroupCommit commit) {
+    idleCommits.add(commit);
+  }
+
   private boolean isOfTopic(String topicId) {
     return topicId.isEmpty() || topicId.equals(partition.topicId());
   }
@@ -233,7 +242,7 @@ public final class ExternalElections {
     for (Elected election : elections.values()) {
       drafts.add(recorded(election, leader));
     }
-    leader.ifPresent(log -> addCutByReturns(log, commits));
+    leader.ifPresent(this::addCutByReturns);
     tails.sort(Comparator.comparingInt(Tail::epoch).thenComparingLong(Tail::offsets).reversed());
     for (Tail tail : tails) {
       assign(tail, drafts, leader);
@@ -257,7 +266,7 @@ public final class ExternalElections {
    * Makes tails of what a returned leader lacks and a save or a commit shows, since groups may have
    * read it.
    */
-  private void addCutByReturns(LeaderLog leader, List<GroupCommit> commits) {
+  private void addCutByReturns(LeaderLog leader) {
     for (Elected back : returns.values()) {
       int epoch = back.epoch();
       long end = leader.endOf(epoch).map(EpochEnd::endOffset).orElse(-1L);
@@ -266,19 +275,19 @@ public final class ExternalElections {
       }
       for (Tail saved : salvaged) {
         if (saved.from() <= end && end < saved.to()) {
-          tails.add(cutAt(end, epoch, saved.broker(), saved.to(), saved.whole()));
+          tails.add(cutAt(end, epoch, saved.broker(), saved.to(), /* consumed= */ false));
         }
       }
       boolean listed =
           tails.stream().anyMatch(tail -> tail.broker() == back.leader() && tail.epoch() == epoch);
-      long read = readUpTo(commits, epoch);
+      long read = readUpTo(idleCommits, epoch);
       if (!listed && read > end) {
-        tails.add(cutAt(end, epoch, back.leader(), read, /* whole= */ false));
+        tails.add(cutAt(end, epoch, back.leader(), read, /* consumed= */ true));
       }
     }
   }
 
-  private static Tail cutAt(long leaderEnd, int epoch, int broker, long to, boolean whole) {
+  private static Tail cutAt(long leaderEnd, int epoch, int broker, long to, boolean consumed) {
     return new Tail(
         broker,
         Source.DISK,
@@ -286,8 +295,8 @@ public final class ExternalElections {
         leaderEnd,
         leaderEnd,
         to,
-        leaderEnd,
-        whole,
+        consumed ? to : leaderEnd,
+        /* whole= */ !consumed,
         /* sparse= */ true,
         OptionalInt.empty());
   }

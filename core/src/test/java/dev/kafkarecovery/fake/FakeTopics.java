@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +34,7 @@ public final class FakeTopics implements TopicClient {
   public final List<String> denied = new ArrayList<>();
   public final Map<Long, Long> aborted = new HashMap<>();
   public final Map<Long, Long> hanging = new HashMap<>();
+  public final Set<Long> running = new HashSet<>();
   public int replicas = 3;
   public int inSync = 3;
   public int leaderEpoch = 9;
@@ -162,6 +164,11 @@ public final class FakeTopics implements TopicClient {
     hanging.forEach(
         (producer, first) -> states.put(producer, new ProducerState(0, OptionalLong.of(first))));
     return states;
+  }
+
+  @Override
+  public Set<Long> inTransaction(TopicPartition id, Set<Long> producers) {
+    return running;
   }
 
   @Override

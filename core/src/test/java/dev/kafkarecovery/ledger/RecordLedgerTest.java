@@ -181,4 +181,25 @@ final class RecordLedgerTest {
 
     assertThat(ledger().served().size()).isEqualTo(purged);
   }
+
+  @ParameterizedTest
+  @CsvSource({"50, 3", "55, 0"})
+  void a_disk_rules_out_a_power_cut_until_a_log_grows(int laterEnd, int unacknowledged) {
+    seen.add(
+        PartitionReading.withoutCluster(
+            Partitions.partition("__consumer_offsets", 0)
+                .killed(1, "0:50")
+                .killed(3, "0:47")
+                .build()));
+    PartitionState offline =
+        Partitions.partition("__consumer_offsets", 0)
+            .killed(1, "0:" + laterEnd)
+            .alive(3, "0:47")
+            .isr(1, 3)
+            .build();
+    seen.add(PartitionReading.ofOffline(offline, ElectionSources.NONE).orElseThrow());
+    answer(offline.leaderEpoch() + 1, 0, Map.of(0, new EpochEnd(0, 47)));
+
+    assertThat(ledger().unacknowledged().size()).isEqualTo(unacknowledged);
+  }
 }

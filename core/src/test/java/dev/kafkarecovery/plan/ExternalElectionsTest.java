@@ -422,11 +422,53 @@ final class ExternalElectionsTest {
     assertThat(shown(cut)).containsExactly("epoch 5, unproven, 20 lost from 100, unread []");
     assertThat(cut.get(0).divergence().orElseThrow().rewindTo(110)).hasValue(100);
     assertThat(find(List.of(), cut, evidence)).isEqualTo(cut);
+  }
 
-    GroupCommit beyond = new GroupCommit(130, OptionalInt.of(4), "");
-    assertThat(find(List.of(), List.of(), found -> found.add(back), beyond))
-        .singleElement()
-        .satisfies(
-            shown -> assertThat(shown.divergence().orElseThrow().rewindTo(130)).hasValue(100));
+  @Test
+  void an_idle_commit_beyond_a_returned_leader_leaves_the_loss_unknown() {
+    GroupCommit commit = new GroupCommit(130, OptionalInt.of(4), "");
+    Consumer<ExternalElections> returned =
+        all -> all.add(elected(Source.METADATA_LOG, List.of()).asReturn());
+    assertThat(find(List.of(), List.of(), returned, commit)).isEmpty();
+
+    ExternalElection cut =
+        find(List.of(), List.of(), returned.andThen(all -> all.addIdle(commit)), commit).get(0);
+
+    assertThat(cut.proven()).isTrue();
+    assertThat(cut.impact().loss()).isEqualTo(DataLoss.UNKNOWN);
+    assertThat(cut.divergence().orElseThrow().rewindTo(120)).hasValue(100);
+  }
+
+  @Test
+  void our_later_election_shows_where_the_logs_of_earlier_leaders_part() {
+    ExternalElections elections =
+        new ExternalElections(
+            PARTITION,
+            List.of(
+                new Divergence(
+                    ID,
+                    "topic",
+                    5,
+                    100,
+                    List.of(new Divergence.Branch(80, OptionalLong.of(90), true)))),
+            List.of());
+    for (int epoch : List.of(1, 3)) {
+      elections.add(
+          new Elected(
+              ID,
+              "topic",
+              epoch,
+              epoch + 1,
+              List.of(3),
+              List.of(),
+              Optional.empty(),
+              Optional.empty(),
+              Source.METADATA_LOG));
+    }
+    LeaderLog leader =
+        new LeaderLog(0, 200, Map.of(1, new EpochEnd(0, 100), 3, new EpochEnd(0, 100)));
+
+    assertThat(elections.result(Optional.of(leader), List.of(), NOW).get(1).notBefore())
+        .hasValue(80);
   }
 }

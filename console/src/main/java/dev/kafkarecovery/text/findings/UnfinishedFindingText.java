@@ -111,7 +111,7 @@ public final class UnfinishedFindingText {
             : " THE FILES ARE MISSING from %s: put them back, restore from where they are now, or save the disks again."
                 .formatted(Words.few(gone));
     return new Description(
-        "missing from their topics",
+        "may be missing from their topics",
         "Restore them after the rewinds, once their partitions accept acks=all writes."
             + withoutFiles,
         finding.subjects(),

@@ -134,7 +134,7 @@ public record RecordTotalsText(RecordTotals net) {
   /** What a count does not cover, although nothing points to a loss there. */
   public Optional<String> unchecked() {
     if (net.truncated() > 0 && allSaved() && onlyByDisks()) {
-      return Optional.of(allClear() + ".");
+      return Optional.of(allClear() + (net.open() ? " so far." : "."));
     }
     if (net.truncated() == 0 || net.unknown() || net.unreadLeaders().isEmpty()) {
       return Optional.empty();

@@ -284,7 +284,7 @@ public final class ResultText {
     PartitionState seen = other.seen();
     Impact impact = other.impact(AffectedClients.UNKNOWN);
     DataLoss loss = impact.loss();
-    if (!seen.lastInSync().contains(leader)) {
+    if (!seen.wasInSync(leader)) {
       return "broker %d was not in sync and was elected from elsewhere; truncated: %s"
           .formatted(leader, ImpactText.truncated(impact));
     }

@@ -156,7 +156,7 @@ public final class RestorePresenter {
     String cost =
         finding.step().waits()
             ? "after " + FindingStepText.earlier(finding.step())
-            : "only what the topics lack";
+            : "except any that were resent";
     return List.of(operations.withFailure(row(StepRow.State.OPEN, title, cost, details, review)));
   }
 

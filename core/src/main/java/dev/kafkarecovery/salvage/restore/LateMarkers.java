@@ -19,6 +19,7 @@ final class LateMarkers {
 
   private final Map<Long, RangeOutline.Unfinished> open = new HashMap<>();
   private final Set<Long> continued = new HashSet<>();
+  private final Set<Long> awaited = new HashSet<>();
   private final Map<Long, Ended> ended = new HashMap<>();
 
   LateMarkers(List<RangeOutline> ranges) {
@@ -69,8 +70,26 @@ final class LateMarkers {
         : record;
   }
 
-  /** Whether the transaction of this record went on at the leader, and has not ended. */
+  /** The producers whose transactions have not ended in what was read. */
+  Set<Long> unended() {
+    return Set.copyOf(open.keySet());
+  }
+
+  /** Takes the producers whose coordinators owed a marker before the log was last read. */
+  void await(Set<Long> producers) {
+    awaited.clear();
+    awaited.addAll(producers);
+    awaited.retainAll(open.keySet());
+  }
+
+  /** Whether a coordinator is still to decide about this record. */
+  boolean awaited(SalvagedRecord record) {
+    return awaited.contains(record.producerId());
+  }
+
+  /** Whether that holds, or its transaction went on at the leader and has not ended. */
   boolean running(SalvagedRecord record) {
-    return continued.contains(record.producerId()) && open.containsKey(record.producerId());
+    return awaited(record)
+        || (continued.contains(record.producerId()) && open.containsKey(record.producerId()));
   }
 }

@@ -302,11 +302,7 @@ public final class PartitionRestorer {
     slot.start(() -> send(batch, records, verdicts));
     // The client is needed next to read the leader's log.
     if (comparison.watchesLog()
-        || comparison
-            .log
-            .split
-            .filter(split -> split.precedesSalvage(records.get(0)))
-            .isPresent()) {
+        || !comparison.log.splits.stream().allMatch(split -> split.precedes(records.get(0)))) {
       slot.await();
       // Rewritten values take sequences too.
       sequence = writer.sequence();

@@ -9,7 +9,9 @@ import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.SalvagedRecords;
 import dev.kafkarecovery.salvage.SpillMap;
 import dev.kafkarecovery.salvage.StatusRange;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +28,9 @@ final class RecordClassifier implements AutoCloseable {
 
   /** A record can be saved twice if it was resent or restored in a later leader epoch. */
   private final boolean severalEpochs;
+
+  /** The first records of cut transactions, which the leader has or had. */
+  private final PositionSet heads = new PositionSet();
 
   private final PositionSet takenPositions = new PositionSet();
   private final SpillMap takenSequences = new SpillMap();
@@ -56,18 +61,38 @@ final class RecordClassifier implements AutoCloseable {
             });
       }
     }
-    if (home) {
-      log.split.ifPresent(split -> split.forEachFirstRecord(visitor));
-    }
-    try (SalvagedRecords records = SalvagedRecords.ofVerified(source.salvage())) {
+    Deque<SplitTransactions> splits = new ArrayDeque<>(home ? log.splits : List.of());
+    boolean anySplit = !splits.isEmpty();
+    try (SalvagedRecords records = SalvagedRecords.ofVerified(source.salvage());
+        PositionSet visited = new PositionSet()) {
+      // What is a transaction's first record for one save can be in another save too.
+      Consumer<SalvagedRecord> once =
+          record -> {
+            if (!visited.contains(record.position())) {
+              visited.add(record.position());
+              visitor.accept(record);
+            }
+          };
       while (records.hasNext()) {
         SalvagedRecord record = records.next();
+        while (!splits.isEmpty() && splits.getFirst().precedes(record)) {
+          visitHeads(splits.removeFirst(), once);
+        }
         if (record.truncated() && !record.kind().marker()) {
-          visitor.accept(home ? log.markers.resolve(record) : record);
+          (anySplit ? once : visitor).accept(home ? log.markers.resolve(record) : record);
         }
       }
+      splits.forEach(split -> visitHeads(split, once));
       return records.duplicates();
     }
+  }
+
+  private void visitHeads(SplitTransactions split, Consumer<SalvagedRecord> visitor) {
+    split.forEachFirstRecord(
+        record -> {
+          heads.add(record.position());
+          visitor.accept(record);
+        });
   }
 
   RecordDecision judge(SalvagedRecord record) {
@@ -112,7 +137,7 @@ final class RecordClassifier implements AutoCloseable {
   /** How the target already has this record; PENDING if it does not. */
   private RecordStatus find(SalvagedRecord record) {
     Position position = record.position();
-    boolean head = home && log.split.filter(split -> split.precedesSalvage(record)).isPresent();
+    boolean head = heads.contains(position);
     RecordStatus resent =
         home && !head ? log.resends.orElseThrow().judge(record) : RecordStatus.PENDING;
     if (log.restored.contains(position)) {
@@ -125,7 +150,7 @@ final class RecordClassifier implements AutoCloseable {
       return RecordStatus.REMOVED_SINCE;
     }
     if (head || (home && log.hasOriginal(position))) {
-      return log.split.filter(split -> split.hides(record)).isPresent()
+      return log.splits.stream().anyMatch(split -> split.hides(record))
           ? RecordStatus.PENDING
           : RecordStatus.NOT_TRUNCATED;
     }
@@ -152,7 +177,8 @@ final class RecordClassifier implements AutoCloseable {
     if (abandonment.covers(record.position())) {
       uncertainties.add(RecordStatus.ABANDONED);
     }
-    if (record.kind() == Kind.OPEN) {
+    // A record whose outcome is still to come stops its partition.
+    if (record.kind() == Kind.OPEN && !log.markers.awaited(record)) {
       uncertainties.add(RecordStatus.OPEN_TRANSACTION);
     }
     if (found == RecordStatus.POSSIBLY_RESENT || (home && copyMayBeDeleted(record.position()))) {
@@ -230,6 +256,7 @@ final class RecordClassifier implements AutoCloseable {
 
   @Override
   public void close() {
+    heads.close();
     takenPositions.close();
     takenSequences.close();
   }

@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.salvage.BatchRecords;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
+import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.SavedBatches;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.TransactionHeads;
@@ -31,6 +32,7 @@ final class SplitTransactions {
   private final TruncatedRange range;
   private final Path salvage;
   private final SavedRange saved;
+  private final Position firstSaved;
 
   // Each of these has the first offset of a transaction, by producer ID.
   private final Map<Long, Long> hidden = new HashMap<>();
@@ -53,6 +55,7 @@ final class SplitTransactions {
     saved = outline.saved;
     range = saved.range();
     this.salvage = salvage;
+    firstSaved = new Position(range.partition(), outline.firstEpoch(), range.from());
     cut = sharedEnd(outline);
     Map<Long, TopicClient.ProducerState> producers =
         client.call(topics -> topics.producers(range.partition()));
@@ -136,8 +139,9 @@ final class SplitTransactions {
     return Math.min(first(hidden), first(copied));
   }
 
-  boolean precedesSalvage(SalvagedRecord record) {
-    return record.position().offset() < range.from();
+  /** Whether the first records belong before this saved one. */
+  boolean precedes(SalvagedRecord record) {
+    return record.position().compareTo(firstSaved) >= 0;
   }
 
   /**

@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -44,7 +45,8 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
   /** Empty unless the target is the records' own partition. */
   final Optional<Resends> resends;
 
-  final Optional<SplitTransactions> split;
+  /** One for each offset at which saved logs leave this one, oldest first. */
+  final List<SplitTransactions> splits;
 
   /** The offset after each leader epoch's last batch. */
   final TreeMap<Integer, Long> epochEnds = new TreeMap<>();
@@ -121,25 +123,33 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
             .min()
             .orElse(0);
     lastOldEpoch = lastOldEpoch(task, home);
-    split =
-        home.stream()
-            .filter(
-                range ->
-                    range.hasMarkers()
-                        && TransactionHeads.continuesLog(range.saved)
-                        && range.saved.range().from() == divergence(range))
-            .max(
-                Comparator.comparingInt(RangeOutline::lastEpoch)
-                    .thenComparingLong(range -> range.saved.range().to()))
-            .map(
-                range ->
-                    new SplitTransactions(
-                        client, task.home().orElseThrow().salvage().directory(), range));
-    long first = Math.min(divergence, split.map(SplitTransactions::start).orElse(divergence));
+    splits = splits(task);
+    long first = splits.stream().mapToLong(SplitTransactions::start).reduce(divergence, Math::min);
     start =
         Math.max(logStart, Math.min(first, unverified.map(UnverifiedWrite::from).orElse(first)));
     end = start;
     follow(unverified);
+  }
+
+  private List<SplitTransactions> splits(RestoreTask task) {
+    Comparator<RangeOutline> age =
+        Comparator.comparingInt(RangeOutline::lastEpoch)
+            .thenComparingLong(range -> range.saved.range().to());
+    Map<Long, RangeOutline> newest = new TreeMap<>();
+    for (RangeOutline range : home) {
+      long from = range.saved.range().from();
+      if (range.hasMarkers()
+          && TransactionHeads.continuesLog(range.saved)
+          && from == divergence(range)) {
+        newest.merge(from, range, BinaryOperator.maxBy(age));
+      }
+    }
+    return newest.values().stream()
+        .map(
+            range ->
+                new SplitTransactions(
+                    client, task.home().orElseThrow().salvage().directory(), range))
+        .toList();
   }
 
   private static int lastOldEpoch(RestoreTask task, List<RangeOutline> home) {
@@ -160,7 +170,7 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
   /** Reads on with another client; false if what was read before no longer holds. */
   boolean resume(RetryingClient other, Optional<UnverifiedWrite> unverified) {
     client = other;
-    split.ifPresent(transactions -> transactions.continueWith(other));
+    splits.forEach(transactions -> transactions.continueWith(other));
     boolean sameLog = divergence() == divergence && logEnd() >= end && !truncatedSince(lastEpoch());
     if (!sameLog || !race.map(KeyRace::write).equals(unverified)) {
       return false;
@@ -187,8 +197,15 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
 
   /** Reads all that is unread and that a decision about the salvaged records needs. */
   void scan(long nowMs) {
-    split.ifPresent(SplitTransactions::requireEnded);
+    splits.forEach(SplitTransactions::requireEnded);
     catchUp();
+    markers.await(Set.of());
+    if (!markers.unended().isEmpty()) {
+      Set<Long> running = client.call(topics -> topics.inTransaction(id, markers.unended()));
+      // A transaction that has just ended has its marker by now.
+      catchUp();
+      markers.await(running);
+    }
     boolean expired =
         home.stream()
             .anyMatch(range -> nowMs - range.beforeElectionMs() >= rules.tombstoneRetentionMs());
