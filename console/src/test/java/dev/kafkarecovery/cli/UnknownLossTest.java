@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cluster.AffectedClients;
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.DiskFolder;
@@ -245,5 +247,56 @@ final class UnknownLossTest extends RestoreFixture {
     sum("repair transactions --yes");
 
     assertThat(causes(sum("check"))).isEqualTo("TRANSACTION_CUT");
+  }
+
+  @Test
+  void a_group_is_rewound_if_others_elect_an_older_and_longer_history() {
+    rig.cluster.put(pay().alive(1, "0:15").killed(3, "0:10 2:13").isr(3));
+    rig.cluster.repairs().committed("billing", RestoreRig.PAY, 13, OptionalInt.empty());
+    sum("check");
+    rig.cluster.put(pay().alive(1, "0:15 4:30").alive(3, "0:15 4:30").leader(1).isr(1, 3));
+
+    rig.tools.verb("repair offsets --yes");
+
+    assertThat(rig.cluster.repairs().commits.get("billing").get(RestoreRig.PAY).offset())
+        .isEqualTo(10);
+  }
+
+  @Test
+  void a_second_outage_does_not_hide_a_short_return() {
+    rig.cluster.put(
+        pay()
+            .alive(1, "0:10")
+            .replica(3, Replica.State.ON_DISK_DAMAGED, Observed.known(Partitions.log(0, "0:10")))
+            .isr(3));
+    rig.cluster.repairs().committed("billing", RestoreRig.PAY, 15, OptionalInt.empty());
+    sum("check");
+    rig.cluster.put(pay().alive(1, "0:10 2:17").killed(3, "0:10 2:17").isr(3));
+    assertThat(causes(sum("check"))).isEqualTo("LOG_DAMAGED");
+    sum("elect --all-offline-partitions --yes");
+
+    rig.tools.verb("repair offsets --yes");
+
+    assertThat(rig.cluster.repairs().commits.get("billing").get(RestoreRig.PAY).offset())
+        .isEqualTo(10);
+  }
+
+  @Test
+  void a_rewind_is_offered_again_if_an_election_may_have_cut_it() {
+    rig.cluster.repairs().committed("billing", RestoreRig.PAY, 12, OptionalInt.empty());
+    incident.lose(plain(0, 10, "a b"));
+    rig.tools.verb("repair offsets --yes");
+    rig.cluster.repairs().grow(RestoreRig.PAY, 30);
+    rig.cluster.repairs().committed("billing", RestoreRig.PAY, 12, OptionalInt.empty());
+    assertThat(findings()).doesNotContain("GROUPS_UNCERTAIN");
+
+    rig.cluster.put(Partitions.partition(ClusterHealth.OFFSETS, 0).alive(1, "0:1").dead(3).isr(3));
+    sum("elect --all-offline-partitions --yes");
+
+    assertThat(findings()).contains("GROUPS_UNCERTAIN");
+  }
+
+  private List<String> findings() {
+    return rig.tools.verb("check --output json").tree().findValuesAsText("kind");
   }
 }

@@ -255,7 +255,9 @@ public final class IncidentHistory {
   /** A console that only watched an election may know less than the run that sent it. */
   private boolean secondHand(RepairEvent event) {
     return event instanceof RepairEvent.Diverged seen
-        && current(seen.divergence().id()).filter(OutageTracker::endedAsDecided).isPresent()
+        && current(seen.divergence().id())
+            .filter(last -> last.endedAsDecided() && last.spans(seen.divergence().epoch()))
+            .isPresent()
         && repairs.journalled(seen.divergence().id()).stream()
             .map(RepairHistory.Election::divergence)
             .anyMatch(

@@ -1,16 +1,13 @@
 package dev.kafkarecovery.journal;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
-import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.ledger.LeaderAnswer;
 import dev.kafkarecovery.ledger.LeaderChange;
 import dev.kafkarecovery.ledger.RecordLedger;
 import dev.kafkarecovery.ledger.UnknownLoss;
 import dev.kafkarecovery.plan.DataLoss;
-import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.ExternalElection;
 import dev.kafkarecovery.plan.Impact;
@@ -176,32 +173,6 @@ public record Outage(
     return counted
         ? this
         : with(result, Impact.of(new DataLoss(OptionalLong.of(lost), 0, 0, 0, unread, List.of())));
-  }
-
-  /** Returns the divergence of a leader that came back with less; empty after any other end. */
-  Optional<Divergence> cutByReturn(LeaderAnswer answer) {
-    DataLoss loss = impact.map(Impact::loss).orElse(DataLoss.NONE);
-    boolean withLess =
-        state == State.RETURNED && external.isEmpty() && !loss.none() && loss.lost().isPresent();
-    EpochEnd inherited = answer.ends().get(leaderEpoch);
-
-    if (!withLess
-        || inherited == null
-        || EpochEnd.mayBeForgotten(inherited.endOffset(), answer.start())) {
-      return Optional.empty();
-    }
-    long end = inherited.endOffset();
-    OptionalLong to =
-        loss.unreadBrokers().isEmpty()
-            ? OptionalLong.of(end + loss.lost().getAsLong())
-            : OptionalLong.empty();
-    return Optional.of(
-        new Divergence(
-            answer.id(),
-            answer.topicId(),
-            leaderEpoch,
-            end,
-            List.of(new Divergence.Branch(end, to, /* current= */ true))));
   }
 
   /** Returns an outage as electing this broker would leave it. */

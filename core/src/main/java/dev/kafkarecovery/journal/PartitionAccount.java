@@ -13,6 +13,7 @@ import dev.kafkarecovery.ledger.LeaderQuestion;
 import dev.kafkarecovery.ledger.Observation;
 import dev.kafkarecovery.ledger.RecordLedger;
 import dev.kafkarecovery.ledger.SavedOffsets;
+import dev.kafkarecovery.ledger.ShortReturn;
 import dev.kafkarecovery.ledger.UnknownLoss;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
@@ -51,7 +52,8 @@ final class PartitionAccount {
       RecordTotals totals,
       Optional<LeaderQuestion> question,
       Map<Integer, Integer> toSave,
-      OptionalLong lastCut) {}
+      OptionalLong lastCut,
+      List<ShortReturn> shortReturns) {}
 
   private final IncidentHistory history;
   private final PartitionEvents events;
@@ -136,9 +138,15 @@ final class PartitionAccount {
       OffsetSet tail = ledger.records(PartitionEvents.offsets(save));
       if (!tail.minus(served).isEmpty()) {
         OffsetSet all = SavedStatuses.offsets(PartitionEvents.statuses(save));
-        // A save before the election has them among its other records, where only a restore finds
-        // them.
-        heads = heads.union(history.repairs().abortedIn(id) ? all : all.minus(tail));
+        // A save before the election has them among its other records. Only a restore finds them,
+        // so one has to be due even if just a marker was cut.
+        List<StatusRange> pending = new ArrayList<>(PartitionEvents.statuses(save));
+        pending.removeIf(range -> range.status() != RecordStatus.PENDING);
+        boolean onlyMarkersCut =
+            !tail.intersect(ledger.dropped()).minus(all).isEmpty()
+                && SavedStatuses.offsets(pending).minus(served).isEmpty();
+        boolean anywhere = onlyMarkersCut || history.repairs().abortedIn(id);
+        heads = heads.union(anywhere ? SavedStatuses.offsets(pending) : all.minus(tail));
       }
     }
     return heads;
@@ -236,7 +244,8 @@ final class PartitionAccount {
         Map.copyOf(toSave),
         cuts.isEmpty() || !unknown.isEmpty()
             ? OptionalLong.empty()
-            : cuts.get(cuts.size() - 1).count());
+            : cuts.get(cuts.size() - 1).count(),
+        ledger.shortReturns());
   }
 
   private Optional<Outage> last() {

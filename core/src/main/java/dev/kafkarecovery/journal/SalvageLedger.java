@@ -5,12 +5,12 @@ import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
-import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.journal.repairs.Unfinished;
 import dev.kafkarecovery.ledger.LeaderAnswer;
 import dev.kafkarecovery.ledger.LeaderQuestion;
 import dev.kafkarecovery.ledger.Observation;
 import dev.kafkarecovery.ledger.PartitionReading;
+import dev.kafkarecovery.ledger.ShortReturn;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.salvage.KnownRecords;
@@ -205,25 +205,12 @@ public final class SalvageLedger {
         loss);
   }
 
-  /**
-   * Returns where groups may have read more than this leader has, if it came back with less and
-   * nothing is journalled about that.
-   */
-  public Optional<Divergence> cutByReturn(LeaderAnswer answer) {
-    List<Outage> outages = summary(answer.id()).outages();
-    if (outages.isEmpty()) {
-      return Optional.empty();
-    }
-    Outage last = outages.get(outages.size() - 1);
-
-    boolean journalled =
-        history.repairs().journalled(answer.id()).stream()
-            .map(RepairHistory.Election::divergence)
-            .anyMatch(
-                known ->
-                    known.topicId().equals(answer.topicId())
-                        && known.epoch() >= last.leaderEpoch());
-    return journalled ? Optional.empty() : last.cutByReturn(answer);
+  /** Returns the divergences to journal for the leaders that came back with less, oldest first. */
+  public List<Divergence> cutByReturns(LeaderAnswer answer) {
+    List<Divergence> known = new ArrayList<>();
+    history.repairs().journalled(answer.id()).forEach(election -> known.add(election.divergence()));
+    known.removeIf(divergence -> !divergence.topicId().equals(answer.topicId()));
+    return ShortReturn.news(summary(answer.id()).shortReturns(), answer, known);
   }
 
   /**

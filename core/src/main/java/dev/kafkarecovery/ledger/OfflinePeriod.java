@@ -55,6 +55,9 @@ final class OfflinePeriod {
    */
   boolean mayGoOn;
 
+  /** Whether another period has begun since. */
+  boolean over;
+
   /** What leaders had dropped before it began. */
   OffsetSet droppedBefore = OffsetSet.EMPTY;
 
@@ -80,6 +83,7 @@ final class OfflinePeriod {
         OfflinePeriod period = find(periods, reading);
         if (previous != null && !previous.equals(period)) {
           previous.mayGoOn = previous.goesOnWith(reading);
+
           if (!previous.seenByCluster()) {
             period.readBefore.addAll(previous.logs());
           }
@@ -92,7 +96,10 @@ final class OfflinePeriod {
       }
     }
     periods.sort(Comparator.comparingInt(period -> period.epoch));
-    periods.forEach(period -> period.addReadAfterwards(observations));
+    for (int i = 0; i < periods.size(); i++) {
+      periods.get(i).addReadAfterwards(observations);
+      periods.get(i).over = i + 1 < periods.size();
+    }
     return periods;
   }
 

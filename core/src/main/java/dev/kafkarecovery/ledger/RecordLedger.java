@@ -466,6 +466,21 @@ public final class RecordLedger {
         stopped);
   }
 
+  /** Oldest first. */
+  public List<ShortReturn> shortReturns() {
+    List<ShortReturn> returns = new ArrayList<>();
+    for (OfflinePeriod period : periods) {
+      if (period.kind() == LeaderChange.Kind.RETURNED && period.seenByCluster()) {
+        Cut cut = cut(period);
+        boolean unread = cut.unread().values().stream().anyMatch(UnknownLoss.Cause::alarming);
+        if (cut.read() && (unread || !cut.dropped().isEmpty())) {
+          returns.add(new ShortReturn(period.epoch, cut.dropped(), unread));
+        }
+      }
+    }
+    return List.copyOf(returns);
+  }
+
   /** Whether the latest readings are of an outage that is not known to be over. */
   public boolean awaitsLeader() {
     return !periods.isEmpty()
@@ -519,9 +534,7 @@ public final class RecordLedger {
     }
     Set<Integer> epochs = new TreeSet<>();
     seen.ranges().forEach(range -> epochs.add(range.epoch()));
-    if (!periods.isEmpty()) {
-      epochs.add(periods.get(periods.size() - 1).epoch);
-    }
+    periods.forEach(period -> epochs.add(period.epoch));
     epochs.remove(ReplicaLog.NO_EPOCH);
     Set<Integer> stopped = holders();
     stopped.addAll(unread);

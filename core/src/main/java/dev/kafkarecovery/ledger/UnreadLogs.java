@@ -15,6 +15,13 @@ record UnreadLogs(OfflinePeriod period, KeptRecords leaders) {
   /** Returns why that is unknown, by broker. */
   Map<Integer, UnknownLoss.Cause> find() {
     Map<Integer, UnknownLoss.Cause> causes = new TreeMap<>();
+    if (period.over && !period.compared && period.witnesses().isEmpty()) {
+      for (LogReading log : period.logs()) {
+        if (period.damaged(log) && period.inSync().contains(log.broker())) {
+          causes.put(log.broker(), UnknownLoss.Cause.LOG_DAMAGED);
+        }
+      }
+    }
     if (period.kind() == LeaderChange.Kind.NOT_YET
         || (period.mayGoOn && period.logs().stream().noneMatch(period::damaged))) {
       return causes;

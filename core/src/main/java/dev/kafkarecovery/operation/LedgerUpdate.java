@@ -67,8 +67,8 @@ public record LedgerUpdate(RecoveryContext context) {
       if (event instanceof IncidentEvent.Answered answered) {
         updated
             .salvage()
-            .cutByReturn(answered.answer())
-            .ifPresent(
+            .cutByReturns(answered.answer())
+            .forEach(
                 cut -> divergences.add(new IncidentEvent.Repairs(new RepairEvent.Diverged(cut))));
       }
     }

@@ -93,8 +93,7 @@ final class CommitComparison {
     this.log = log;
     this.history = history;
     commit = group.commit(partition.id());
-    seen =
-        history.seen(group.name(), partition.id()).filter(seen -> seen.offset() == commit.offset());
+    seen = history.seenAt(group.name(), partition.id(), commit.offset());
     beyondEnd = commit.offset() > log.endOffset();
     relevant = new ArrayList<>(history.withUnproven(partition));
     relevant.removeIf(

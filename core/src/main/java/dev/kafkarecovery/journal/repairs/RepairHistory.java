@@ -9,6 +9,7 @@ import dev.kafkarecovery.journal.repairs.RepairEvent.CommitSeen;
 import dev.kafkarecovery.journal.repairs.RepairEvent.Moving;
 import dev.kafkarecovery.journal.repairs.RepairEvent.Setting;
 import dev.kafkarecovery.plan.Divergence;
+import dev.kafkarecovery.plan.ExternalElection;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,6 +75,7 @@ public final class RepairHistory {
   private final ReassignmentLedger reassignments = new ReassignmentLedger();
   private final Map<CommitKey, CommitSeen> commits = new LinkedHashMap<>();
   private final Map<CommitKey, GroupCommit> kept = new HashMap<>();
+  private final RewoundCommits rewound = new RewoundCommits();
   private final Set<String> abandoned = new HashSet<>();
   private final Set<String> accepted = new HashSet<>();
   private final Map<SettingKey, Setting> settings = new LinkedHashMap<>();
@@ -92,9 +94,16 @@ public final class RepairHistory {
       List<Election> known =
           elections.computeIfAbsent(diverged.divergence().id(), any -> new ArrayList<>(1));
       storedGroups.remove(diverged.divergence().id());
+      rewound.diverged(diverged.divergence());
       known.removeIf(old -> old.divergence().epoch() >= diverged.divergence().epoch());
       known.add(new Election(diverged.divergence(), at, new ArrayList<>(), Origin.JOURNALLED));
     } else if (event instanceof RepairEvent.ExternalElectionsFound found) {
+      for (ExternalElection election : found.elections()) {
+        if (external.of(found.id()).stream()
+            .noneMatch(known -> known.sameAs(election) && known.leaderEnd().isPresent())) {
+          election.divergence().ifPresent(rewound::diverged);
+        }
+      }
       external.replace(found);
     } else if (event instanceof CommitSeen seen) {
       // The first sighting of a commit knows of the earliest election that concerns it.
@@ -115,7 +124,7 @@ public final class RepairHistory {
       kept.remove(new CommitKey(seen.group(), seen.id()));
     } else if (event instanceof RepairEvent.CommitClosed closed) {
       CommitKey key = new CommitKey(closed.group(), closed.id());
-      commits.remove(key);
+      rewound.closed(closed, Optional.ofNullable(commits.remove(key)));
       closed.kept().ifPresent(commit -> kept.put(key, commit));
     } else if (event instanceof RepairEvent.Examined examined) {
       examined
@@ -349,6 +358,16 @@ public final class RepairHistory {
 
   public List<Entry> results() {
     return List.copyOf(results.values());
+  }
+
+  /**
+   * Returns what the journal has about a commit at this offset, also from before a rewind that may
+   * be lost.
+   */
+  public Optional<CommitSeen> seenAt(String group, TopicPartition id, long offset) {
+    return seen(group, id)
+        .or(() -> rewound.mayBeBack(group, id))
+        .filter(seen -> seen.offset() == offset);
   }
 
   /** Whether a repair of this incident has aborted a transaction in the partition. */
