@@ -311,4 +311,18 @@ final class RestoreOriginsTest extends RestoreFixture {
 
     assertThat(incident.restored()).isEqualTo("a");
   }
+
+  @Test
+  void a_commit_marker_counts_also_if_a_second_election_has_cut_it() {
+    incident.lose(RestoreRig.transactional(0, 10, 7, "a"));
+    incident.holds(
+        2,
+        RestoreRig.marker(2, 10, 7, ControlRecordType.COMMIT),
+        RestoreRig.transactional(2, 11, 7, "undecided"));
+    incident.elect(pay().alive(1, "0:10").onDisk(2, "0:10 2:12").isr(2));
+
+    incident.rig.tools.verb("restore @saved --yes");
+
+    assertThat(incident.restored()).isEqualTo("a");
+  }
 }

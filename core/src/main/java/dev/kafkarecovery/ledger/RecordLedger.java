@@ -381,7 +381,9 @@ public final class RecordLedger {
     OffsetSet later = seen.inEpochs(epoch -> epoch >= 0);
     for (OfflinePeriod period : periods) {
       OffsetSet written = later.inEpochs(epoch -> epoch <= period.epoch);
-      if (period.witnesses().stream().anyMatch(log -> log.is(LogReading.Mark.TRIMMED))) {
+      // A purge also removes the epochs that would show an unclean election.
+      if (period.electionsListed
+          && period.witnesses().stream().anyMatch(log -> log.is(LogReading.Mark.TRIMMED))) {
         purged = purged.union(written.before(period.deletedBefore()));
       }
       later = later.minus(written);

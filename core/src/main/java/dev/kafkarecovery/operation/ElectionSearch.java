@@ -21,6 +21,7 @@ import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.operation.DivergentTails.Compared;
+import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.ExternalElection;
 import dev.kafkarecovery.plan.ExternalElection.Tail;
 import dev.kafkarecovery.plan.ExternalElections;
@@ -123,7 +124,8 @@ public final class ElectionSearch {
       throws InterruptedException {
     Instant now = context.log().now();
     Traced traced = new Traced(health, history, new TreeMap<>());
-    Set<TopicPartition> recorded = takeRecords(traced, traces.elections(), now);
+    Set<TopicPartition> recorded =
+        takeRecords(traced, telling(traces.elections(), history, groups), now);
 
     List<Searched> searched = new ArrayList<>(traces.searched());
     List<ReplacedLeader> replaced = replacedLeaders(traced);
@@ -199,6 +201,22 @@ public final class ElectionSearch {
     Set<TopicPartition> recorded = new HashSet<>(traced.partitions().keySet());
     recorded.removeIf(id -> traced.of(id).recorded().isEmpty());
     return recorded;
+  }
+
+  /**
+   * Leaves out the returns with which nothing can be compared. After a power cut, every partition
+   * has one.
+   */
+  private static List<Elected> telling(
+      List<Elected> records, IncidentHistory history, ConsumerGroups groups) {
+    Set<TopicPartition> traced = new HashSet<>(history.salvage().partitions());
+    records.stream()
+        .filter(record -> !record.returned())
+        .forEach(record -> traced.add(record.id()));
+    groups.groups().stream()
+        .filter(group -> !group.active())
+        .forEach(group -> traced.addAll(group.commits().keySet()));
+    return records.stream().filter(record -> traced.contains(record.id())).toList();
   }
 
   private static List<ReplacedLeader> replacedLeaders(Traced traced) {
@@ -282,7 +300,11 @@ public final class ElectionSearch {
                 .equals(traced.health().partition(id).orElseThrow().topicId())) {
           traced
               .of(id)
-              .addSalvaged(range.range().broker(), range.range().from(), range.range().to());
+              .addSalvaged(
+                  range.range().broker(),
+                  range.range().from(),
+                  range.range().to(),
+                  range.lastEpoch().orElse(Divergence.NO_EPOCH));
         }
       }
     }

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,7 +72,10 @@ public final class ExternalElections {
   private final Map<Integer, Integer> recordsOfOurs = new TreeMap<>();
 
   private final List<Tail> tails = new ArrayList<>();
-  private final List<Tail> salvaged = new ArrayList<>();
+
+  /** The saved ranges, each with the epoch of its last record. */
+  private final Map<Tail, Integer> salvaged = new LinkedHashMap<>();
+
   private final List<GroupCommit> idleCommits = new ArrayList<>();
   private final Map<Integer, Instant> lastUses = new TreeMap<>();
 
@@ -179,8 +183,8 @@ public final class ExternalElections {
   /**
    * Takes a range that was salvaged. It completes a recorded election, and shows no further one.
    */
-  public void addSalvaged(int broker, long from, long to) {
-    salvaged.add(
+  public void addSalvaged(int broker, long from, long to, int lastEpoch) {
+    salvaged.put(
         new Tail(
             broker,
             Source.DISK,
@@ -191,7 +195,8 @@ public final class ExternalElections {
             from,
             /* whole= */ true,
             /* sparse= */ true,
-            OptionalInt.empty()));
+            OptionalInt.empty()),
+        lastEpoch);
   }
 
   /**
@@ -249,7 +254,7 @@ public final class ExternalElections {
     }
     List<ExternalElection> found = new ArrayList<>();
     for (Draft draft : drafts) {
-      for (Tail tail : salvaged) {
+      for (Tail tail : salvaged.keySet()) {
         if (draft.elected.isPresent()
             && draft.holders.contains(tail.broker())
             && draft.explains(tail)) {
@@ -273,8 +278,9 @@ public final class ExternalElections {
       if (end < 0 || EpochEnd.mayBeForgotten(end, leader.startOffset())) {
         continue;
       }
-      for (Tail saved : salvaged) {
-        if (saved.from() <= end && end < saved.to()) {
+      for (Map.Entry<Tail, Integer> save : salvaged.entrySet()) {
+        Tail saved = save.getKey();
+        if (save.getValue() <= epoch && saved.from() <= end && end < saved.to()) {
           tails.add(cutAt(end, epoch, saved.broker(), saved.to(), /* consumed= */ false));
         }
       }

@@ -165,8 +165,9 @@ final class RecordLedgerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, 100", "false, 0"})
-  void a_stale_log_needs_no_restore_if_the_last_leader_had_purged_it(boolean trimmed, int purged) {
+  @CsvSource({"true, true, 100", "false, true, 0", "true, false, 0"})
+  void a_stale_log_needs_no_restore_if_the_last_leader_had_purged_it(
+      boolean trimmed, boolean listed, int purged) {
     PartitionState offline =
         pay()
             .alive(1, "0:100")
@@ -179,7 +180,10 @@ final class RecordLedgerTest {
             .build();
     seen.add(PartitionReading.ofOffline(offline, ElectionSources.NONE).orElseThrow());
 
-    assertThat(ledger().served().size()).isEqualTo(purged);
+    seen.add(
+        new LeaderAnswer(offline.id(), offline.topicId(), 4, 3, 120, Map.of(), List.of(3), listed));
+
+    assertThat(ledger().served().before(120).size()).isEqualTo(purged);
   }
 
   @ParameterizedTest

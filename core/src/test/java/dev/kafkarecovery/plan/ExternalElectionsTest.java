@@ -416,12 +416,19 @@ final class ExternalElectionsTest {
     Consumer<ExternalElections> evidence =
         found -> {
           found.add(back);
-          found.addSalvaged(3, 90, 120);
+          found.addSalvaged(3, 90, 120, 0);
         };
     List<ExternalElection> cut = find(List.of(), List.of(), evidence);
     assertThat(shown(cut)).containsExactly("epoch 5, unproven, 20 lost from 100, unread []");
     assertThat(cut.get(0).divergence().orElseThrow().rewindTo(110)).hasValue(100);
     assertThat(find(List.of(), cut, evidence)).isEqualTo(cut);
+
+    Consumer<ExternalElections> writtenLater =
+        found -> {
+          found.add(back);
+          found.addSalvaged(3, 90, 120, 6);
+        };
+    assertThat(find(List.of(), List.of(), writtenLater)).isEmpty();
   }
 
   @Test

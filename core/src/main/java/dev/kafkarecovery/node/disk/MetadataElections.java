@@ -226,8 +226,12 @@ public final class MetadataElections {
               time(timestamp),
               Source.METADATA_LOG,
               partition.lastLeader);
-      partition.elections.add(elected);
-      elections.add(elected.returned() ? elected.asReturn() : elected, lastKnownElr);
+      if (elected.returned()) {
+        elections.add(elected.asReturn(), List.of());
+      } else {
+        partition.elections.add(elected);
+        elections.add(elected, lastKnownElr);
+      }
     }
     if (leader != partition.leader) {
       partition.offlineSince =

@@ -5,7 +5,9 @@ import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.TransactionOutcomes;
-import java.util.Comparator;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,28 +15,56 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** Finds in the leader's log how the transactions ended that are open in the salvage. */
+/**
+ * Finds in the leader's log, and in what later outages have cut from it, how the transactions ended
+ * that are open in the salvage.
+ */
 final class LateMarkers {
-  private record Ended(Position first, Kind kind) {}
+  private record Ended(Position first, Position marker, Kind kind) {}
 
   private final Map<Long, RangeOutline.Unfinished> open = new HashMap<>();
   private final Set<Long> continued = new HashSet<>();
   private final Set<Long> awaited = new HashSet<>();
-  private final Map<Long, Ended> ended = new HashMap<>();
+  private final Map<Long, List<Ended>> ended = new HashMap<>();
+
+  /**
+   * The newest range of each outage that the leader's batches have not passed yet, oldest first.
+   */
+  private final Deque<RangeOutline> ahead = new ArrayDeque<>();
 
   LateMarkers(List<RangeOutline> ranges) {
-    ranges.stream()
-        .max(
-            Comparator.comparingInt(RangeOutline::lastEpoch)
-                .thenComparingLong(range -> range.saved.range().to()))
-
-        // The transaction of a lagging replica may have ended in a log that was not saved.
-        .filter(newest -> newest.saved.election().map(SavedRange.Election::inSync).orElse(true))
-        .ifPresent(newest -> open.putAll(newest.unfinished));
+    for (RangeOutline range :
+        ranges.stream().sorted(RangeOutline.OLDEST_FIRST.reversed()).toList()) {
+      if (ahead.isEmpty() || range.lastEpoch() < ahead.getFirst().firstEpoch()) {
+        ahead.addFirst(range);
+      }
+    }
   }
 
   /** Takes the leader's next batch. */
   void add(RecordBatch batch) {
+    passEpochsBefore(batch.partitionLeaderEpoch());
+    follow(batch);
+  }
+
+  /** Takes the saved ranges that were written before this epoch. */
+  void passEpochsBefore(int epoch) {
+    while (!ahead.isEmpty() && ahead.getFirst().lastEpoch() < epoch) {
+      RangeOutline range = ahead.removeFirst();
+      if (!open.isEmpty()) {
+        range.forEachBatch(this::follow);
+      }
+      continued.clear();
+      // The transaction of a lagging replica may have ended in a log that was not saved.
+      if (range.saved.election().map(SavedRange.Election::inSync).orElse(true)) {
+        range.unfinished.forEach(open::putIfAbsent);
+      } else {
+        open.clear();
+      }
+    }
+  }
+
+  private void follow(RecordBatch batch) {
     RangeOutline.Unfinished transaction = open.get(batch.producerId());
     if (transaction == null || batch.partitionLeaderEpoch() <= transaction.lastLeaderEpoch()) {
       return;
@@ -45,10 +75,16 @@ final class LateMarkers {
       Kind marker = TransactionOutcomes.marker(batch);
       // Ending a transaction raises the producer's epoch by at most one.
       if ((bumps == 0 || bumps == 1) && marker != Kind.OTHER_MARKER) {
-        ended.put(
-            batch.producerId(),
-            new Ended(
-                transaction.first(), marker == Kind.ABORT_MARKER ? Kind.ABORTED : Kind.COMMITTED));
+        Position at =
+            new Position(
+                transaction.first().partition(), batch.partitionLeaderEpoch(), batch.baseOffset());
+        ended
+            .computeIfAbsent(batch.producerId(), any -> new ArrayList<>())
+            .add(
+                new Ended(
+                    transaction.first(),
+                    at,
+                    marker == Kind.ABORT_MARKER ? Kind.ABORTED : Kind.COMMITTED));
       }
     } else if (bumps == 0 && batch.baseSequence() <= transaction.lastSequence() + 1L) {
       continued.add(batch.producerId());
@@ -64,10 +100,15 @@ final class LateMarkers {
   }
 
   SalvagedRecord resolve(SalvagedRecord record) {
-    Ended end = record.kind() == Kind.OPEN ? ended.get(record.producerId()) : null;
-    return end != null && end.first().compareTo(record.position()) <= 0
-        ? record.withKind(end.kind())
-        : record;
+    if (record.kind() == Kind.OPEN) {
+      for (Ended end : ended.getOrDefault(record.producerId(), List.of())) {
+        if (end.first().compareTo(record.position()) <= 0
+            && record.position().compareTo(end.marker()) < 0) {
+          return record.withKind(end.kind());
+        }
+      }
+    }
+    return record;
   }
 
   /** The producers whose transactions have not ended in what was read. */

@@ -6,9 +6,11 @@ import dev.kafkarecovery.salvage.SavedRange;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** What the batch headers of one saved range say. */
@@ -16,7 +18,12 @@ final class RangeOutline {
   /** A transaction that has no marker in the range. */
   record Unfinished(Position first, int lastLeaderEpoch, short producerEpoch, int lastSequence) {}
 
+  static final Comparator<RangeOutline> OLDEST_FIRST =
+      Comparator.comparingInt(RangeOutline::lastEpoch)
+          .thenComparingLong(range -> range.saved.range().to());
+
   final SavedRange saved;
+  private final Path salvage;
 
   /** The offset after each leader epoch's last batch. */
   final TreeMap<Integer, Long> epochEnds = new TreeMap<>();
@@ -28,7 +35,12 @@ final class RangeOutline {
 
   RangeOutline(Path salvage, SavedRange saved) {
     this.saved = saved;
-    SavedBatches.forEach(salvage, saved, this::add);
+    this.salvage = salvage;
+    forEachBatch(this::add);
+  }
+
+  void forEachBatch(Consumer<RecordBatch> visitor) {
+    SavedBatches.forEach(salvage, saved, visitor);
   }
 
   private void add(RecordBatch batch) {

@@ -62,36 +62,37 @@ final class RecordClassifier implements AutoCloseable {
       }
     }
     Deque<SplitTransactions> splits = new ArrayDeque<>(home ? log.splits : List.of());
-    boolean anySplit = !splits.isEmpty();
+
     try (SalvagedRecords records = SalvagedRecords.ofVerified(source.salvage());
         PositionSet visited = new PositionSet()) {
-      // What is a transaction's first record for one save can be in another save too.
-      Consumer<SalvagedRecord> once =
-          record -> {
-            if (!visited.contains(record.position())) {
-              visited.add(record.position());
-              visitor.accept(record);
-            }
-          };
+
       while (records.hasNext()) {
         SalvagedRecord record = records.next();
         while (!splits.isEmpty() && splits.getFirst().precedes(record)) {
-          visitHeads(splits.removeFirst(), once);
+          visitHeads(splits.removeFirst(), visited, visitor);
         }
-        if (record.truncated() && !record.kind().marker()) {
-          (anySplit ? once : visitor).accept(home ? log.markers.resolve(record) : record);
+        if (record.truncated() && !record.kind().marker() && !heads.contains(record.position())) {
+          if (!splits.isEmpty()) {
+            visited.add(record.position());
+          }
+          visitor.accept(home ? log.markers.resolve(record) : record);
         }
       }
-      splits.forEach(split -> visitHeads(split, once));
+      splits.forEach(split -> visitHeads(split, visited, visitor));
       return records.duplicates();
     }
   }
 
-  private void visitHeads(SplitTransactions split, Consumer<SalvagedRecord> visitor) {
+  /** Leaves out those that were visited as part of another save. */
+  private void visitHeads(
+      SplitTransactions split, PositionSet visited, Consumer<SalvagedRecord> visitor) {
     split.forEachFirstRecord(
         record -> {
-          heads.add(record.position());
-          visitor.accept(record);
+          if (!visited.contains(record.position())) {
+            visited.add(record.position());
+            heads.add(record.position());
+            visitor.accept(record);
+          }
         });
   }
 

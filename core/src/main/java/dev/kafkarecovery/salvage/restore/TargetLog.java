@@ -15,7 +15,6 @@ import dev.kafkarecovery.salvage.topics.TopicRecord;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -132,16 +131,14 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
   }
 
   private List<SplitTransactions> splits(RestoreTask task) {
-    Comparator<RangeOutline> age =
-        Comparator.comparingInt(RangeOutline::lastEpoch)
-            .thenComparingLong(range -> range.saved.range().to());
+
     Map<Long, RangeOutline> newest = new TreeMap<>();
     for (RangeOutline range : home) {
       long from = range.saved.range().from();
       if (range.hasMarkers()
           && TransactionHeads.continuesLog(range.saved)
           && from == divergence(range)) {
-        newest.merge(from, range, BinaryOperator.maxBy(age));
+        newest.merge(from, range, BinaryOperator.maxBy(RangeOutline.OLDEST_FIRST));
       }
     }
     return newest.values().stream()
@@ -199,6 +196,7 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
   void scan(long nowMs) {
     splits.forEach(SplitTransactions::requireEnded);
     catchUp();
+    markers.passEpochsBefore(Integer.MAX_VALUE);
     markers.await(Set.of());
     if (!markers.unended().isEmpty()) {
       Set<Long> running = client.call(topics -> topics.inTransaction(id, markers.unended()));
