@@ -94,8 +94,8 @@ final class CountedLosses {
   }
 
   /**
-   * Returns the known records from whose files an election by others has its count. They may be of
-   * later epochs.
+   * Returns the known records from whose files an election by others has its count. An earlier
+   * outage may have counted them too.
    */
   private OffsetSet countedFromSaves(Outage outage) {
     return outage

@@ -459,13 +459,13 @@ public final class IncidentHistory {
       Divergence divergence = election.divergence();
       boolean ofTopic =
           divergence.topicId().isEmpty() || divergence.topicId().equals(partition.topicId());
+      List<OutageTracker> seen = new ArrayList<>(outages.getOrDefault(partition.id(), List.of()));
+      seen.removeIf(tracker -> !tracker.spans(divergence.epoch()));
+      // An outage whose end no run saw is known only from its readings.
       boolean notSent =
-          outages.getOrDefault(partition.id(), List.of()).stream()
-              .anyMatch(
-                  tracker ->
-                      tracker.spans(divergence.epoch())
-                          && (tracker.state() == Outage.State.OFFLINE
-                              || tracker.state() == Outage.State.RETURNED));
+          seen.isEmpty()
+              ? observations.readOffline(partition.id(), divergence.epoch())
+              : seen.stream().anyMatch(OutageTracker::withoutElection);
       if (ofTopic && !notSent) {
         own.add(divergence);
       }

@@ -92,15 +92,21 @@ public final class Observations {
     Set<TopicPartition> ids = new HashSet<>();
     partitions.forEach(
         (id, all) -> {
-          if (all.stream()
-              .anyMatch(
-                  seen ->
-                      seen.observation() instanceof PartitionReading reading
-                          && reading.leader().isEmpty())) {
+          if (all.stream().anyMatch(seen -> leaderless(seen.observation()))) {
             ids.add(id);
           }
         });
     return ids;
+  }
+
+  /** Whether a partition's logs were read while it had no leader in this epoch. */
+  boolean readOffline(TopicPartition id, int epoch) {
+    return epoch >= 0
+        && of(id).stream().anyMatch(seen -> seen.leaderEpoch() == epoch && leaderless(seen));
+  }
+
+  private static boolean leaderless(Observation seen) {
+    return seen instanceof PartitionReading reading && reading.leader().isEmpty();
   }
 
   /** Whether the disks of any of these partitions were compared while no broker answered. */

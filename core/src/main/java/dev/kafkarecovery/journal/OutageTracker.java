@@ -183,4 +183,8 @@ final class OutageTracker {
         impact,
         Optional.empty());
   }
+
+  boolean withoutElection() {
+    return state == Outage.State.OFFLINE || state == Outage.State.RETURNED;
+  }
 }

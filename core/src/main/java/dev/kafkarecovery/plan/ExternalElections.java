@@ -254,7 +254,7 @@ public final class ExternalElections {
     }
     List<ExternalElection> found = new ArrayList<>();
     for (Draft draft : drafts) {
-      for (Tail tail : salvaged.keySet()) {
+      for (Tail tail : savedUpTo(draft.epoch)) {
         if (draft.elected.isPresent()
             && draft.holders.contains(tail.broker())
             && draft.explains(tail)) {
@@ -278,9 +278,8 @@ public final class ExternalElections {
       if (end < 0 || EpochEnd.mayBeForgotten(end, leader.startOffset())) {
         continue;
       }
-      for (Map.Entry<Tail, Integer> save : salvaged.entrySet()) {
-        Tail saved = save.getKey();
-        if (save.getValue() <= epoch && saved.from() <= end && end < saved.to()) {
+      for (Tail saved : savedUpTo(epoch)) {
+        if (saved.from() <= end && end < saved.to()) {
           tails.add(cutAt(end, epoch, saved.broker(), saved.to(), /* consumed= */ false));
         }
       }
@@ -291,6 +290,17 @@ public final class ExternalElections {
         tails.add(cutAt(end, epoch, back.leader(), read, /* consumed= */ true));
       }
     }
+  }
+
+  /**
+   * Returns the saved ranges without later records. A log that has some does not show how it ended
+   * before.
+   */
+  private List<Tail> savedUpTo(int epoch) {
+    return salvaged.entrySet().stream()
+        .filter(save -> save.getValue() <= epoch)
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   private static Tail cutAt(long leaderEnd, int epoch, int broker, long to, boolean consumed) {
