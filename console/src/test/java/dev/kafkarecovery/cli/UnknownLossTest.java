@@ -17,6 +17,7 @@ import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,9 +47,12 @@ final class UnknownLossTest extends RestoreFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"-60, ''", "60, READ_TOO_LATE"})
+  @CsvSource({"-60, ''", "60, READ_TOO_LATE", "-900, READ_TOO_LATE"})
   void a_disk_without_a_tail_settles_only_the_elections_after_its_last_write(
       int writtenAfterSeconds, String cause) throws IOException {
+    rig.now =
+        Instant.ofEpochMilli(Partitions.log(0, "0:10").lastTimestampMs().orElseThrow())
+            .plusSeconds(600);
     rig.cluster.put(pay().alive(1, "0:10").dead(3).isr(3));
     assertThat(sum("elect --all-offline-partitions --yes").get("unknown"))
         .hasToString("[{\"cause\":\"DISK_NOT_READ\",\"topics\":[\"pay\"],\"brokers\":[3]}]");

@@ -55,6 +55,16 @@ public interface ElectionSources {
   /** When a stopped broker last wrote its high watermarks, as it does every few seconds. */
   Optional<Instant> lastUsed(int broker);
 
+  /**
+   * Returns that time, unless a record of this log is so much newer that the broker's clock was
+   * behind.
+   */
+  default Optional<Instant> lastUsed(int broker, ReplicaLog log) {
+    Instant newest = Instant.ofEpochMilli(log.lastTimestampMs().orElse(0));
+    // A broker writes its checkpoints every 5 s by default.
+    return lastUsed(broker).filter(time -> time.plusSeconds(30).isAfter(newest));
+  }
+
   /** Empty if the disk has no checkpoint for it. A snapshot then shows a guess. */
   OptionalLong checkpointedHighWatermark(int broker, TopicPartition id);
 

@@ -85,7 +85,9 @@ public record LogReading(
             marks(partition, replica, disks),
             log.localStartOffset(),
             flawed.isEmpty() ? Optional.empty() : Optional.of(flawed),
-            replica.onDisk() && !lastInSync ? disks.lastUsed(replica.broker()) : Optional.empty()));
+            replica.onDisk() && !lastInSync
+                ? disks.lastUsed(replica.broker(), log)
+                : Optional.empty()));
   }
 
   /** Returns the recent epochs, and those that show where the log leaves each other one. */

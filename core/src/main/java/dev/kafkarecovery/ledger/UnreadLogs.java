@@ -165,11 +165,7 @@ record UnreadLogs(OfflinePeriod period, KeptRecords leaders) {
         if (!intact(log) && (inTime(log) || !period.followed.contains(broker))) {
           return UnknownLoss.Cause.LOG_DAMAGED;
         }
-        boolean ranSince =
-            log.writtenAt().isPresent()
-                || !log.is(LogReading.Mark.ON_DISK)
-                || log.lastEpoch() > period.epoch;
-        cause = ranSince ? UnknownLoss.Cause.READ_TOO_LATE : cause;
+        cause = UnknownLoss.Cause.READ_TOO_LATE;
       }
     }
     return cause;

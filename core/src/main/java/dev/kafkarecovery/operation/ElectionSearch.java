@@ -156,7 +156,7 @@ public final class ElectionSearch {
           if (leader != null) {
             for (Compared disk : logs) {
               Tail tail = tails.tail(id, disk, logs, leader);
-              traced.of(id).add(tail, sources.lastUsed(disk.broker()));
+              traced.of(id).add(tail, sources.lastUsed(disk.broker(), disk.log()));
             }
           }
         });

@@ -115,7 +115,11 @@ final class ElectionFindingText {
       lines.add(
           election.id()
               + ": "
-              + ExternalElectionText.election(election, all.health().cluster().takenAt()));
+              + ExternalElectionText.election(
+                  election,
+                  all.health().cluster().takenAt(),
+                  all.history().elections(election.id()).stream()
+                      .anyMatch(other -> other.divergence().epoch() > election.epoch())));
       lost += election.lostAtLeast();
       exact &= election.exact();
     }

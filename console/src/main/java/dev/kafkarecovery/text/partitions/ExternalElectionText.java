@@ -21,8 +21,17 @@ public final class ExternalElectionText {
 
   private ExternalElectionText() {}
 
-  /** Who was elected and when, what that dropped, and what shows it. */
-  public static String election(ExternalElection election, Instant day) {
+  /**
+   * Who was elected and when, what that dropped, and what shows it.
+   *
+   * @param anyLater whether the log that it was compared with may have been cut again
+   */
+  public static String election(ExternalElection election, Instant day, boolean anyLater) {
+    return election(election, day)
+        + (anyLater && election.lostAtLeast() > 0 ? ", some perhaps only by a later election" : "");
+  }
+
+  private static String election(ExternalElection election, Instant day) {
     if (election.elected().isEmpty()) {
       return loss(election);
     }

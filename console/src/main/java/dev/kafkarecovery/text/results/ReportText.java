@@ -12,6 +12,7 @@ import dev.kafkarecovery.journal.WriteAccess;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.journal.repairs.RepairResult;
 import dev.kafkarecovery.journal.repairs.Rewind;
+import dev.kafkarecovery.ledger.UnknownLoss;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.RecoveryReport;
@@ -49,7 +50,14 @@ public record ReportText(IncidentReport report, String cluster) {
   public String status() {
     List<Outage> latest = report.latest();
     if (latest.isEmpty()) {
-      return "0 partitions were seen offline.";
+      RecordTotals net = report.net();
+      boolean onlyDisks =
+          net.unknowns().stream()
+              .anyMatch(loss -> loss.cause() == UnknownLoss.Cause.LEADER_NOT_ASKED);
+      return onlyDisks
+          ? "Only disks were compared so far, and %s saved."
+              .formatted(Words.count(net.count(RecordTotals.Term.NOT_LOST), "differing record"))
+          : "0 partitions were seen offline.";
     }
     long online = latest.stream().filter(outage -> outage.backOnlineAt().isPresent()).count();
     long offline = latest.stream().filter(outage -> outage.state() == Outage.State.OFFLINE).count();

@@ -27,6 +27,7 @@ import dev.kafkarecovery.text.partitions.ImpactText;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,8 +61,13 @@ record TopicText(IncidentReport report) {
     }
     owners.missingOffsets(named).ifPresent(facts::add);
     facts.addAll(owners.outage(writes.of(topic), named));
+    Set<Outage> latest = new HashSet<>(topic.latest());
 
-    byPartitions(topic, named, outage -> outage.external().map(this::external), facts);
+    byPartitions(
+        topic,
+        named,
+        outage -> outage.external().map(election -> external(election, !latest.contains(outage))),
+        facts);
     byPartitions(topic, named, outage -> failure(topic, outage), facts);
     byPartitions(topic, named, outage -> recreated(topic, outage), facts);
     otherEffects(topic, net, facts);
@@ -71,12 +77,12 @@ record TopicText(IncidentReport report) {
     return facts;
   }
 
-  private String external(ExternalElection election) {
+  private String external(ExternalElection election, boolean anyLater) {
     String what =
         election.elected().isPresent()
             ? "unclean election by somebody else: "
             : "its leader lacks committed records: ";
-    return what + ExternalElectionText.election(election, report.begunAt()) + ".";
+    return what + ExternalElectionText.election(election, report.begunAt(), anyLater) + ".";
   }
 
   private static Optional<String> failure(Topic topic, Outage outage) {
