@@ -241,7 +241,7 @@ public final class GroupFindingText {
     }
     return new Description(
         "may repeat records or fail",
-        "These commits carry a leader epoch that ended before them. Some clients always do that, and ignore it. A Java consumer goes back to the end of that epoch, or fails with auto.offset.reset=none. It means a truncation only if somebody else elected a leader uncleanly, or a leader came back without its last records.",
+        "These commits carry a leader epoch that ended before them. Some clients always do that, and ignore it. A Java consumer goes back to the end of that epoch, or fails with auto.offset.reset=none. It means a truncation only if somebody else elected a leader uncleanly, or a leader came back without its last records. Then groups without an epoch may skip records there too.",
         lines);
   }
 }
