@@ -199,7 +199,7 @@
           <configuration>
             <trimStackTrace>false</trimStackTrace>
             <forkCount>${test.forks}</forkCount>
-            <argLine>-Xmx512m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC ${huge.pages}</argLine>
+            <argLine>-Xmx512m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC ${huge.pages}</argLine>
             <systemPropertyVariables>
               <recovery.home>${maven.multiModuleProjectDirectory}</recovery.home>
             </systemPropertyVariables>

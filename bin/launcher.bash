@@ -73,7 +73,7 @@ recovery_prepare() {
   # Logging is off so that Java never writes to standard output by itself. The user's options come last: of two values Java
   # takes the later one. The archive stays at the address that it was built for: moving it rewrites most of its pages.
   # shellcheck disable=SC2206,SC2034 # Several options in one variable; the caller runs the command.
-  recovery_command=("${recovery_java[@]}" ${KAFKA_RECOVERY_HEAP_OPTS:--Xmx512m}
+  recovery_command=("${recovery_java[@]}" ${KAFKA_RECOVERY_HEAP_OPTS:--XX:MaxRAMPercentage=50 -XX:ErgoHeapSizeLimit=2g}
     -XX:TieredStopAtLevel=1 "-XX:+Use${collector}GC" -XX:MetaspaceSize=96m -XX:-UsePerfData -Xlog:disable
     -Xshare:auto ${recovery_archive:+"-XX:SharedArchiveFile=$recovery_archive" -XX:+VerifySharedSpaces}
     -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0

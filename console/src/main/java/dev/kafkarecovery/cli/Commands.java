@@ -236,7 +236,7 @@ final class Commands {
     } catch (OutOfMemoryError outOfMemory) {
       DebugLog.failure("the command", outOfMemory);
       return Failures.failed(
-          "out of memory: increase the heap with KAFKA_RECOVERY_OPTS=-Xmx2g", environment);
+          "out of memory: increase the heap with KAFKA_RECOVERY_OPTS=-Xmx4g", environment);
     }
   }
 

@@ -91,7 +91,8 @@ final class RestoreCommand extends VerbCommand {
 
   @Option(
       names = "--with-possibly-resent",
-      description = "Include records that their producer may have sent again.")
+      description =
+          "Include records that their producer may have sent again, or that may have been purged.")
   private boolean withPossiblyResent;
 
   @Option(
@@ -106,7 +107,8 @@ final class RestoreCommand extends VerbCommand {
 
   @Option(
       names = "--skip-possibly-resent",
-      description = "Leave out records that their producer may have sent again.")
+      description =
+          "Leave out records that their producer may have sent again, or that may have been purged.")
   private boolean skipPossiblyResent;
 
   @Option(

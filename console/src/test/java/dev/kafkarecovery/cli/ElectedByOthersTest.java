@@ -8,8 +8,10 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.DiskFolder;
+import dev.kafkarecovery.salvage.FakeLogs;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,5 +75,27 @@ final class ElectedByOthersTest {
 
     assertThat(ask("check", electedAt).at("/stoppedNodes/0/declaredLost").asBoolean())
         .isEqualTo(holds);
+  }
+
+  @Test
+  void what_the_in_sync_replica_of_the_next_outage_has_is_not_counted_as_truncated() {
+    ask("check", "2026-11-29 11:58:00");
+    FakeLogs logs = new FakeLogs();
+    logs.log(THEIRS, 3).skip(98);
+    logs.log(THEIRS, 3).batch(RestoreRig.plain(0, 98, "a b"));
+    logs.log(THEIRS, 3).batch(RestoreRig.plain(2, 100, "c"));
+    rig.cluster.logs(
+        (id, broker, offset, bytes) -> logs.readLog(id, "", broker, offset, bytes, Duration.ZERO));
+    rig.cluster.put(partition("theirs", 0).alive(2, "0:98").onDisk(3, "0:100 2:101").isr(3));
+    rig.tools.file("host/disk/theirs-0/partition.metadata", "");
+
+    JsonNode save = ask("save @saved --log-dirs @host/disk", "2026-11-29 11:58:00");
+
+    assertThat(save.at("/netResult/counted/saved").asInt()).isEqualTo(3);
+    assertThat(
+            rig.tools
+                .run(RepairCommand::new, "report", "--from-journals", "--output=markdown")
+                .out())
+        .contains("not lost: 3");
   }
 }

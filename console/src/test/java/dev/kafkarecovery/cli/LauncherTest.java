@@ -104,7 +104,7 @@ final class LauncherTest {
     variables.put("JAVA_TOOL_OPTIONS", "-javaagent:/opt/other.jar");
     Run run = run(bin.resolve("kafka-unclean-recovery.sh"));
     assertThat(run.output())
-        .containsSubsequence("<-Xmx512m>\n", "<-Xmx3g>\n<-Dmine=*>\n")
+        .containsSubsequence("<-XX:ErgoHeapSizeLimit=2g>\n", "<-Xmx3g>\n<-Dmine=*>\n")
         .contains("core-1.jar:/opt/iam.jar:/opt/more/*>")
         .doesNotContain("JAVA_TOOL_OPTIONS", "<-javaagent");
   }
@@ -125,7 +125,7 @@ final class LauncherTest {
     variables.put("KAFKA_RECOVERY_HEAP_OPTS", "-Xms1g -XX:MaxRAMPercentage=50");
     assertThat(run(bin.resolve("kafka-salvage")).output())
         .contains("<-Xms1g>\n<-XX:MaxRAMPercentage=50>")
-        .doesNotContain("-Xmx512m");
+        .doesNotContain("-XX:ErgoHeapSizeLimit=2g");
   }
 
   @Test

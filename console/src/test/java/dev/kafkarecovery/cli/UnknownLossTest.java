@@ -303,4 +303,45 @@ final class UnknownLossTest extends RestoreFixture {
   private List<String> findings() {
     return rig.tools.verb("check --output json").tree().findValuesAsText("kind");
   }
+
+  @Test
+  void a_stale_log_before_the_leaders_log_start_is_neither_restored_nor_called_lost() {
+    incident.holds(3, plain(0, 0, "a b"));
+    incident.leader.logStart = 5;
+    incident.elect(
+        pay()
+            .alive(1, 5, "2:10")
+            .onDisk(3, "0:2")
+            .replica(4, Replica.State.ON_DISK, Observed.known(Partitions.log(5, "2:10")))
+            .isr(4));
+
+    JsonNode sum = sum("check");
+    rig.tools.verb("restore @saved --into-source-topic --yes");
+
+    assertThat(incident.restored()).isEmpty();
+    assertThat(sum.at("/counted/leftOut").asInt()).isEqualTo(2);
+    assertThat(sum.at("/upperBound").asBoolean()).isTrue();
+
+    rig.tools.verb("restore @saved --into-source-topic --with-possibly-resent --yes");
+    assertThat(incident.restored()).isEqualTo("a b");
+  }
+
+  @Test
+  void a_save_whose_only_cut_offset_is_a_marker_is_still_to_be_restored() {
+    incident.holds(
+        3,
+        RestoreRig.transactional(0, 8, 7, "a b"),
+        RestoreRig.marker(0, 10, 7, ControlRecordType.COMMIT));
+    rig.tools.file("disk/meta.properties", "node.id=3");
+    rig.tools.file("disk/pay-0/partition.metadata", "");
+    rig.cluster.put(pay().alive(1, "0:8").dead(2).onDisk(3, "0:11").isr(3));
+    sum("save @saved --log-dirs @disk");
+    rig.cluster.put(pay().alive(1, "0:8").alive(2, "0:10").onDisk(3, "0:11").isr(3));
+
+    assertThat(
+            sum("elect --all-offline-partitions --yes --salvage-dir none")
+                .at("/counted/saved")
+                .asInt())
+        .isEqualTo(2);
+  }
 }

@@ -461,11 +461,9 @@ public final class IncidentHistory {
           divergence.topicId().isEmpty() || divergence.topicId().equals(partition.topicId());
       List<OutageTracker> seen = new ArrayList<>(outages.getOrDefault(partition.id(), List.of()));
       seen.removeIf(tracker -> !tracker.spans(divergence.epoch()));
-      // An outage whose end no run saw is known only from its readings.
       boolean notSent =
-          seen.isEmpty()
-              ? observations.readOffline(partition.id(), divergence.epoch())
-              : seen.stream().anyMatch(OutageTracker::withoutElection);
+          election.origin() == RepairHistory.Origin.RETURNED
+              || seen.stream().anyMatch(OutageTracker::withoutElection);
       if (ofTopic && !notSent) {
         own.add(divergence);
       }

@@ -99,12 +99,6 @@ public final class Observations {
     return ids;
   }
 
-  /** Whether a partition's logs were read while it had no leader in this epoch. */
-  boolean readOffline(TopicPartition id, int epoch) {
-    return epoch >= 0
-        && of(id).stream().anyMatch(seen -> seen.leaderEpoch() == epoch && leaderless(seen));
-  }
-
   private static boolean leaderless(Observation seen) {
     return seen instanceof PartitionReading reading && reading.leader().isEmpty();
   }

@@ -306,10 +306,8 @@ final class PartitionAccount {
       }
     }
     int counted = lastUnread;
-    return accounted
-        .minus(ledger.dropped())
-        .minus(statuses.copies().back())
-        .inEpochs(epoch -> epoch > counted);
+    OffsetSet undecided = accounted.minus(ledger.dropped()).minus(statuses.copies().back());
+    return undecided.inEpochs(epoch -> epoch > counted).union(undecided.intersect(ledger.kept()));
   }
 
   private Map<RecordStatus, Long> countSaved(List<StatusRange> all, OffsetSet accounted) {
@@ -334,7 +332,9 @@ final class PartitionAccount {
           ledger.anyReading()
               ? range.offsets().intersect(saved).minus(ledger.dropped()).isEmpty()
               : leaderSeen;
-      flag(RecordTotals.Flag.UPPER_BOUND, range.status() == RecordStatus.PENDING && !proven);
+      boolean leaderMayHaveHadIt =
+          range.status() == RecordStatus.PENDING || range.status() == RecordStatus.POSSIBLY_RESENT;
+      flag(RecordTotals.Flag.UPPER_BOUND, leaderMayHaveHadIt && !proven);
     }
     count(RecordTotals.Term.NOT_LOST, records - truncated);
     count(RecordTotals.Term.WITHOUT_RECORD, truncated == records ? accounted.size() - records : 0);

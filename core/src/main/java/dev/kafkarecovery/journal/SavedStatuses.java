@@ -108,8 +108,17 @@ record SavedStatuses(
   private List<StatusRange> whenSaved(Saved save) {
     List<StatusRange> statuses = PartitionEvents.statuses(save);
     statuses = recast(statuses, any -> true, served, RecordStatus.NOT_TRUNCATED);
+    statuses =
+        recast(
+            statuses,
+            status -> status == RecordStatus.PENDING,
+            abandoned(),
+            RecordStatus.ABANDONED);
     return recast(
-        statuses, status -> status == RecordStatus.PENDING, abandoned(), RecordStatus.ABANDONED);
+        statuses,
+        status -> status == RecordStatus.PENDING,
+        ledger.deleted(),
+        RecordStatus.POSSIBLY_RESENT);
   }
 
   private List<StatusRange> accounted(String topic) {

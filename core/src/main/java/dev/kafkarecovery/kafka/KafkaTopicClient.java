@@ -66,12 +66,14 @@ final class KafkaTopicClient implements TopicClient {
   private final ClientSettings settings;
   private final Duration timeLimit;
   private final LeaderRouter router;
+  private final RunningTransactions transactions;
 
   KafkaTopicClient(ClientSettings settings) {
     this.settings = settings;
     timeLimit =
         Duration.ofMillis(settings.config().getInt(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG));
     router = new LeaderRouter(settings, timeLimit);
+    transactions = new RunningTransactions(router);
   }
 
   @Override
@@ -303,7 +305,7 @@ final class KafkaTopicClient implements TopicClient {
   @Override
   public Set<Long> inTransaction(TopicPartition partition, Set<Long> producers)
       throws InterruptedException {
-    return new RunningTransactions(router).in(partition, producers);
+    return transactions.in(partition, producers);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.kafka;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -19,7 +20,16 @@ import org.apache.kafka.common.requests.ListTransactionsRequest;
 import org.apache.kafka.common.requests.ListTransactionsResponse;
 
 /** Asks the coordinators which producers have a transaction under way in a partition. */
-record RunningTransactions(LeaderRouter router) {
+final class RunningTransactions {
+  private final LeaderRouter router;
+
+  /** The brokers that gave no answer. Asking them again would cost a timeout for each partition. */
+  private final Set<Integer> silent = new HashSet<>();
+
+  RunningTransactions(LeaderRouter router) {
+    this.router = router;
+  }
+
   /** Leaves out those of a coordinator that does not tell, since nobody could wait for them. */
   Set<Long> in(TopicPartition partition, Set<Long> producers) throws InterruptedException {
     Map<Integer, TopicPartition> coordinators = new TreeMap<>();
@@ -30,9 +40,10 @@ record RunningTransactions(LeaderRouter router) {
       }
     }
     Set<Long> running = new HashSet<>();
-    for (TopicPartition coordinator : coordinators.values()) {
+    coordinators.keySet().removeAll(silent);
+    for (var coordinator : coordinators.entrySet()) {
       try {
-        for (var transaction : unfinished(coordinator, producers)) {
+        for (var transaction : unfinished(coordinator.getValue(), producers)) {
           var topic = transaction.topics().find(partition.topic());
           if (topic != null && topic.partitions().contains(partition.partition())) {
             running.add(transaction.producerId());
@@ -40,6 +51,9 @@ record RunningTransactions(LeaderRouter router) {
         }
       } catch (TopicClient.Failure e) {
         DebugLog.failure("asking a coordinator for running transactions", e);
+        if (e.answer().status() == Answer.Status.UNKNOWN) {
+          silent.add(coordinator.getKey());
+        }
       }
     }
     return running;

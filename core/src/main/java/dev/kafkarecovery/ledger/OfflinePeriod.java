@@ -264,6 +264,15 @@ final class OfflinePeriod {
         .orElse(0);
   }
 
+  /**
+   * Whether the records up to {@link #deletedBefore} were deleted on request, and no election had
+   * dropped them.
+   */
+  boolean provesPurge() {
+    // A purge also removes the epochs that would show an unclean election.
+    return electionsListed && witnesses().stream().anyMatch(log -> log.is(LogReading.Mark.TRIMMED));
+  }
+
   /** Whether a disk's broker has not run since before the next leader. */
   boolean stayedDown(LogReading log) {
     Instant led = change.flatMap(LeaderChange::notBefore).orElse(Instant.MIN);

@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * What follows from all that was seen of one partition's logs. Nothing of it is stored, so each
@@ -59,6 +61,7 @@ public final class RecordLedger {
   private final KeptRecords leaders;
   private final Map<Integer, LogReading> latest = new TreeMap<>();
   private final Set<Integer> asked = new HashSet<>();
+  private final Map<OfflinePeriod, Cut> cuts = new HashMap<>();
   private OffsetSet seen = OffsetSet.EMPTY;
   private OffsetSet differing = OffsetSet.EMPTY;
   private OptionalInt answeredIn = OptionalInt.empty();
@@ -302,7 +305,7 @@ public final class RecordLedger {
    * them.
    */
   public OffsetSet served() {
-    return leaders.served().union(purged());
+    return leaders.served().union(deletedIn(OfflinePeriod::provesPurge));
   }
 
   /**
@@ -373,22 +376,24 @@ public final class RecordLedger {
   }
 
   /**
-   * Returns the records of stale logs that the in-sync replicas had deleted on request before the
-   * outage which followed them.
+   * Returns the records of stale logs that the in-sync replicas no longer had when their outage
+   * began.
    */
-  private OffsetSet purged() {
-    OffsetSet purged = OffsetSet.EMPTY;
+  public OffsetSet deleted() {
+    return deletedIn(period -> true);
+  }
+
+  private OffsetSet deletedIn(Predicate<OfflinePeriod> counts) {
+    OffsetSet deleted = OffsetSet.EMPTY;
     OffsetSet later = seen.inEpochs(epoch -> epoch >= 0);
     for (OfflinePeriod period : periods) {
       OffsetSet written = later.inEpochs(epoch -> epoch <= period.epoch);
-      // A purge also removes the epochs that would show an unclean election.
-      if (period.electionsListed
-          && period.witnesses().stream().anyMatch(log -> log.is(LogReading.Mark.TRIMMED))) {
-        purged = purged.union(written.before(period.deletedBefore()));
+      if (counts.test(period)) {
+        deleted = deleted.union(written.before(period.deletedBefore()));
       }
       later = later.minus(written);
     }
-    return purged.minus(everDropped());
+    return deleted.minus(everDropped());
   }
 
   /** The records that a leader had dropped before the outage which followed them. */
@@ -448,6 +453,10 @@ public final class RecordLedger {
   }
 
   private Cut cut(OfflinePeriod period) {
+    return cuts.computeIfAbsent(period, this::findCut);
+  }
+
+  private Cut findCut(OfflinePeriod period) {
     Map<Integer, UnknownLoss.Cause> unread = new UnreadLogs(period, leaders).find();
     Set<Integer> stopped = new TreeSet<>(unread.keySet());
     stopped.removeIf(

@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 
 /**
  * An outage that no known election ended, and whose next leader lacks records or may.
@@ -18,28 +17,20 @@ import java.util.TreeMap;
  * @param unread whether a log may have had more than was read
  */
 public record ShortReturn(int epoch, OffsetSet dropped, boolean unread) {
-  /**
-   * Returns the divergences that are not journalled. One replaces those of later epochs there, so
-   * these follow it again.
-   */
+  /** Returns the divergences that are not journalled. */
   public static List<Divergence> news(
       List<ShortReturn> returns, LeaderAnswer answer, List<Divergence> journalled) {
-    TreeMap<Integer, Divergence> news = new TreeMap<>();
+    List<Divergence> news = new ArrayList<>();
     for (ShortReturn back : returns) {
       if (journalled.stream()
           .noneMatch(
               known ->
                   PartitionState.sameOutage(back.epoch, known.epoch())
                       || PartitionState.sameOutage(known.epoch(), back.epoch))) {
-        back.divergence(answer).ifPresent(found -> news.put(back.epoch, found));
+        back.divergence(answer).ifPresent(news::add);
       }
     }
-    for (Divergence known : journalled) {
-      if (news.lowerKey(known.epoch()) != null) {
-        news.put(known.epoch(), known);
-      }
-    }
-    return List.copyOf(news.values());
+    return news;
   }
 
   /**

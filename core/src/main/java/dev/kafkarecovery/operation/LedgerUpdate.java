@@ -69,7 +69,10 @@ public record LedgerUpdate(RecoveryContext context) {
             .salvage()
             .cutByReturns(answered.answer())
             .forEach(
-                cut -> divergences.add(new IncidentEvent.Repairs(new RepairEvent.Diverged(cut))));
+                cut ->
+                    divergences.add(
+                        new IncidentEvent.Repairs(
+                            new RepairEvent.Diverged(cut, Optional.of(true)))));
       }
     }
     return context.withEvents(updated, divergences, notJournalled);

@@ -28,7 +28,7 @@ public final class BalanceText {
       case ABORTED -> "of aborted transactions";
       case OPEN_TRANSACTION -> "of transactions without a commit or abort";
       case ABANDONED -> "abandoned by an earlier election";
-      case POSSIBLY_RESENT -> "possibly resent";
+      case POSSIBLY_RESENT -> "possibly resent or purged";
       case NEWER_VALUE -> "of keys with a newer value";
       case POSSIBLY_DELETED -> "of keys that may have been deleted since";
       case INTERNAL -> "of an internal topic";

@@ -33,7 +33,7 @@ public final class RestoreText {
       case REMOVED_SINCE -> "Consumers may have read them already.";
       case ABANDONED -> "Applications have gone on without them.";
       case POSSIBLY_RESENT ->
-          "The leader has the same key and value, or its log no longer reaches back.";
+          "The leader has the same key and value, or has deleted that part of its log.";
       case OPEN_TRANSACTION -> "They may have been aborted, and would become visible.";
       case POSSIBLY_DELETED ->
           "The log was cleaned since the election, so a tombstone may be gone.";

@@ -56,6 +56,15 @@ public record AdviceStepText(Advice advice, Step step) {
    * @param hasPlan whether the operator has a plan, which no other command may elect in place of
    */
   public static List<String> lines(Advice advice, String connection, boolean hasPlan) {
+    return lines(
+        advice,
+        connection,
+        hasPlan,
+        DONE + " For what was lost: " + Verb.REPORT.command(connection));
+  }
+
+  private static List<String> lines(
+      Advice advice, String connection, boolean hasPlan, String ifDone) {
     List<String> lines = new ArrayList<>();
     unread(advice).filter(any -> advice.cluster().isPresent()).ifPresent(lines::add);
     PodText.stillHeld(advice).ifPresent(lines::add);
@@ -80,16 +89,14 @@ public record AdviceStepText(Advice advice, Step step) {
             .isPresent();
     if (lines.isEmpty() && afterIncident) {
       lines.addAll(decisions(advice, connection));
-      lines.add(DONE + " For what was lost: " + Verb.REPORT.command(connection));
+      lines.add(ifDone);
     }
     return lines;
   }
 
   /** Returns the next steps for the end of a report, which does not refer to itself. */
   public static List<String> afterReport(Advice advice, String connection) {
-    return lines(advice, connection).stream()
-        .map(line -> line.startsWith(DONE) ? DONE : line)
-        .toList();
+    return lines(advice, connection, /* hasPlan= */ false, DONE);
   }
 
   /** Warns if the command of a move would give up stopped brokers that nobody has declared lost. */

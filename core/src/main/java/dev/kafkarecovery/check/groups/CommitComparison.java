@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * Decides whether one committed offset belongs to records that the leader's log lacks.
@@ -131,7 +132,7 @@ final class CommitComparison {
     }
     return !group.active()
         && !elections.isEmpty()
-        && elections.get(0).origin() == Origin.JOURNALLED
+        && Set.of(Origin.JOURNALLED, Origin.RETURNED).contains(elections.get(0).origin())
         && now.isBefore(elections.get(0).at().plus(EARLY));
   }
 

@@ -77,7 +77,7 @@ public final class ExternalElectionLedger {
       if (entry.election().isPresent() && (unproven || entry.found().proven())) {
         all.removeIf(
             election ->
-                election.origin() == Origin.JOURNALLED
+                journalled.contains(election)
                     && entry.found().elected().isPresent()
                     && election.divergence().epoch() == entry.found().epoch());
         all.add(entry.election().get());

@@ -60,8 +60,17 @@ public sealed interface RepairEvent {
     return events;
   }
 
-  /** Written before an election, and again if another replica became the leader. */
-  record Diverged(Divergence divergence) implements RepairEvent {}
+  /**
+   * Written before an election, and again if another replica became the leader.
+   *
+   * @param returned present if a leader came back with less instead, which may be found after later
+   *     outages
+   */
+  record Diverged(Divergence divergence, Optional<Boolean> returned) implements RepairEvent {
+    public Diverged(Divergence divergence) {
+      this(divergence, Optional.empty());
+    }
+  }
 
   /** All elections of a partition that others made, oldest first. Replaces an earlier list. */
   record ExternalElectionsFound(TopicPartition id, List<ExternalElection> elections)

@@ -39,6 +39,8 @@ public final class RepairHistory {
   /** Who made an election. */
   public enum Origin {
     JOURNALLED,
+    /** Kafka, when a replica came back with less than it once had. */
+    RETURNED,
     FOREIGN,
     /** Somebody else, and its divergence is the lowest that is possible. */
     NOT_LOCATED,
@@ -68,7 +70,7 @@ public final class RepairHistory {
     }
   }
 
-  private record CommitKey(String group, TopicPartition id) {}
+  record CommitKey(String group, TopicPartition id) {}
 
   private final Map<TopicPartition, List<Election>> elections = new HashMap<>();
   private final ExternalElectionLedger external = new ExternalElectionLedger();
@@ -91,12 +93,7 @@ public final class RepairHistory {
     affected.take(event);
     reassignments.take(event);
     if (event instanceof RepairEvent.Diverged diverged) {
-      List<Election> known =
-          elections.computeIfAbsent(diverged.divergence().id(), any -> new ArrayList<>(1));
-      storedGroups.remove(diverged.divergence().id());
-      rewound.diverged(diverged.divergence());
-      known.removeIf(old -> old.divergence().epoch() >= diverged.divergence().epoch());
-      known.add(new Election(diverged.divergence(), at, new ArrayList<>(), Origin.JOURNALLED));
+      add(diverged, at);
     } else if (event instanceof RepairEvent.ExternalElectionsFound found) {
       for (ExternalElection election : found.elections()) {
         if (external.of(found.id()).stream()
@@ -149,6 +146,22 @@ public final class RepairHistory {
     } else if (event instanceof RepairEvent.Checked checked) {
       checks.add(new LastCheck(at, checked.findings()));
     }
+  }
+
+  private void add(RepairEvent.Diverged diverged, Instant at) {
+    Divergence next = diverged.divergence();
+    boolean returned = diverged.returned().isPresent();
+    List<Election> known = elections.computeIfAbsent(next.id(), any -> new ArrayList<>(1));
+    storedGroups.remove(next.id());
+    rewound.diverged(next);
+    // An election is always the latest, so higher epochs are of an earlier topic or quorum.
+    int lastReplaced = returned ? next.epoch() : Integer.MAX_VALUE;
+    known.removeIf(
+        old ->
+            old.divergence().epoch() >= next.epoch() && old.divergence().epoch() <= lastReplaced);
+    known.add(
+        new Election(next, at, new ArrayList<>(), returned ? Origin.RETURNED : Origin.JOURNALLED));
+    known.sort(Comparator.comparingInt(election -> election.divergence().epoch()));
   }
 
   private void report(RepairResult result, Instant at, String by) {

@@ -2,6 +2,7 @@ package dev.kafkarecovery.journal.repairs;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.repairs.RepairHistory.CommitKey;
 import dev.kafkarecovery.plan.Divergence;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,10 +13,9 @@ import java.util.Optional;
  * __consumer_offsets} can bring the old one back.
  */
 final class RewoundCommits {
-  private record Key(String group, TopicPartition id) {}
 
-  private final Map<Key, RepairEvent.CommitSeen> rewound = new HashMap<>();
-  private final Map<Key, RepairEvent.CommitSeen> mayBeBack = new HashMap<>();
+  private final Map<CommitKey, RepairEvent.CommitSeen> rewound = new HashMap<>();
+  private final Map<CommitKey, RepairEvent.CommitSeen> mayBeBack = new HashMap<>();
 
   /**
    * Takes a commit that is no longer suspect.
@@ -23,7 +23,7 @@ final class RewoundCommits {
    * @param seen what the journal had about it
    */
   void closed(RepairEvent.CommitClosed closed, Optional<RepairEvent.CommitSeen> seen) {
-    Key key = new Key(closed.group(), closed.id());
+    CommitKey key = new CommitKey(closed.group(), closed.id());
     RepairEvent.CommitSeen old = seen.orElse(mayBeBack.get(key));
     mayBeBack.remove(key);
     if (old != null && closed.kept().isEmpty()) {
@@ -49,6 +49,6 @@ final class RewoundCommits {
   }
 
   Optional<RepairEvent.CommitSeen> mayBeBack(String group, TopicPartition id) {
-    return Optional.ofNullable(mayBeBack.get(new Key(group, id)));
+    return Optional.ofNullable(mayBeBack.get(new CommitKey(group, id)));
   }
 }

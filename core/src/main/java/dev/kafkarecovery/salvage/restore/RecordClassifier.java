@@ -193,7 +193,7 @@ final class RecordClassifier implements AutoCloseable {
    */
   private boolean copyMayBeDeleted(Position position) {
     if (!log.deletedSince()) {
-      return false;
+      return log.overtook(position.offset());
     }
     if (position.offset() < log.logStart() || position.leaderEpoch() < 0) {
       return true;

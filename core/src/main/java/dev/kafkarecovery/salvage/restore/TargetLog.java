@@ -6,6 +6,7 @@ import dev.kafkarecovery.salvage.BatchRecords;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
+import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.SpillMap;
 import dev.kafkarecovery.salvage.TransactionHeads;
 import dev.kafkarecovery.salvage.TruncatedRange;
@@ -476,6 +477,26 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
   /** Whether retention has deleted records that were written after the election. */
   boolean deletedSince() {
     return logStart > elected;
+  }
+
+  /**
+   * Whether this offset was saved only from stale replicas whose logs end before the leader's
+   * begins. Nothing then shows that the leader never had it.
+   */
+  boolean overtook(long offset) {
+    if (offset >= logStart) {
+      return false;
+    }
+    for (RangeOutline outline : home) {
+      TruncatedRange range = outline.saved.range();
+      boolean comparable =
+          range.to() > logStart
+              || outline.saved.election().filter(SavedRange.Election::inSync).isPresent();
+      if (comparable && range.from() <= offset && offset < range.to()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**
