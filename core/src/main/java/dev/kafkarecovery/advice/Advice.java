@@ -199,7 +199,7 @@ public final class Advice {
         outline.add(step);
       }
       moves |= step.movesReplicas();
-      elects |= step.stage() == Stage.ELECTIONS;
+      elects |= step.stage() == Stage.ELECTIONS && !step.insteadOfWaiting();
     }
     return outline;
   }
@@ -384,13 +384,23 @@ public final class Advice {
     for (int node : step.nodes()) {
       Set<TopicPartition> ids = new HashSet<>();
       shown.getOrDefault(node, List.of()).forEach(tail -> ids.add(tail.id()));
-      if (start(node).diskChecked()
+      if (start(node).logsCompared()
           && unsaved().open().stream()
               .anyMatch(tail -> tail.broker() == node && !ids.contains(tail.id()))) {
         return true;
       }
     }
     return false;
+  }
+
+  /** Whether an option leads to this node's disk. */
+  public boolean hasDiskSource(int node) {
+    return evidence.sources().stream()
+        .anyMatch(source -> source.kind() == SourceReading.Kind.DISK && source.node() == node);
+  }
+
+  public StartingBrokers starting() {
+    return new StartingBrokers(evidence);
   }
 
   public Set<Integer> lost() {

@@ -41,7 +41,8 @@ import java.util.Set;
  *   <li>Bring back the other brokers that offline partitions would gain from: fix them, read their
  *       disks, or wait for them. Inspect what cannot be decided.
  *   <li>Copy the remote segments that an election endangers.
- *   <li>Elect with a loss. Declare the brokers lost that will not return. Create empty replicas.
+ *   <li>Elect with a loss, or in place of the wait for a log recovery. Declare the brokers lost
+ *       that will not return. Create empty replicas.
  *   <li>Repair what the checks have found, stage by stage, passing over steps that have to wait.
  *       Any other stopped broker returns just before its replicas would be moved, since both let
  *       producers resume. While the findings are unknown, the step is to check.
@@ -99,9 +100,17 @@ public final class Advisor {
         addCleanUp(evidence, partitions, steps);
         new ClosingSteps(evidence, choices.lost()).addTo(steps);
       }
+      StartingBrokers starting = new StartingBrokers(evidence);
+      steps.replaceAll(
+          step ->
+              starting.onlyRestoresReplicas(step)
+                  ? new Step(
+                      Stage.SETTINGS, step.action(), step.nodes(), step.groups(), step.finding())
+                  : step);
       steps.sort(
           Comparator.comparing(Step::stage)
               .thenComparing(Step::action)
+              .thenComparing(Step::insteadOfWaiting)
               .thenComparing(step -> timeLeft(step, evidence))
               .thenComparing(step -> -step.partitionCount()));
       deferWaiting(steps);

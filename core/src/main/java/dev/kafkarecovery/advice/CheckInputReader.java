@@ -114,7 +114,7 @@ final class CheckInputReader {
   private static Map<Integer, Set<TopicPartition>> differing(Map<Integer, BrokerRecovery> stopped) {
     Map<Integer, Set<TopicPartition>> differing = new TreeMap<>();
     for (BrokerRecovery broker : stopped.values()) {
-      if (broker.start().diskChecked()) {
+      if (broker.start().logsCompared()) {
         Set<TopicPartition> ids = new TreeSet<>();
         broker
             .start()

@@ -94,7 +94,7 @@ record ClosingSteps(Evidence evidence, Set<Integer> lost) {
       nodes.removeIf(
           node ->
               !evidence.unsaved().doubted().containsKey(node)
-                  && (evidence.start(node).diskChecked()
+                  && (evidence.start(node).logsCompared()
                       || incident.get().salvage().collectedSinceElection(node)));
     }
     return nodes;

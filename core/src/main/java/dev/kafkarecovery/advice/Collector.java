@@ -11,6 +11,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ErrorLog;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
@@ -43,6 +44,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -92,6 +94,10 @@ public final class Collector {
   private volatile Observed<StoppedCluster> stopped = notRead();
   private volatile Map<Integer, BrokerRecovery> nodes = Map.of();
   private volatile Observed<JournalState> journals = notRead();
+
+  /** The readings of the nodes when they were last compared with the journals. */
+  private volatile Map<Integer, BrokerRecovery> compared = Map.of();
+
   private volatile Observed<Findings> findings = notRead();
   private volatile boolean remoteSegmentsOpen;
 
@@ -113,7 +119,7 @@ public final class Collector {
 
   public Evidence evidence() {
     List<NodePod> pods = disks.pods().map(Pods::all).orElse(List.of());
-    Map<Integer, BrokerRecovery> latest = nodes;
+    Map<Integer, BrokerRecovery> latest = withComparedVerdicts();
     Observed<Findings> found = findings;
     SourceList sources = new SourceList(disks, named);
     cluster.asOptional().ifPresent(sources::addCluster);
@@ -132,6 +138,26 @@ public final class Collector {
         recordsMissing,
         sources.readings(),
         pods);
+  }
+
+  /**
+   * A running broker's new verdict waits for the journals, or it would call for a stop because of
+   * records that are saved.
+   */
+  private Map<Integer, BrokerRecovery> withComparedVerdicts() {
+    Map<Integer, BrokerRecovery> shown = new TreeMap<>(nodes);
+    Map<Integer, BrokerRecovery> before = compared;
+    Map<Integer, List<LogTail>> known = UnsavedCheck.atRisk(before);
+    UnsavedCheck.atRisk(shown)
+        .forEach(
+            (id, tails) -> {
+              BrokerRecovery earlier = before.get(id);
+              if (earlier != null && !tails.isEmpty() && !tails.equals(known.get(id))) {
+                shown.computeIfPresent(
+                    id, (any, node) -> node.start().running() ? node.with(earlier.start()) : node);
+              }
+            });
+    return shown;
   }
 
   /**
@@ -188,6 +214,7 @@ public final class Collector {
     findings = Observed.unknown(Reason.UNREACHABLE, "");
     stopped = notRead();
     nodes = Map.of();
+    compared = Map.of();
   }
 
   /** Reads the logs of all offline partitions. */
@@ -251,7 +278,8 @@ public final class Collector {
       IncidentHistory history, Consumer<FileException> notJournalled) {
     Path next = SalvageTarget.next(context().log(), history, named.salvageDirectory());
     UnsavedCheck comparison = new UnsavedCheck(context(), next);
-    UnsavedRecords unsaved = comparison.run(history, nodes, notJournalled);
+    Map<Integer, BrokerRecovery> latest = nodes;
+    UnsavedRecords unsaved = comparison.run(history, latest, notJournalled);
     journals =
         Observed.known(
             new JournalState(
@@ -259,6 +287,7 @@ public final class Collector {
                 unsaved,
                 context().log().unfinishedRuns(),
                 Optional.of(next)));
+    compared = latest;
     return unsaved;
   }
 

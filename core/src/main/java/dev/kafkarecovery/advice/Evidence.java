@@ -76,9 +76,7 @@ public record Evidence(
   /** Whether the node's log or gauges show that a broker loads its logs, or has loaded them. */
   boolean loadsLogs(int node) {
     BrokerRecovery known = nodes.get(node);
-    return known != null
-        && (known.state() == BrokerRecovery.State.RECOVERING
-            || known.state() == BrokerRecovery.State.LOADED);
+    return known != null && known.loadsLogs();
   }
 
   boolean controllerResponds() {

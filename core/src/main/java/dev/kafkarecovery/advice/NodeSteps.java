@@ -73,6 +73,9 @@ record NodeSteps(
   }
 
   private List<Action> prevention(StartAdvice node) {
+    if (new StartingBrokers(evidence).leavesTimeToSave(node)) {
+      return List.of();
+    }
     BrokerStart start = evidence.start(node.node());
     boolean starting = evidence.starting(node.node());
     StartVerdict outcome = node.outcome().ofProcess();
@@ -113,7 +116,7 @@ record NodeSteps(
       // Nobody starts a lost broker, and the elections of its partitions save what they truncate.
       boolean savedByElections =
           lost.contains(node.node()) && node.outcome().offline().containsAll(own);
-      if (!own.isEmpty()) {
+      if (!own.isEmpty() || new StartingBrokers(evidence).leavesTimeToSave(node)) {
         Stage stage = savedByElections ? Stage.AFTER_ELECTIONS : Stage.UNSAVED_RECORDS;
         byStage.computeIfAbsent(stage, unused -> new ArrayList<>()).add(node.node());
       }
@@ -140,7 +143,8 @@ record NodeSteps(
       if (lost.contains(id)) {
         continue;
       }
-      Action action = evidence.starting(id) && !node.warns() ? Action.WAIT : action(node);
+      boolean mayGoOn = !node.warns() || new StartingBrokers(evidence).leavesTimeToSave(node);
+      Action action = evidence.starting(id) && mayGoOn ? Action.WAIT : action(node);
       if (node.outcome().has(StartRisk.Kind.ELECTED_UNREAD)
           && (action == Action.WAIT || action == Action.CHECK_PROCESS)) {
         // An earlier step stops it, unless it runs no broker.

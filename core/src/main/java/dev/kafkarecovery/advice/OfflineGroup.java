@@ -31,6 +31,13 @@ public record OfflineGroup(
     return offlineCase.step() == OfflineCase.Recommendation.ELECT_WITHOUT_LOSS;
   }
 
+  /** Whether the advice is to wait, and a save and an election are offered beside it. */
+  boolean offered() {
+    return state == State.OPEN
+        && offlineCase.step() == OfflineCase.Recommendation.WAIT
+        && first().savableMeanwhile();
+  }
+
   /** Whether they wait for this broker, which was in sync or has the only logs that are left. */
   public boolean awaits(int broker) {
     return state != State.ELECTING && !offlineCase.elects() && first().brokers().contains(broker);

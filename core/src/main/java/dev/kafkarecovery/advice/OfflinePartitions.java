@@ -92,6 +92,7 @@ public final class OfflinePartitions {
               decision.risksRemote(),
               decision.id().internal(),
               decision.loss().lost().isPresent(),
+              decision.savableMeanwhile(),
               allReadable(decision));
       alike.computeIfAbsent(key, unused -> new ArrayList<>()).add(decision);
     }

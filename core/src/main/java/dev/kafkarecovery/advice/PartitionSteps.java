@@ -39,6 +39,10 @@ final class PartitionSteps {
         election(alike).or(() -> electionForVerdict(alike, nodes)).ifPresent(steps::add);
       }
     }
+    List<OfflineGroup> offered = groups.stream().filter(OfflineGroup::offered).toList();
+    if (!offered.isEmpty()) {
+      steps.add(Step.of(Stage.ELECTIONS, Action.ELECT, List.of(), offered));
+    }
     List<OfflineGroup> remote = withOpenSegments(groups, evidence);
     if (!remote.isEmpty() || evidence.remoteSegmentsOpen()) {
       steps.add(Step.of(Stage.REMOTE_SEGMENTS, Action.COPY_SEGMENTS, List.of(), remote));

@@ -88,6 +88,11 @@ public record Step(
     return DataLoss.sum(groups.stream().map(OfflineGroup::loss).toList());
   }
 
+  /** Whether it is the election that is offered beside the wait for a log recovery. */
+  public boolean insteadOfWaiting() {
+    return action == Action.ELECT && groups.get(0).offered();
+  }
+
   public boolean movesReplicas() {
     FindingAction repair = finding.map(found -> found.step().action()).orElse(null);
     return repair == FindingAction.MOVE || repair == FindingAction.CONTINUE_MOVE;

@@ -16,6 +16,7 @@ import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -117,7 +118,8 @@ final class Verdicts {
       // The configuration that was read is not the one with which this process started.
       verdict = verdict.without(StartRisk.Kind.CONTROLLER_ONLY);
     }
-    boolean notCompared = verdict.has(StartRisk.Kind.DISK_NOT_READ) || start.running();
+    boolean notCompared =
+        verdict.has(StartRisk.Kind.DISK_NOT_READ) || (start.running() && !start.logsCompared());
     Optional<ClusterSnapshot> cluster = evidence.cluster().asOptional();
     if (cluster.isPresent() && (notCompared || start.verdict().isEmpty())) {
       // A snapshot does not say whether its tails are saved, so only the journalled ones count.
@@ -127,10 +129,17 @@ final class Verdicts {
               .withUnsaved(verdict.unsaved());
     }
     verdict = unsaved.apply(node, verdict);
+    if (evidence.starting(node) || (start.running() && start.faults().isEmpty())) {
+      verdict = withoutUnaffected(verdict);
+    }
+    boolean compared =
+        verdict.has(StartRisk.Kind.COMPARED_WHILE_RUNNING)
+            && !unsaved.doubted().containsKey(node)
+            && !outOfDate(node, verdict, evidence);
     // The log of a start counts at once, since the disk of a recovering node can be slow to read.
     boolean startsUnread =
         evidence.starting(node) || start.running() || (start.pod().isPresent() && notCompared);
-    if (startsUnread) {
+    if (startsUnread && !compared) {
       // A partition without a leader cannot be collected, which must not forbid every start.
 
       if (unsaved.unread().contains(node) && !collected(node, evidence)) {
@@ -147,6 +156,19 @@ final class Verdicts {
     return onlyUnread && anySaved(node, evidence)
         ? with(verdict, StartRisk.Kind.SAVED_EARLIER)
         : verdict;
+  }
+
+  /**
+   * Leaves out the records of partitions that stay offline when this node returns. They are no
+   * reason to end its start, and their election saves them.
+   */
+  private static StartVerdict withoutUnaffected(StartVerdict verdict) {
+    Set<TopicPartition> stayOffline = new HashSet<>();
+    verdict
+        .risk(StartRisk.Kind.NOT_IN_SYNC)
+        .ifPresent(risk -> stayOffline.addAll(risk.partitions()));
+    return verdict.withUnsaved(
+        verdict.unsaved().stream().filter(tail -> !stayOffline.contains(tail.id())).toList());
   }
 
   /** The running brokers that may have unsaved records, and that would follow this node. */

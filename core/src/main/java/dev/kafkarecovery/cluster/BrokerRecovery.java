@@ -62,6 +62,11 @@ public record BrokerRecovery(
     UNKNOWN
   }
 
+  /** Whether it is loading its logs, or has loaded them and does not serve yet. */
+  public boolean loadsLogs() {
+    return state == State.RECOVERING || state == State.LOADED;
+  }
+
   /** True while it is expected to serve without anybody's doing. */
   public boolean comingBack() {
     return state == State.STARTING || state == State.RECOVERING || state == State.LOADED;

@@ -61,6 +61,12 @@ public record BrokerStart(
     return verdict.filter(verdict -> verdict.has(StartRisk.Kind.RUNNING)).isPresent();
   }
 
+  /** Whether its logs were compared with the cluster, whatever its process is doing. */
+  public boolean logsCompared() {
+    return diskChecked
+        || verdict.filter(known -> known.has(StartRisk.Kind.COMPARED_WHILE_RUNNING)).isPresent();
+  }
+
   /** The first fault and how many more there are; empty if there is none. */
   public String why() {
     return faults.isEmpty()

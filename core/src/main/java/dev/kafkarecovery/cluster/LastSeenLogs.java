@@ -13,8 +13,8 @@ import java.util.function.Function;
 
 /**
  * Keeps the last reading of each replica of an offline partition. A newer reading replaces it, and
- * silence does not. It ends once the topic was recreated or the partition may have had a leader.
- * Not thread-safe.
+ * silence or a shorter log on the same disk does not. It ends once the topic was recreated or the
+ * partition may have had a leader. Not thread-safe.
  */
 public final class LastSeenLogs {
   private final Map<TopicPartition, SeenLogs> partitions = new HashMap<>();
@@ -106,7 +106,22 @@ public final class LastSeenLogs {
         || (known != null && continues && known.leaderEpoch() < now.leaderEpoch())) {
       news.accept(all.with(changed));
     }
-    return continues ? described(partition, all) : partition;
+    return continues ? described(withCuts(partition, all), all) : partition;
+  }
+
+  /**
+   * Marks the disks that have less than earlier in this outage, as after a log recovery has met a
+   * bad batch.
+   */
+  private static PartitionState withCuts(PartitionState partition, SeenLogs all) {
+    PartitionState marked = partition;
+    for (LastSeen seen : all.logs()) {
+      long end = partition.log(seen.broker()).map(ReplicaLog::endOffset).orElse(Long.MAX_VALUE);
+      if (seen.onDisk() && end < seen.log().endOffset()) {
+        marked = marked.damagedAt(seen.broker(), end);
+      }
+    }
+    return marked;
   }
 
   /** A log that cannot be read gets its last reading, and the others their epochs to compare it. */
@@ -148,6 +163,11 @@ public final class LastSeenLogs {
   /** A broker is asked only for the epochs that the other readable logs need, so they add up. */
   private static LastSeen updated(LastSeen before, LastSeen next) {
     ReplicaLog log = next.log();
+    boolean cut =
+        log.endOffset() < before.log().endOffset() && log.lastEpoch() <= before.log().lastEpoch();
+    if (cut && before.onDisk() && next.onDisk()) {
+      return before;
+    }
     if (!log.equals(before.log()) && !log.empty() && log.sameEnd(before.log())) {
       Map<Integer, EpochEnd> epochs = new TreeMap<>(Comparator.reverseOrder());
       before.log().epochs().forEach(end -> epochs.put(end.epoch(), end));

@@ -18,7 +18,9 @@ public record LogFlaw(Kind kind, long from, long to, String description) {
     /** Kafka may load another folder in place of this one, or none. */
     FOLDER,
     /** Closed segments were not read, so a hole would not be seen. Nothing shows any damage. */
-    UNREAD
+    UNREAD,
+    /** Its broker is fenced but leads or follows, so the log may have grown since. */
+    IN_USE
   }
 
   /** One after which no record is trusted. */
@@ -32,7 +34,7 @@ public record LogFlaw(Kind kind, long from, long to, String description) {
 
   /** Whether something was seen to be wrong with the log. */
   public boolean seen() {
-    return kind != Kind.UNREAD;
+    return kind != Kind.UNREAD && kind != Kind.IN_USE;
   }
 
   /** Whether a start may remove records that can still be read from this log. */

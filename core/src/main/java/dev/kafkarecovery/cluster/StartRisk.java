@@ -97,6 +97,8 @@ public record StartRisk(
 
     /** Its host kept running, but only its log could show that no disk error has stopped it. */
     DISK_ERROR_UNKNOWN(StartVerdict.Kind.SAFE),
+    /** Its logs were read and compared although its process runs. */
+    COMPARED_WHILE_RUNNING(StartVerdict.Kind.SAFE),
     /** The last leader is stopped and has all records, so it had better be started first. */
     OTHERS_ARE_NEWER(StartVerdict.Kind.SAFE),
 

@@ -129,6 +129,15 @@ public record StartVerdict(
     return new StartVerdict(harms, unsaved, offline, live);
   }
 
+  /** Returns this verdict for a node that was started already. */
+  public StartVerdict whileRunning() {
+    if (obstacles().stream().anyMatch(risk -> risk.kind().verdict() == Kind.UNKNOWN)) {
+      return warnings();
+    }
+    return without(StartRisk.Kind.NOT_REPAIRED)
+        .with(List.of(StartRisk.of(StartRisk.Kind.COMPARED_WHILE_RUNNING, "")));
+  }
+
   /** Whether the disk has a fault that keeps the node from starting. */
   public boolean unrepaired() {
     return has(StartRisk.Kind.NOT_REPAIRED);

@@ -6,8 +6,6 @@ import java.io.IOException;
 import java.io.Reader;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -101,19 +99,17 @@ final class LocalHost implements Host {
     return new Space(store.getUsableSpace(), store.getTotalSpace(), /* outOfInodes= */ false);
   }
 
-  /** Makes no file and keeps no lock. */
   @Override
-  public synchronized boolean locked(Path file) throws IOException {
-    try (FileChannel channel = FileChannel.open(file)) {
-      try (FileLock lock = channel.tryLock(0, Long.MAX_VALUE, /* shared= */ true)) {
-        return lock == null;
-      } catch (OverlappingFileLockException e) {
-        return true;
-      } catch (IOException e) {
-        // A file system without locks. Whether the broker is live is known to the cluster as well.
-        return false;
-      }
+  public boolean locked(Path file) throws IOException {
+    try {
+      Map<String, Object> id = Files.readAttributes(file, "unix:dev,ino");
+      return LockTable.lists(
+          String.join("\n", Files.readAllLines(Path.of(LockTable.FILE))),
+          number(id, "dev").longValue(),
+          number(id, "ino").longValue());
     } catch (NoSuchFileException | AccessDeniedException e) {
+      // Only Linux lists its locks. Elsewhere the cluster and the broker's log tell that it runs.
+
       return false;
     }
   }

@@ -19,14 +19,11 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A machine behind a shell with GNU or BusyBox utilities. Nothing is written there. */
 public final class ShellHost implements Host, AutoCloseable {
-
-  private static final Pattern LOCK = Pattern.compile(" (\\p{XDigit}+):(\\p{XDigit}+):(\\d+) ");
 
   /** One for all hosts, since a command does not show which bastion it passes. */
   private static final Logins LOGINS = new Logins();
@@ -247,23 +244,14 @@ public final class ShellHost implements Host, AutoCloseable {
     if (kafkaRuns.getAsBoolean()) {
       return true;
     }
-    Shell.Reply reply = run("stat -L -c '%%d %%i' %s && cat /proc/locks".formatted(quote(file)), 0);
+    Shell.Reply reply =
+        run("stat -L -c '%%d %%i' %s && cat %s".formatted(quote(file), LockTable.FILE), 0);
     if (reply.status() != 0) {
       return false;
     }
     String text = reply.text();
     long[] id = numbers(text.lines().findFirst().orElse(""), 2);
-    long major = (id[0] >> 8) & 0xfff;
-    long minor = (id[0] & 0xff) | ((id[0] >> 12) & 0xfff00);
-    // Overlay and Btrfs report other device numbers to stat than the kernel lists.
-    return LOCK.matcher(text)
-        .results()
-        .anyMatch(
-            lock ->
-                Long.parseUnsignedLong(lock.group(3)) == id[1]
-                    && (major == 0
-                        || (Long.parseLong(lock.group(1), 16) == major
-                            && Long.parseLong(lock.group(2), 16) == minor)));
+    return LockTable.lists(text, id[0], id[1]);
   }
 
   @Override

@@ -46,7 +46,7 @@ public record LogReading(
     ON_DISK,
     /** Its broker could not be read, and this is what was last seen of it. */
     REMEMBERED,
-    /** The directory may be an old copy. */
+    /** The directory may be an old copy, or was still being written. */
     UNCONFIRMED,
     DAMAGED,
     /** It was in sync, and is gone or lacks what another log has as committed. */
@@ -121,7 +121,8 @@ public record LogReading(
         partition.offline()
             ? replica.guessed()
             : replica.onDisk() && disks.oldCopy(replica.broker()).isPresent();
-    if (unconfirmed) {
+    if (unconfirmed
+        || replica.flaws().stream().anyMatch(flaw -> flaw.kind() == LogFlaw.Kind.IN_USE)) {
       marks.add(Mark.UNCONFIRMED);
     }
     if (replica.state() == Replica.State.ON_DISK_DAMAGED) {

@@ -75,7 +75,7 @@ final class BrokerInspection implements AutoCloseable {
   private final Semaphore logChanged = new Semaphore(0);
   private volatile FromLog fromLog = FromLog.NOTHING;
   private volatile boolean starting;
-  private volatile boolean beforeLoading;
+  private volatile boolean loadsLogs;
   private volatile Optional<DiskCheck> disk = Optional.empty();
   private volatile Optional<Diagnosis> diagnosis = Optional.empty();
   private volatile Optional<BrokerRecovery> latest = Optional.empty();
@@ -188,16 +188,17 @@ final class BrokerInspection implements AutoCloseable {
 
   private Diagnosis diagnose(BrokerSite site, FromLog log)
       throws IOException, InterruptedException {
-    NodeDisk read = inspection.read(site, log);
+    boolean failsAgain = crashLoops() && !log.faults().isEmpty();
+    boolean loading = loadsLogs && !failsAgain;
+    NodeDisk read = inspection.read(site, log, loading);
     disk = Optional.of(read.check());
     // Its lock may be invisible from here.
-    boolean runs = starting || read.running();
-    if (runs && crashLoops() && !log.faults().isEmpty()) {
-      return inspection.diagnoseCrashLoop(read, log, beforeLoading);
+    if (!loading && !starting && !read.running()) {
+      return inspection.diagnose(read, log);
     }
-    return runs
-        ? inspection.diagnoseRunning(read, log, beforeLoading)
-        : inspection.diagnose(read, log);
+    return failsAgain
+        ? inspection.diagnoseCrashLoop(read, log)
+        : inspection.diagnoseRunning(read, log, loading);
   }
 
   private void followLog() {
@@ -240,10 +241,8 @@ final class BrokerInspection implements AutoCloseable {
   private BrokerRecovery unlessEnded(BrokerRecovery byLog, Optional<DiskCheck> checked) {
     boolean locked = checked.filter(DiskCheck::running).isPresent();
     lockSeen |= locked;
-    boolean loading =
-        byLog.state() == BrokerRecovery.State.RECOVERING
-            || byLog.state() == BrokerRecovery.State.LOADED;
-    if (locked || !lockSeen || !loading) {
+
+    if (locked || !lockSeen || !byLog.loadsLogs()) {
       return byLog;
     }
     // It may have been restarted since the lock was looked at, so it does not count as down.
@@ -265,10 +264,7 @@ final class BrokerInspection implements AutoCloseable {
     boolean changed = !now.equals(fromLog) || starting != byLog.comingBack();
     fromLog = now;
     starting = byLog.comingBack();
-    // Without its log, nothing shows that it has begun to load.
-    beforeLoading =
-        byLog.state() == BrokerRecovery.State.STARTING
-            || (pod().isEmpty() && byLog.state() == BrokerRecovery.State.UNKNOWN);
+    loadsLogs = byLog.loadsLogs();
     if (changed) {
       logChanged.release();
     }

@@ -47,7 +47,10 @@ public record Diagnosis(
     return new Diagnosis(logged, faults, notes, Optional.empty(), Optional.empty());
   }
 
-  /** For a node on whose directories a process runs. Its files change, so they are not judged. */
+  /**
+   * For a node on whose directories a process runs. Its files change, so they are not searched for
+   * faults.
+   */
   static Diagnosis ofRunning(List<StartFault> logged) {
     return new Diagnosis(
         logged,

@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.node.causes.Cause;
 import dev.kafkarecovery.node.causes.Causes;
 import dev.kafkarecovery.node.causes.ClusterView;
@@ -26,6 +27,7 @@ import dev.kafkarecovery.node.log.DiskTrouble;
 import dev.kafkarecovery.node.log.LogFeed;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -36,17 +38,19 @@ import java.util.stream.Collectors;
 
 /** Reads one node's disk again and again, and diagnoses it. Its methods block. */
 final class DiskInspection {
-  private static final StartVerdict NO_WARNINGS =
-      new StartVerdict(List.of(), List.of(), Set.of(), Set.of());
+  private static final StartVerdict NOT_JUDGED = StartVerdict.of(StartRisk.Kind.DISK_NOT_READ, "");
+
+  private static final Duration WHOLE_INTERVAL = Duration.ofMinutes(1);
 
   private final int node;
   private final BrokerDisks disks;
   private final StartInspector.Clusters clusters;
   private final LiveMetadata live;
   private Optional<NodeDisk> last = Optional.empty();
+  private Optional<Deadline> readWhole = Optional.empty();
 
-  /** What spoke against a start when the disk was last judged. */
-  private StartVerdict warnings = NO_WARNINGS;
+  /** The verdict on a start when the disk was last judged. */
+  private StartVerdict judged = NOT_JUDGED;
 
   /** Stays while the disk does, so that the undo on the screen fits a script that was copied. */
   private String suffix = "";
@@ -75,17 +79,26 @@ final class DiskInspection {
     this.live = live;
   }
 
-  /** Lists the directories and reads their small files. */
-  NodeDisk read(BrokerSite site, FromLog log) throws IOException {
-    // A recovery changes the files, and its work was measured at the first reading.
-    if (last.isPresent()
+  /**
+   * Lists the directories and reads their small files.
+   *
+   * @param loading whether the broker has begun to load its logs
+   */
+  NodeDisk read(BrokerSite site, FromLog log, boolean loading) throws IOException {
+    // A running node's metadata log grows, and would be read in full each time.
+    if (!loading
+        && last.isPresent()
         && last.get().running()
+        && last.get().metadata().isPresent()
+        && readWhole.filter(next -> !next.passed()).isPresent()
         && DiskCheck.running(site.host(), last.get().layout().directories())) {
       return last.get();
     }
+    readWhole = Optional.of(Deadline.after(WHOLE_INTERVAL));
     NodeLayout layout =
         NodeLayout.of(site, node, log.directories().stream().map(Path::of).toList());
-    NodeDisk now = NodeDisk.read(site.host(), node, layout, last, disks);
+    NodeDisk now =
+        NodeDisk.read(site.host(), node, layout, last, disks, /* withMetadata= */ !loading);
     if (last.isPresent() && !now.running() && now.differsFrom(last.get())) {
       disks.reload(node);
       suffix = "";
@@ -114,16 +127,19 @@ final class DiskInspection {
   }
 
   /**
-   * A supervisor may have started the node, and it can still be stopped, so its warnings stay.
+   * A supervisor may have started the node, and it can still be stopped, so it gets the verdict of
+   * a stopped one. Once it serves, only the earlier warnings are left.
    *
-   * @param beforeLoading Kafka has not touched its partitions yet, so they can be judged now
+   * @param loading whether it has begun to load its logs, and so is past the faults of a start
    */
-  Diagnosis diagnoseRunning(NodeDisk disk, FromLog log, boolean beforeLoading)
+  Diagnosis diagnoseRunning(NodeDisk disk, FromLog log, boolean loading)
       throws IOException, InterruptedException {
-    if (beforeLoading) {
-      var unused = diagnose(disk, log);
+    boolean serves = disk.serves();
+    if (!serves) {
+      var unused = diagnose(disk, log, loading);
     }
-    Diagnosis found = confirmStuck(disk, log);
+    StartVerdict warnings = serves ? judged.warnings() : judged.whileRunning();
+    Diagnosis found = loading ? Diagnosis.ofRunning(log.faults()) : confirmStuck(disk, log);
     return found.with(
         runsNoBroker(disk)
             ? warnings.with(List.of(StartRisk.of(StartRisk.Kind.CONTROLLER_ONLY, "")))
@@ -146,12 +162,9 @@ final class DiskInspection {
    * For a pod that runs again after repeated failures. Its files may change, so they only confirm
    * or clear the faults of its last run. A confirmed one gets its remedy, whose script holds the
    * pod and checks the files before it changes any.
-   *
-   * @param beforeLoading see {@link #diagnoseRunning}
    */
-  Diagnosis diagnoseCrashLoop(NodeDisk disk, FromLog log, boolean beforeLoading)
-      throws IOException, InterruptedException {
-    StartVerdict earlier = warnings;
+  Diagnosis diagnoseCrashLoop(NodeDisk disk, FromLog log) throws IOException, InterruptedException {
+
     Diagnosis found = diagnose(disk, log);
     List<StartFault> standing =
         found.faults().stream()
@@ -160,16 +173,14 @@ final class DiskInspection {
     boolean confirmed =
         found.remedy().isPresent()
             && standing.stream().anyMatch(fault -> Causes.of(fault).probe().isPresent());
-    if (!confirmed && !beforeLoading) {
-      warnings = earlier;
-    }
+
     return new Diagnosis(
             log.faults(),
             confirmed ? found.faults() : standing,
             found.notes(),
             Optional.of(StartVerdict.of(StartRisk.Kind.RUNNING, "")),
             confirmed ? found.remedy() : Optional.empty())
-        .with(warnings);
+        .with(judged.warnings());
   }
 
   /** For a node whose disk was not read. */
@@ -208,13 +219,18 @@ final class DiskInspection {
       risks.add(StartRisk.of(StartRisk.Kind.CLAIMS_EMPTY, ""));
     }
     StartVerdict verdict = new StartVerdict(risks, List.of(), offline.orElse(Set.of()), Set.of());
-    warnings = verdict.warnings();
+    judged = verdict;
     return new Diagnosis(
         log.faults(), log.faults(), List.of(), Optional.of(verdict), Optional.empty());
   }
 
   /** Compares the disk with the cluster, and rehearses the remedies. */
   Diagnosis diagnose(NodeDisk disk, FromLog log) throws IOException, InterruptedException {
+    return diagnose(disk, log, /* loading= */ false);
+  }
+
+  private Diagnosis diagnose(NodeDisk disk, FromLog log, boolean loading)
+      throws IOException, InterruptedException {
     if (log.trouble() == DiskTrouble.IO_ERROR) {
       disk.forgetSegments();
     } else if (log.trouble() == DiskTrouble.DAMAGE) {
@@ -225,23 +241,20 @@ final class DiskInspection {
       Optional<ClusterView> view =
           cluster.isPresent() ? ClusterLookup.of(cluster.get(), disk) : Optional.empty();
       if (view.flatMap(seen -> seen.snapshot().broker(node)).filter(Broker::serving).isPresent()) {
-        warnings = NO_WARNINGS;
+        judged = NOT_JUDGED;
         return Diagnosis.ofRunning(List.of());
       }
       Set<Cause> logged = log.faults().stream().map(Causes::of).collect(Collectors.toSet());
       if (suffix.isEmpty()) {
         suffix = ProbeInput.suffix(disk.host().now());
       }
-      Diagnosis found =
-          Diagnosis.of(
-              new ProbeInput(disk, view, logged, ownerOnHost(disk, log), suffix)
-                  .withGap(metadataGap(disk, view)),
-              log.faults());
-      found
-          .remedy()
-          .map(Remedy::after)
-          .or(found::verdict)
-          .ifPresent(verdict -> warnings = verdict.warnings());
+      ProbeInput evidence = new ProbeInput(disk, view, logged, ownerOnHost(disk, log), suffix);
+      if (loading) {
+        judged = DiskVerdict.ofPartitions(evidence);
+        return Diagnosis.ofRunning(log.faults());
+      }
+      Diagnosis found = Diagnosis.of(evidence.withGap(metadataGap(disk, view)), log.faults());
+      found.remedy().map(Remedy::after).or(found::verdict).ifPresent(verdict -> judged = verdict);
       return found;
     } finally {
       cluster.ifPresent(Cluster::close);

@@ -48,8 +48,17 @@ final class DiskVerdict {
   /** Without regard to the faults that the probes find. */
   static StartVerdict of(ProbeInput evidence) {
     DiskVerdict verdict = new DiskVerdict(evidence);
-    verdict.checkDirectories();
     verdict.checkMetadataLog();
+    return ofPartitions(evidence).with(verdict.risks);
+  }
+
+  /**
+   * Leaves out the metadata log, as for a broker that has caught up with the quorum and loads its
+   * logs.
+   */
+  static StartVerdict ofPartitions(ProbeInput evidence) {
+    DiskVerdict verdict = new DiskVerdict(evidence);
+    verdict.checkDirectories();
     verdict.checkTieredLogs();
     MetadataAge.risk(evidence).ifPresent(verdict.risks::add);
     if (evidence.cluster().isEmpty()) {

@@ -83,6 +83,7 @@ public final class StartInspector implements BrokerDetailsSource {
             && byLog.comingBack()
             && (byLog.timeLeft().isKnown() || byGauges.logsLeft().isEmpty());
     BrokerStart start = byLog.start();
+    StartVerdict running = StartVerdict.of(StartRisk.Kind.RUNNING, "");
     return logTellsMore
         ? byLog
         : byGauges.with(
@@ -94,7 +95,11 @@ public final class StartInspector implements BrokerDetailsSource {
                 start.pending(),
                 start.running()
                     ? start.verdict()
-                    : Optional.of(StartVerdict.of(StartRisk.Kind.RUNNING, "")),
+                    : Optional.of(
+                        start
+                            .verdict()
+                            .map(ofDisk -> ofDisk.whileRunning().with(running.risks()))
+                            .orElse(running)),
                 Optional.empty(),
                 Optional.empty()));
   }

@@ -173,6 +173,17 @@ public record Decision(
     return !timeLeft.isUnknown(Observed.Reason.NOT_REQUESTED);
   }
 
+  /**
+   * Whether it waits for starting brokers whose logs can be saved, so that an election is an
+   * alternative.
+   */
+  public boolean savableMeanwhile() {
+    return kind == Kind.AWAIT_BROKER
+        && leader.isPresent()
+        && loss.lost().isPresent()
+        && partition.brokers(Replica::onDisk).containsAll(brokers);
+  }
+
   /** Whether one of {@code brokers} runs without the log directory of this partition. */
   public boolean diskOffline() {
     return !Collections.disjoint(

@@ -52,7 +52,12 @@ public record RecoveryPlanner(
       return decision(partition, Kind.ELECT_IN_SYNC, best, awaited);
     }
     if (!awaited.isEmpty() && awaited.stream().allMatch(this::comingBack)) {
-      return decision(partition, Kind.AWAIT_BROKER, best, awaited);
+      Decision wait = decision(partition, Kind.AWAIT_BROKER, best, awaited);
+      boolean gainsNothing =
+          wait.savableMeanwhile() && ControllerRule.known(partition) && wait.loss().none();
+      if (!gainsNothing) {
+        return wait;
+      }
     }
     if (best.isPresent() && ControllerRule.known(partition)) {
       return decision(partition, Kind.ELECT_NEWEST, best, awaited);

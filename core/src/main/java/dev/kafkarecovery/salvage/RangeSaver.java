@@ -113,12 +113,19 @@ final class RangeSaver {
       List<Offsets> deleted)
       throws IOException, InterruptedException {
     long position = missing.from();
+    long end = range.to();
     while (position < missing.to()) {
       LogChunk chunk = chunks.read(position);
       if (chunk.endOffset() < range.to()) {
         throw new SalvageException(
             "its log ends at %d, and ended at %d when the election was decided"
                 .formatted(chunk.endOffset(), range.to()));
+      }
+      if (chunk.endOffset() != end && end == range.to()) {
+        // The broker has begun to lead or follow. Two histories must not be joined in one save.
+        files.finish();
+        checkSameLog(range, files.last());
+        end = chunk.endOffset();
       }
       if (chunk.startOffset() > position) {
         deleted.add(new Offsets(position, Math.min(missing.to(), chunk.startOffset())));

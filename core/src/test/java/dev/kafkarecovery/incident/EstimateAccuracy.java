@@ -64,7 +64,7 @@ final class EstimateAccuracy {
     BrokerDisks disks =
         new BrokerDisks(
             directories.stream().map(Path::toString).toList(),
-            BrokerDisks.Running.ACCEPTED,
+            BrokerDisks.WrongIdentity.DIAGNOSED,
             new BrokerShells(),
             List.of(),
             Optional.empty());

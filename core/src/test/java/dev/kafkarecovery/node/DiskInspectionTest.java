@@ -80,13 +80,9 @@ final class DiskInspectionTest {
             StartInspector.Clusters.NONE,
             new LiveMetadata(BrokerDisks.none()));
 
-    Diagnosis broken =
-        inspection.diagnoseCrashLoop(
-            LocalDisks.read(3, List.of(directory)), log, /* beforeLoading= */ false);
+    Diagnosis broken = inspection.diagnoseCrashLoop(LocalDisks.read(3, List.of(directory)), log);
     Files.delete(checkpoint);
-    Diagnosis mended =
-        inspection.diagnoseCrashLoop(
-            LocalDisks.read(3, List.of(directory)), log, /* beforeLoading= */ false);
+    Diagnosis mended = inspection.diagnoseCrashLoop(LocalDisks.read(3, List.of(directory)), log);
 
     assertThat(broken.faults()).map(StartFault::cause).containsExactly("checkpoint");
     assertThat(broken.remedy()).isPresent();

@@ -28,7 +28,7 @@ final class StoppedClusterTest {
       BrokerDisks disks =
           new BrokerDisks(
               List.of(directory.toString()),
-              BrokerDisks.Running.DEFERRED,
+              BrokerDisks.WrongIdentity.REFUSED,
               shells,
               /* bootstrapHosts= */ List.of(),
               Optional.empty());

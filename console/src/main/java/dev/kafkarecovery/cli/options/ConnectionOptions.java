@@ -301,11 +301,10 @@ public final class ConnectionOptions {
 
   /**
    * The disks for a change or a save. The directories of a broker that serves are passed over, so
-   * that the same options work after its start. Those of one that only runs are refused, since
-   * their records could not be saved.
+   * that the same options work after its start.
    */
   public BrokerDisks disks(Environment environment) throws InterruptedException {
-    BrokerDisks disks = disks(environment, BrokerDisks.Running.DEFERRED, hosts);
+    BrokerDisks disks = disks(environment, BrokerDisks.WrongIdentity.REFUSED, hosts);
     if (disks.anyRunning()) {
       disks.leaveOutServing(servingBrokers(environment));
     }
@@ -325,13 +324,15 @@ public final class ConnectionOptions {
   public BrokerDisks disksIncludingRunning(Environment environment) {
     return disks(
         environment,
-        hasProgressSource() ? BrokerDisks.Running.ACCEPTED : BrokerDisks.Running.DEFERRED,
+        hasProgressSource()
+            ? BrokerDisks.WrongIdentity.DIAGNOSED
+            : BrokerDisks.WrongIdentity.REFUSED,
         hosts);
   }
 
   /** The directories of nodes that may be running. */
   public BrokerDisks disksOfAnyNode(Environment environment) {
-    return disks(environment, BrokerDisks.Running.ACCEPTED, hosts);
+    return disks(environment, BrokerDisks.WrongIdentity.DIAGNOSED, hosts);
   }
 
   /** Opens this cluster with other disks; nothing without an address. */
@@ -346,7 +347,7 @@ public final class ConnectionOptions {
   }
 
   private BrokerDisks disks(
-      Environment environment, BrokerDisks.Running running, HostOptions through) {
+      Environment environment, BrokerDisks.WrongIdentity wrongIdentity, HostOptions through) {
     BootstrapServers servers = new BootstrapServers(address());
     try {
       through.requirePipe(environment);
@@ -355,7 +356,7 @@ public final class ConnectionOptions {
       BrokerDisks disks =
           new BrokerDisks(
               logDirs,
-              running,
+              wrongIdentity,
               through.shells(),
               servers.hosts(),
               kubernetes.cluster().map(Pods.class::cast));
@@ -434,8 +435,12 @@ public final class ConnectionOptions {
       BrokerDisks disks =
           shell && !discover && !hosts.any()
               ? new BrokerDisks(
-                  List.of(), BrokerDisks.Running.ACCEPTED, shells, List.of(), Optional.empty())
-              : disks(environment, BrokerDisks.Running.ACCEPTED, trial);
+                  List.of(),
+                  BrokerDisks.WrongIdentity.DIAGNOSED,
+                  shells,
+                  List.of(),
+                  Optional.empty())
+              : disks(environment, BrokerDisks.WrongIdentity.DIAGNOSED, trial);
       StoppedCluster found =
           discover ? stopped(disks, Targets.Disks.IN_BACKGROUND) : StoppedCluster.NONE;
       SourceTrial read =

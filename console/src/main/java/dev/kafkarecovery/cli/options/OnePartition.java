@@ -21,6 +21,10 @@ public class OnePartition {
   private int partition;
 
   public TopicPartition id() {
+    return id(topic, partition);
+  }
+
+  static TopicPartition id(String topic, int partition) {
     try {
       return new TopicPartition(topic, partition);
     } catch (IllegalArgumentException e) {

@@ -3,6 +3,7 @@ package dev.kafkarecovery.cli.options;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.store.InputFile;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
@@ -24,12 +25,31 @@ public final class TargetOptions {
   private @Nullable Path input;
 
   @ArgGroup(exclusive = false)
-  private @Nullable OnePartition one;
+  private @Nullable OneTopic one;
+
+  /** A topic, or one of its partitions. */
+  static final class OneTopic {
+    @Option(names = "--topic", required = true, paramLabel = "<topic>", description = "One topic.")
+    private String topic = "";
+
+    @Option(names = "--partition", paramLabel = "<n>", description = "Only this partition of it.")
+    private @Nullable Integer partition;
+  }
+
+  /**
+   * The topic that was named without a partition. {@link #targets} does not know its partitions.
+   */
+  public Optional<String> wholeTopic() {
+    return one != null && one.partition == null
+        ? Optional.of(OnePartition.id(one.topic, 0).topic())
+        : Optional.empty();
+  }
 
   /** To be called once: the file may be a pipe. */
   public Targets targets() {
     if (one != null) {
-      return Targets.of(Set.of(one.id()));
+      return Targets.of(
+          Set.of(OnePartition.id(one.topic, one.partition == null ? 0 : one.partition)));
     }
     return input == null ? Targets.ALL_OFFLINE : Targets.of(InputFile.read(input));
   }

@@ -10,6 +10,7 @@ import dev.kafkarecovery.cli.options.WaitLimit;
 import dev.kafkarecovery.cli.output.Environment;
 import dev.kafkarecovery.cli.output.Output;
 import dev.kafkarecovery.cli.output.SourceWarnings;
+import dev.kafkarecovery.cli.output.UsageException;
 import dev.kafkarecovery.cli.run.RecoveryRequest.Detail;
 import dev.kafkarecovery.cli.run.RecoveryRequest.Mode;
 import dev.kafkarecovery.cluster.BrokerRecovery;
@@ -46,8 +47,10 @@ import dev.kafkarecovery.text.reviews.ProposalText;
 import dev.kafkarecovery.text.steps.StartText;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -63,7 +66,8 @@ import org.jspecify.annotations.Nullable;
 public final class RecoveryRun {
   private final RecoveryRequest request;
   private final Mode mode;
-  private final Targets targets;
+  private final Optional<String> wholeTopic;
+  private Targets targets;
   private final Environment environment;
   private final ConnectionOptions connection;
   private final RunOptions options;
@@ -98,6 +102,20 @@ public final class RecoveryRun {
     mode = request.mode();
     lost = request.lostBrokers();
     targets = request.target().map(TargetOptions::targets).orElse(Targets.ALL_OFFLINE);
+    wholeTopic = request.target().flatMap(TargetOptions::wholeTopic);
+    if (wholeTopic.isPresent() && environment.released()) {
+      throw new UsageException("--topic needs --partition");
+    }
+  }
+
+  /**
+   * Targets those of these partitions that belong to the named topic. Without any, its partition 0
+   * shows that it has leaders or does not exist.
+   */
+  private void targetWholeTopic(Collection<TopicPartition> partitions) {
+    Set<TopicPartition> ids = new HashSet<>(partitions);
+    ids.removeIf(id -> !wholeTopic.equals(Optional.of(id.topic())));
+    targets = ids.isEmpty() ? targets : Targets.of(ids);
   }
 
   /** Returns the exit status. */
@@ -114,6 +132,7 @@ public final class RecoveryRun {
 
   private int onSavedSnapshot(Path file) {
     SnapshotFile.Saved opened = SnapshotFile.open(file);
+    targetWholeTopic(opened.cluster().partitions().stream().map(PartitionState::id).toList());
     ClusterSnapshot saved =
         opened
             .cluster()
@@ -160,6 +179,9 @@ public final class RecoveryRun {
       }
       ClusterSnapshot snapshot;
       try {
+        if (wholeTopic.isPresent()) {
+          targetWholeTopic(cluster.offline(timeLimit).keySet());
+        }
         snapshot =
             new MetadataLogsRun(disks, timeLimit, output, report).snapshotOrRank(cluster, targets);
       } catch (ClusterException e) {

@@ -117,6 +117,7 @@ public final class StartRiskText {
               .formatted(partitions, costOfVerifying(risk.bytes().orElse(0)));
       case STUCK -> "it cannot serve before its disk is repaired.";
       case CONTROLLER_ONLY -> "that process is a controller only, which truncates no partition.";
+      case COMPARED_WHILE_RUNNING -> "its logs were compared all the same.";
       case RUNNING -> "a process already runs on its disk.";
       case DIRECTORIES_UNCONFIRMED ->
           "the directories that were read may not be those that it uses: %s. Name exactly its log.dirs and metadata.log.dir, as in --log-dirs ID=DIR,ID=DIR."

@@ -77,7 +77,7 @@ public final class VerdictText {
     List<String> lines = new ArrayList<>();
     for (int broker : brokers) {
       StartAdvice node = advice.nodes().get(broker);
-      if (node == null || !advice.start(broker).diskChecked()) {
+      if (node == null || !advice.start(broker).logsCompared()) {
         lines.add(
             "Broker %d was not verified: that needs the disk of a stopped broker."
                 .formatted(broker));
@@ -264,7 +264,11 @@ public final class VerdictText {
               : "its disk was read, and it removes no unsaved record and harms no other node.");
     }
     if (verdict.has(StartRisk.Kind.RUNNING) && !subject.inPod() && verdict.ofProcess().harmful()) {
-      reasons.add("stop it now, and its automatic restarts too.");
+      reasons.add(
+          verdict.kind() == StartVerdict.Kind.SAVE_FIRST
+                  && verdict.has(StartRisk.Kind.COMPARED_WHILE_RUNNING)
+              ? "stop it now, and its automatic restarts too, unless the next step is the save."
+              : "stop it now, and its automatic restarts too.");
     }
     if (subject.rehearsed() && !subject.hasRemedy()) {
       reasons.add(
@@ -296,7 +300,9 @@ public final class VerdictText {
   public static String warning(StartAdvice advice, boolean starting) {
     StartVerdict verdict = advice.outcome().ofProcess();
     if (advice.step() == StartAdvice.Need.SAVE && verdict.harmful()) {
-      return (starting ? "STOP IT" : "DO NOT START") + ": would truncate unsaved records";
+      String ifStarting =
+          verdict.has(StartRisk.Kind.COMPARED_WHILE_RUNNING) ? "STOP IT OR SAVE" : "STOP IT";
+      return (starting ? ifStarting : "DO NOT START") + ": would truncate unsaved records";
     }
     for (StartRisk risk : verdict.risks()) {
       String partitions = Words.count(risk.partitions().size(), "partition");

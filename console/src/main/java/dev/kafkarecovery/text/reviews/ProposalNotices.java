@@ -20,6 +20,7 @@ import dev.kafkarecovery.text.partitions.PlanSummary;
 import dev.kafkarecovery.text.partitions.WarningText;
 import dev.kafkarecovery.text.results.ResultText;
 import dev.kafkarecovery.text.steps.AdviceStepText;
+import dev.kafkarecovery.text.steps.RecoveringText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,7 +48,9 @@ public final class ProposalNotices {
   }
 
   private List<Notice> earlierSteps() {
-    return AdviceStepText.notices(advice, advice.before(proposal));
+    List<Notice> notices = new RecoveringText(advice).notices(proposal);
+    notices.addAll(AdviceStepText.notices(advice, advice.before(proposal)));
+    return notices;
   }
 
   /** What needs attention besides the loss. */

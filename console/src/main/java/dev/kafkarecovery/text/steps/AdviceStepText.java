@@ -202,11 +202,7 @@ public record AdviceStepText(Advice advice, Step step) {
     if (step.action() == Action.RESTORE_HOLD) {
       sentences.add("A new pod starts by itself, so take the next steps at once.");
     }
-    if (step.action() == Action.WAIT && step.partitionCount() > 0) {
-      sentences.add(
-          "Stop a broker that restarted by itself after a power cut or a disk change: others may truncate to it.");
-      sentences.add(VoterText.beforeStop(advice, step.nodes()));
-    }
+    sentences.addAll(new RecoveringText(advice).caveats(step));
     if (advice.overtakesRewind(step)) {
       sentences.add(
           "First stop the groups that need a rewind, or they skip records once producers resume.");
@@ -285,7 +281,14 @@ public record AdviceStepText(Advice advice, Step step) {
       case START -> "start " + brokers;
       case START_AT_RISK, START_UNCOMPARED ->
           "start %s, at the risk that %s verdict names".formatted(brokers, its());
-      case SAVE -> "save %s before %s %s".formatted(unsaved(), brokers, one("starts", "start"));
+      case SAVE ->
+          "save %s before %s %s"
+              .formatted(
+                  unsaved(),
+                  brokers,
+                  new RecoveringText(advice).anyLeavesTime(step.nodes())
+                      ? one("serves", "serve")
+                      : one("starts", "start"));
       case SAVE_LATER -> "keep " + brokers + " down until another broker serves";
       case FIX -> "fix " + brokers;
       case FIX_LOG -> "keep %s down and fix %s logs".formatted(brokers, its());
@@ -482,6 +485,7 @@ public record AdviceStepText(Advice advice, Step step) {
           "if the logs of %s cannot be fixed, elect only %s"
               .formatted(brokers, Words.partitions(step.partitions()));
       case REPAIR -> "if %s cannot be repaired, elect %s".formatted(brokers, leaders);
+      case WAIT -> "if you cannot wait, save and elect " + leaders + " now";
       default -> "elect " + leaders;
     };
   }

@@ -2,6 +2,7 @@ package dev.kafkarecovery.text.steps;
 
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.OfflineGroup;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.Stage;
@@ -12,6 +13,8 @@ import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.text.AdviceLine;
 import dev.kafkarecovery.text.Verb;
@@ -20,13 +23,16 @@ import dev.kafkarecovery.text.nodes.PodText;
 import dev.kafkarecovery.text.nodes.StartRiskText;
 import dev.kafkarecovery.text.nodes.VerdictText;
 import dev.kafkarecovery.text.partitions.JournalText;
+import dev.kafkarecovery.text.partitions.LossText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 
@@ -306,7 +312,7 @@ public record StepCommands(Advice advice, Step step, String connection) {
   private boolean hasDisks() {
     return step.nodes().stream()
         .map(advice::start)
-        .allMatch(start -> start.diskChecked() || start.pod().isPresent());
+        .allMatch(start -> start.logsCompared() || start.pod().isPresent());
   }
 
   private List<Instruction> save() {
@@ -325,6 +331,9 @@ public record StepCommands(Advice advice, Step step, String connection) {
 
   /** No command may elect a partition for which another step is advised. */
   private List<Instruction> elections() {
+    if (step.insteadOfWaiting()) {
+      return electionsByTopic();
+    }
 
     boolean lossless = step.stage() == Stage.LOSSLESS_ELECTIONS;
     String limit = lossless ? " --max-loss 0" : "";
@@ -350,6 +359,35 @@ public record StepCommands(Advice advice, Step step, String connection) {
                   "--topic=%s --partition %d".formatted(Words.shell(id.topic()), id.partition())
                       + limit)));
     }
+    return lines;
+  }
+
+  private List<Instruction> electionsByTopic() {
+    Map<String, List<DataLoss>> losses = new TreeMap<>();
+    for (OfflineGroup group : step.groups()) {
+      for (Decision decision : group.decisions()) {
+        losses
+            .computeIfAbsent(decision.id().topic(), any -> new ArrayList<>())
+            .add(decision.loss());
+      }
+    }
+    List<Instruction> lines = new ArrayList<>();
+    if (losses.size() > 1 && step.partitionCount() == advice.partitions().decisions().size()) {
+      lines.add(line("For all topics", change(ALL)));
+    }
+    if (losses.size() > ELECTIONS_NAMED) {
+      lines.add(
+          line(
+              "With TOPIC set to one of " + Words.few(losses.keySet()),
+              change("--topic=\"${TOPIC:?}\"")));
+      return lines;
+    }
+    losses.forEach(
+        (topic, all) ->
+            lines.add(
+                line(
+                    "For %s, which truncates %s".formatted(topic, LossText.loss(DataLoss.sum(all))),
+                    change("--topic=" + Words.shell(topic)))));
     return lines;
   }
 

@@ -57,6 +57,9 @@ final class StepKeys {
 
   /** A sentence after a blank, if the step needs a disk that was not read. */
   static String hint(Advice advice, Step step) {
+    if (step.insteadOfWaiting()) {
+      return " For one topic, group the table with v, and select it with space.";
+    }
     if (advice.needsReaders(step)) {
       return " R adds one.";
     }
@@ -65,7 +68,7 @@ final class StepKeys {
     }
     boolean unread =
         step.action() == Action.SAVE
-            && !step.nodes().stream().allMatch(node -> advice.start(node).diskChecked());
+            && !step.nodes().stream().allMatch(node -> advice.start(node).logsCompared());
     return unread || step.action() == Action.READ_DISK ? " r reads a disk." : "";
   }
 }

@@ -44,17 +44,16 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Log directories of stopped brokers that can be read here: what a broker would answer for its
- * replicas if it ran. Once it is live its own answers count.
+ * Log directories of stopped or starting brokers that can be read here: what a broker would answer
+ * for its replicas if it ran. Once it is live its own answers count.
  */
 public final class BrokerDisks {
 
-  /** What is done with a directory whose lock is held. */
-  public enum Running {
-    /** Its metadata log is read at once, and its other logs once it has stopped. */
-    DEFERRED,
-    /** The same, and a wrong identity is shown as a cause. */
-    ACCEPTED
+  /** What is done with a named directory whose node or cluster ID is wrong or missing. */
+  public enum WrongIdentity {
+    REFUSED,
+    /** It is shown as the cause of a failed start. */
+    DIAGNOSED
   }
 
   private final Map<Integer, DiskReader> byBroker = new ConcurrentSkipListMap<>();
@@ -78,7 +77,7 @@ public final class BrokerDisks {
   private final MetadataLogs metadataLogs = new MetadataLogs();
   private final AtomicInteger revision = new AtomicInteger();
 
-  private volatile Predicate<DirectoryLogs> mislabelled = disk -> false;
+  private volatile ClusterMembership membership = ClusterMembership.BY_CLUSTER_ID;
 
   /**
    * Opens directories. Which broker's they are is written there. Those behind a shell are opened
@@ -91,7 +90,7 @@ public final class BrokerDisks {
    */
   public BrokerDisks(
       List<String> directories,
-      Running running,
+      WrongIdentity wrongIdentity,
       BrokerShells shells,
       List<String> bootstrapHosts,
       Optional<Pods> pods) {
@@ -109,7 +108,9 @@ public final class BrokerDisks {
       }
       Path path = Path.of(named.directory());
       boolean diagnosed =
-          running == Running.ACCEPTED && named.broker().isPresent() && Files.isDirectory(path);
+          wrongIdentity == WrongIdentity.DIAGNOSED
+              && named.broker().isPresent()
+              && Files.isDirectory(path);
       if (diagnosed) {
         diagnose(named.broker().get(), path);
         continue;
@@ -167,13 +168,14 @@ public final class BrokerDisks {
   public BrokerDisks with(Collection<NodeDisk> nodes) {
     BrokerDisks view = none();
     view.clusterId = clusterId;
-    view.mislabelled = mislabelled;
+    view.membership = membership;
     view.lastUses.inheritConfirmations(lastUses);
     byBroker.forEach(
         (broker, reader) -> {
           boolean sameCluster =
-              reader.stopped().disks().stream().allMatch(other -> belongs(other, clusterId));
-          if (!reader.outdated() && sameCluster && oldCopy(broker).isEmpty()) {
+              reader.stopped().disks().stream()
+                  .allMatch(other -> membership.belongs(other, clusterId));
+          if (!reader.outdated() && !reader.serving() && sameCluster && oldCopy(broker).isEmpty()) {
             view.byBroker.put(broker, new DiskReader(broker, reader.stopped(), caches));
             view.peers.add(broker);
           }
@@ -194,20 +196,28 @@ public final class BrokerDisks {
   /** No directories and no shells. Directories of this machine can be added. */
   public static BrokerDisks none() {
     return new BrokerDisks(
-        List.of(), Running.DEFERRED, new BrokerShells(), List.of(), Optional.empty());
+        List.of(), WrongIdentity.REFUSED, new BrokerShells(), List.of(), Optional.empty());
   }
 
+  /** Returns false for a locked directory, whose metadata log is read once its node has stopped. */
   private boolean openFound(DiskFile directory, int broker, boolean named) {
-    if (DirectoryLogs.locked(directory)) {
+    boolean open =
+        listing()
+            .disks()
+            .anyMatch(known -> known.broker() == broker && known.directory().equals(directory));
+    if (open && DirectoryLogs.locked(directory)) {
       return false;
     }
     DirectoryLogs disk = DirectoryLogs.open(directory, Optional.of(broker), caches);
     if (!clusterId.isEmpty()) {
-      check(disk, clusterId);
+      membership.require(disk, clusterId);
     }
-    lastUses.found(disk, named);
-    put(disk);
-    return true;
+    // A directory that the broker runs on is no guess.
+    lastUses.found(disk, named || disk.running());
+    if (!disk.running() || disk.contents() != DirectoryLogs.Contents.METADATA) {
+      put(disk);
+    }
+    return !disk.running();
   }
 
   /** Keeps what is read of segments in this folder, for later runs. */
@@ -410,7 +420,8 @@ public final class BrokerDisks {
           disk.broker(),
           localSites.getOrDefault(disk.broker(), BrokerSite.HERE).with(disk.directory().path()));
     }
-    if (disk.contents() != DirectoryLogs.Contents.PARTITIONS) {
+    boolean metadataMoves = disk.running() && disk.directory().host().remote();
+    if (disk.contents() != DirectoryLogs.Contents.PARTITIONS && !metadataMoves) {
       withMetadata.put(disk.key(), disk);
     }
     if (disk.contents() != DirectoryLogs.Contents.METADATA) {
@@ -427,14 +438,11 @@ public final class BrokerDisks {
     return all().anyMatch(DirectoryLogs::running);
   }
 
-  /**
-   * Leaves out the partitions' directories on which these brokers run.
-   *
-   * @throws ClusterException if another broker runs on one
-   */
+  /** Leaves out the partitions' directories on which these brokers run. */
   public void leaveOutServing(Set<Integer> serving) {
-    byBroker.values().removeIf(reader -> serving.contains(reader.broker()) && reader.outdated());
-    listing().disks().forEach(DirectoryLogs::requireStopped);
+    byBroker
+        .values()
+        .removeIf(reader -> serving.contains(reader.broker()) && reader.leaveOutLocked());
   }
 
   /** Changes whenever a directory is added. */
@@ -452,7 +460,7 @@ public final class BrokerDisks {
         .map(DirectoryLogs::clusterId)
         .filter(id -> !id.isEmpty())
         .findFirst()
-        .ifPresent(id -> all().forEach(disk -> check(disk, id)));
+        .ifPresent(id -> all().forEach(disk -> membership.require(disk, id)));
     return metadataLogs.rank(
         List.copyOf(withMetadata.values()), waits.limited(DiskWait.of(timeLimit)));
   }
@@ -460,7 +468,7 @@ public final class BrokerDisks {
   /**
    * Opens one more directory; gives the broker whose it is.
    *
-   * @throws ClusterException as the constructor, and if it is of another cluster or its broker runs
+   * @throws ClusterException as the constructor, and if it is of another cluster
    */
   public int add(String directory, String clusterId) {
     NamedDirectory named = NamedDirectory.of(directory);
@@ -469,13 +477,12 @@ public final class BrokerDisks {
       return named.broker().get();
     }
     DirectoryLogs disk =
-        DirectoryLogs.openLocal(Path.of(named.directory()), named.broker(), caches)
-            .requireStopped();
+        DirectoryLogs.openLocal(Path.of(named.directory()), named.broker(), caches);
     if (disk.contents() == DirectoryLogs.Contents.METADATA) {
       throw DirectoryLogs.refused(
           disk.directory(), "it holds only the metadata log; specify one of the broker's log.dirs");
     }
-    check(disk, clusterId);
+    membership.require(disk, clusterId);
     put(disk);
     return disk.broker();
   }
@@ -526,10 +533,10 @@ public final class BrokerDisks {
       drop(any -> true);
     }
     Predicate<DirectoryLogs> unexpected =
-        disk -> !belongs(disk, id) && diagnosed.contains(disk.directory().path());
+        disk -> !membership.belongs(disk, id) && diagnosed.contains(disk.directory().path());
     withMetadata.values().removeIf(unexpected);
     byBroker.values().removeIf(reader -> reader.stopped().disks().stream().anyMatch(unexpected));
-    all().forEach(disk -> check(disk, id));
+    all().forEach(disk -> membership.require(disk, id));
   }
 
   /**
@@ -539,31 +546,11 @@ public final class BrokerDisks {
    * @param topicIds asks the cluster for the topic IDs of some partitions
    */
   public void trustTopicIds(Function<Set<TopicPartition>, Set<String>> topicIds) {
-    Map<Path, Boolean> known = new ConcurrentHashMap<>();
-    mislabelled =
-        disk ->
-            known.computeIfAbsent(
-                disk.directory().path(),
-                any -> disk.hasTopicsOf(topicIds.apply(disk.logs().keySet())));
-  }
-
-  private boolean belongs(DirectoryLogs disk, String clusterId) {
-    return disk.clusterId().isEmpty()
-        || disk.clusterId().equals(clusterId)
-        || mislabelled.test(disk);
+    membership = new ClusterMembership(Optional.of(topicIds));
   }
 
   private Stream<DirectoryLogs> all() {
     return Stream.concat(listing().disks(), withMetadata.values().stream());
-  }
-
-  private void check(DirectoryLogs disk, String clusterId) {
-    if (!belongs(disk, clusterId)) {
-      throw DirectoryLogs.refused(
-          disk.directory(),
-          "it belongs to cluster %s, but this is cluster %s"
-              .formatted(disk.clusterId(), clusterId));
-    }
   }
 
   /**

@@ -18,9 +18,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The logs in a log directory of a stopped broker. Opening it reads no partition's folder, so that
- * an election waits only for the logs that it needs. A {@link StorageDirectory} checks every file
- * that a start depends on, and gives its logs in this form too.
+ * The logs in a log directory that no broker serves from. Opening it reads no partition's folder,
+ * so that an election waits only for the logs that it needs. A {@link StorageDirectory} checks
+ * every file that a start depends on, and gives its logs in this form too.
  *
  * @param directory as it is now; the logs are read as they were when it was opened
  * @param clusterId empty if it is not recorded
@@ -143,15 +143,22 @@ record DirectoryLogs(
     }
   }
 
-  /** Returns this disk, or throws a {@link ClusterException} if its broker is running. */
-  DirectoryLogs requireStopped() {
-    if (running) {
-      throw refused(
-          directory,
-          "broker %d is running on it, and its files may change: leave it out. If it keeps restarting, stop it, or check it with its --broker-log"
-              .formatted(broker));
+  /**
+   * Whether its broker seemed to lead or follow from it when it was opened. One that loads its logs
+   * writes no high watermarks.
+   */
+  boolean mayServe() {
+    return running && new ServingSigns(directory).recent(servedAtSecond);
+  }
+
+  /** Whether its logs may have been written since it was opened. May wait for a few seconds. */
+  boolean usedSince() {
+    ServingSigns signs = new ServingSigns(directory);
+    if (mayServe()) {
+      var unused = signs.await(servedAtSecond);
+      return true;
     }
-    return this;
+    return signs.changedFrom(servedAtSecond);
   }
 
   static long servedAtSecond(DiskFile directory) {
@@ -208,12 +215,8 @@ record DirectoryLogs(
         + directory.path().toAbsolutePath().normalize();
   }
 
-  /** Opens it again, unless its broker runs. */
   DirectoryLogs reopened(SegmentCaches caches) {
-    if (locked(directory)) {
-      throw refused(directory, "broker %d is starting on it".formatted(broker));
-    }
-    return open(directory, Optional.of(broker), caches).requireStopped();
+    return open(directory, Optional.of(broker), caches);
   }
 
   private static boolean exists(DiskFile directory) {

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.node.disk;
 
+import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
@@ -26,9 +27,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
 
-/** One partition's folder in a log directory of a stopped broker. It is scanned once. */
+/**
+ * One partition's folder in a log directory that no broker serves from. It is scanned once, and
+ * again only if a log recovery has moved its files meanwhile.
+ */
 final class DiskLog {
 
   private static final Pattern TOPIC_ID = Pattern.compile("topic_id: *([\\w-]{22})\\s*$");
@@ -44,10 +50,10 @@ final class DiskLog {
   }
 
   private final TopicPartition id;
-  private final DiskFile folder;
+  private volatile DiskFile folder;
   private final Role role;
   private final DirectoryCheckpoints checkpoints;
-  private final LogFlawCollector plain;
+  private volatile LogFlawCollector plain;
   private final Set<String> damage = new ConcurrentSkipListSet<>();
   private final Set<String> ignored = new ConcurrentSkipListSet<>();
   private final SegmentCache cache;
@@ -65,6 +71,17 @@ final class DiskLog {
   private volatile String topicId = NO_TOPIC_ID;
   private volatile long sizeBytes;
   private volatile boolean trimmed;
+  private volatile Optional<Boolean> scannedAsTiered = Optional.empty();
+
+  /** The {@link SegmentFiles#signature} at the start of the scan. */
+  private volatile int signature;
+
+  /** Whether a later listing has shown the same files, so that the scan's faults are real. */
+  private volatile boolean confirmed;
+
+  /** What was read before its files moved. */
+  private volatile Optional<ReplicaLog> earlier = Optional.empty();
+
   private volatile Optional<Integer> recordedEpoch = Optional.empty();
   private volatile Optional<String> notLoadable = Optional.empty();
 
@@ -154,6 +171,8 @@ final class DiskLog {
     try {
       SegmentFiles segments = listed == null ? SegmentFiles.list(folder) : listed;
       listed = segments;
+      scannedAsTiered = tiered;
+      signature = segments.signature(folder);
       if (segments.present().isEmpty()) {
         log = Observed.unknown(Reason.NO_REPLICA, folder + " has no segment files");
         return;
@@ -172,6 +191,9 @@ final class DiskLog {
       if (found instanceof Observed.Known<ReplicaLog> known) {
         plain.check(known.value(), segments, epochs);
         trimmed = known.value().startOffset() > segments.present().firstKey();
+        if (earlier.filter(before -> known.value().endOffset() < before.endOffset()).isPresent()) {
+          damage.add("truncated while it was read: " + folder);
+        }
       }
       found.why().ifPresent(why -> damage.add(why.detail()));
       log = found;
@@ -179,6 +201,40 @@ final class DiskLog {
       cache.failed(e);
       damage.add(DiskFile.reason(e));
       log = Observed.unknown(Reason.FAILED, DiskFile.reason(e));
+    }
+  }
+
+  /** Whether its scan has found faults that may only be the work of a starting broker. */
+  boolean unconfirmedFaults() {
+    return !confirmed
+        && !(damage.isEmpty()
+            && ignored.isEmpty()
+            && plain.flaws(/* mayBeTiered= */ true).isEmpty());
+  }
+
+  /**
+   * Drops the scan if the files have changed since, and returns whether they have.
+   *
+   * @param now the folder in a new listing
+   */
+  boolean forgetIfMoved(DiskFile now) throws IOException {
+    int present = SegmentFiles.list(now).signature(now);
+    scanning.take();
+    try {
+      confirmed = present == signature;
+      if (!confirmed && log != null) {
+        earlier = earlier.or(() -> log(NO_TOPIC_ID).asOptional());
+        log = null;
+        recovered = null;
+        folder = now;
+        bookmark.clear();
+        damage.clear();
+        ignored.clear();
+        plain = new LogFlawCollector(id, now, checkpoints, cache);
+      }
+      return !confirmed;
+    } finally {
+      scanning.release();
     }
   }
 
@@ -247,8 +303,49 @@ final class DiskLog {
     return ignored;
   }
 
-  /** Reads batches up to the next damage. The chunk starts behind what had to be skipped. */
+  /**
+   * Reads batches up to the next damage. The chunk starts behind what had to be skipped.
+   *
+   * @throws IOException also if its broker has changed the log's records since they were scanned
+   */
   LogChunk chunk(ReplicaLog known, long offset, int maxBytes) throws IOException {
+    try {
+      LogChunk chunk = readChunk(known, offset, maxBytes);
+      if (asScanned(chunk, known, offset) || !forgetIfMoved(folder.tree())) {
+        return chunk;
+      }
+    } catch (IOException e) {
+      if (DiskFile.deviceFailed(e) || !forgetIfMoved(folder.tree())) {
+        throw e;
+      }
+    }
+    scan(topicId, scannedAsTiered);
+    if (log(topicId).asOptional().filter(known::sameEnd).isEmpty()) {
+      throw new IOException("its broker has changed %s since it was read".formatted(folder));
+    }
+    return readChunk(known, offset, maxBytes);
+  }
+
+  /**
+   * False for a gap or another epoch, which a truncation causes as well as compaction or damage.
+   */
+  private static boolean asScanned(LogChunk chunk, ReplicaLog known, long offset) {
+    long next = offset;
+    for (RecordBatch batch : MemoryRecords.readableRecords(chunk.batches().duplicate()).batches()) {
+      boolean ofLog = known.epochs().isEmpty();
+      for (EpochEnd end : known.epochs()) {
+        ofLog |=
+            end.epoch() == batch.partitionLeaderEpoch() && batch.lastOffset() < end.endOffset();
+      }
+      if (!ofLog || (next == offset && batch.baseOffset() > offset)) {
+        return false;
+      }
+      next = batch.nextOffset();
+    }
+    return next > offset || offset < known.startOffset() || offset >= known.endOffset();
+  }
+
+  private LogChunk readChunk(ReplicaLog known, long offset, int maxBytes) throws IOException {
     SegmentFiles segments = SegmentFiles.list(folder);
     long start = known.localStartOffset().orElse(known.startOffset());
     if (offset < start) {

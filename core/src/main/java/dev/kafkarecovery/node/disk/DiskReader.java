@@ -2,6 +2,7 @@ package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.LogChunk;
+import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -33,8 +35,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 
 /**
- * Reads one stopped broker's logs on threads of its own. A disk that hangs keeps the threads of its
- * broker, and no others.
+ * Reads the logs of one stopped or starting broker on threads of its own. A disk that hangs keeps
+ * the threads of its broker, and no others.
  */
 final class DiskReader {
   /** A disk, above all one behind a network, serves many at once better than one by one. */
@@ -71,8 +73,19 @@ final class DiskReader {
   /** Why the ends of the logs could not be read again, the last time that this was tried. */
   private volatile Optional<String> notReadAgain = Optional.empty();
 
+  private volatile Optional<String> notConfirmed = Optional.empty();
+
   /** The directories may be old copies, so their logs cannot show that nothing is lost. */
   private volatile boolean unconfirmed;
+
+  /** False in a view of directories that others have opened, and keep current. */
+  private volatile boolean owned;
+
+  /** Whether the broker led or followed when its logs were last read. */
+  private volatile boolean serving;
+
+  /** The leader epoch of each partition when its reading was last shown to hold. */
+  private final Map<TopicPartition, Integer> confirmedIn = new ConcurrentHashMap<>();
 
   DiskReader(int broker, StoppedBroker stopped, SegmentCaches caches) {
     this.caches = caches;
@@ -99,9 +112,17 @@ final class DiskReader {
 
   synchronized void add(DirectoryLogs disk) {
     stopped = stopped.with(disk);
-    if (disk.running()) {
-      outdated = true;
-    }
+    owned = true;
+  }
+
+  boolean serving() {
+    return serving;
+  }
+
+  /** Leaves out the directories whose lock is held, and returns whether none is left. */
+  synchronized boolean leaveOutLocked() {
+    stopped = new StoppedBroker(stopped.disks().stream().filter(disk -> !disk.running()).toList());
+    return stopped.disks().isEmpty();
   }
 
   /**
@@ -140,14 +161,13 @@ final class DiskReader {
       List<PartitionState> partitions, DiskHints hints, Targets.Disks reading, boolean inFull) {
     try (Activity shown = Activity.begin(BrokerDisks.reading(broker))) {
       if (outdated) {
-        stopped = stopped.reopened(caches);
-        outdated = false;
-        notReadAgain = Optional.empty();
+        reopen();
       } else if (reading == Targets.Disks.READ_AGAIN
           && fresh.filter(Deadline::passed).isPresent()) {
         readAgain(partitions, hints);
       }
       stopped.scan(partitions, hints);
+      confirm(partitions, hints);
       fresh = fresh.or(() -> Optional.of(Deadline.after(FRESH)));
       if (reading != Targets.Disks.VERIFIED) {
         return RecoveryDamage.NONE;
@@ -156,6 +176,40 @@ final class DiskReader {
           stopped.current(
               partitions.stream().filter(PartitionState::offline).map(PartitionState::id).toList());
       return inFull ? RecoveryDamage.inFull(broker, logs, () -> false) : RecoveryDamage.of(logs);
+    }
+  }
+
+  private void reopen() {
+    outdated = true;
+    stopped = stopped.reopened(caches);
+    outdated = false;
+    notReadAgain = Optional.empty();
+  }
+
+  /**
+   * A reading holds only if the broker had not served by its end. Otherwise the logs are read
+   * again.
+   */
+  private void confirm(List<PartitionState> partitions, DiskHints hints) {
+    List<DirectoryLogs> disks = owned ? stopped.holding(partitions) : List.of();
+    boolean due = serving || disks.stream().anyMatch(DirectoryLogs::running);
+    for (PartitionState partition : partitions) {
+      due |= !Objects.equals(confirmedIn.get(partition.id()), partition.leaderEpoch());
+    }
+    if (disks.isEmpty() || !due) {
+      return;
+    }
+    try {
+      if (serving || disks.stream().anyMatch(DirectoryLogs::usedSince)) {
+        reopen();
+        serving = stopped.holding(partitions).stream().anyMatch(DirectoryLogs::mayServe);
+        stopped.scan(partitions, hints);
+      }
+      partitions.forEach(partition -> confirmedIn.put(partition.id(), partition.leaderEpoch()));
+      notConfirmed = Optional.empty();
+    } catch (HostException e) {
+      DebugLog.failure("confirming that a broker has not served", e);
+      notConfirmed = Optional.of(String.valueOf(e.getMessage()));
     }
   }
 
@@ -196,8 +250,11 @@ final class DiskReader {
       missing.add(missing(Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse("")));
       result = Optional.empty();
     }
-    notReadAgain.ifPresent(
-        why -> missing.add(missing("an earlier reading stands, since a new one failed: " + why)));
+    notReadAgain
+        .or(() -> notConfirmed)
+        .ifPresent(
+            why ->
+                missing.add(missing("an earlier reading stands, since a new one failed: " + why)));
     missing.addAll(summarize(MissingEvidence.Kind.LOG_DIRS, stopped.damage()));
     missing.addAll(summarize(MissingEvidence.Kind.LOG_FILE, stopped.ignored()));
     return result;
@@ -251,6 +308,16 @@ final class DiskReader {
 
   Replica describe(Replica replica, PartitionState partition, DiskHints hints) {
     Replica read = stopped.describe(replica, partition, hints);
+    if (serving && !partition.offline()) {
+      // It may follow the leader, whose log was read earlier.
+      return replica;
+    }
+    if (serving && read.onDisk()) {
+      read =
+          read.withFlaw(
+              LogFlaw.onwards(
+                  Long.MAX_VALUE, LogFlaw.Kind.IN_USE, "its broker runs, and may still write"));
+    }
     return unconfirmed && partition.offline() ? read.asGuessed() : read;
   }
 

@@ -48,7 +48,8 @@ enum LastUse {
     if (disk.closedCleanly()) {
       return missingEpochs.getMax() > 1 && disk.kraft() ? OUTDATED : SUSPECT;
     }
-    return missingEpochs.getMin() > 1 && disk.kraft() ? BEHIND : UNKNOWN;
+    // Loading a log removes the last epochs if no record was written in them.
+    return missingEpochs.getMin() > 1 && disk.kraft() && !disk.running() ? BEHIND : UNKNOWN;
   }
 
   /**

@@ -59,6 +59,21 @@ public record NodeDisk(
    */
   public static NodeDisk read(
       Host host, int node, NodeLayout layout, Optional<NodeDisk> previous, BrokerDisks known) {
+    return read(host, node, layout, previous, known, /* withMetadata= */ true);
+  }
+
+  /**
+   * Reads a node's directories. Blocks.
+   *
+   * @param withMetadata false to leave out the records of its metadata log
+   */
+  public static NodeDisk read(
+      Host host,
+      int node,
+      NodeLayout layout,
+      Optional<NodeDisk> previous,
+      BrokerDisks known,
+      boolean withMetadata) {
     boolean running = DiskCheck.running(host, layout.directories());
     Map<Path, DiskLog> scanned = known.remoteLogs(node);
     List<StorageDirectory> directories = new ArrayList<>();
@@ -72,7 +87,8 @@ public record NodeDisk(
                 node,
                 previous.flatMap(before -> before.directoryOf(path)),
                 scanned,
-                known.caches().of(listed, node)));
+                known.caches().of(listed, node),
+                withMetadata));
       } catch (IOException | UncheckedIOException e) {
         unreadable.add(DiskFile.reason(e));
       }
@@ -190,6 +206,16 @@ public record NodeDisk(
           .forEach(folder -> folder.diskLog().ifPresent(log -> partitions.add(log.id())));
     }
     return partitions;
+  }
+
+  /** Whether its broker leads or follows. May wait for a few seconds. */
+  public boolean serves() {
+    return stopped().disks().stream()
+        .filter(disk -> !disk.logs().isEmpty())
+        .anyMatch(
+            disk ->
+                new ServingSigns(new DiskFile(host, disk.directory().path()))
+                    .await(disk.servedAtSecond()));
   }
 
   public DiskCheck check() {

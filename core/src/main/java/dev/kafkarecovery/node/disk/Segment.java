@@ -284,7 +284,7 @@ final class Segment implements AutoCloseable {
   }
 
   /** The batch that begins exactly here, if its checksum is right. */
-  private @Nullable ValidBatch at(int position) throws IOException {
+  @Nullable ValidBatch at(int position) throws IOException {
     if (position < 0 || position > size - SMALLEST_BATCH) {
       return null;
     }
@@ -343,6 +343,19 @@ final class Segment implements AutoCloseable {
     if (next != null) {
       return next;
     }
+    ValidBatch indexed = indexed(entry, offset);
+    boolean farBeyondIndex =
+        indexed != null
+            && size - indexed.end() > UnindexedSearch.SHORT_RUN
+            && entry.count() >= Math.min(indexEntries, index.last().count());
+    return indexed != null && farBeyondIndex
+        ? new UnindexedSearch(this).advance(indexed, offset)
+        : indexed;
+  }
+
+  /** Returns the batch of this index entry, or of an earlier one. */
+  private @Nullable ValidBatch indexed(OffsetIndex.Entry found, long offset) throws IOException {
+    OffsetIndex.Entry entry = found;
     // After a power cut the last entries can point to pages that were never written.
     for (long back = WINDOW; entry.position() > 0; back *= 4) {
       ValidBatch batch = at(entry.position());

@@ -1,9 +1,13 @@
 package dev.kafkarecovery.node.disk;
 
+import dev.kafkarecovery.host.Host;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -55,6 +59,21 @@ record SegmentFiles(NavigableMap<Long, DiskFile> present, NavigableMap<Long, Dis
       }
     }
     return found;
+  }
+
+  /**
+   * Returns a hash of what a scan rests on and a log recovery changes. Indexes count only after a
+   * clean shutdown, whose marker a start deletes first.
+   */
+  int signature(DiskFile folder) throws IOException {
+    List<DiskFile> files = new ArrayList<>(present.values());
+    files.add(folder.resolve(LogFolder.EPOCH_FILE));
+    files.add(folder.sibling(KafkaFiles.CLEAN_SHUTDOWN));
+    int hash = missing.keySet().hashCode();
+    for (DiskFile file : files) {
+      hash = Objects.hash(hash, file.name(), file.host().stat(file.path()).map(Host.Stat::size));
+    }
+    return hash;
   }
 
   static DiskFile file(DiskFile folder, long base, String suffix) {

@@ -60,7 +60,8 @@ record SnapshotLogs(
       waits.countIfLong(usual, scan.getValue().activity(), wait);
       scanned.ifPresent(found -> damage.put(reader.broker(), found));
       boolean current = reader.accept(lastUses, partitions, gaps);
-      if (scanned.isEmpty() || !current) {
+      // Without a cluster, logs that are being written cannot be compared with each other.
+      if (scanned.isEmpty() || !current || (reader.serving() && live.isEmpty())) {
         stopped.remove(reader.broker());
       }
     }

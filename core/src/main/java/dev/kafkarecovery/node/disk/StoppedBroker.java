@@ -8,7 +8,10 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Activity;
+import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.Host;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -21,6 +24,9 @@ import java.util.stream.Stream;
 
 /** The supplied log directories of one broker, and what they hold together. */
 record StoppedBroker(List<DirectoryLogs> disks) {
+  /** A log recovery passes each log once, so its files come to rest. */
+  private static final int RESCANS = 3;
+
   StoppedBroker {
     disks = List.copyOf(disks);
   }
@@ -179,6 +185,41 @@ record StoppedBroker(List<DirectoryLogs> disks) {
 
   /** Scans the folders of many partitions, those of each directory together. */
   void scan(List<PartitionState> partitions, DiskHints hints) {
+    List<DiskLog> logs = scanOnce(partitions, hints);
+    for (int round = 0; round < RESCANS && forgetMoved(logs); round++) {
+      logs = scanOnce(partitions, hints);
+    }
+  }
+
+  /** Lists the logs with faults again, and returns whether any has to be scanned again. */
+  private static boolean forgetMoved(List<DiskLog> logs) {
+    Map<Path, DiskFile> listings = new HashMap<>();
+    boolean any = false;
+    for (DiskLog log : logs.stream().filter(DiskLog::unconfirmedFaults).toList()) {
+      DiskFile directory = log.folder().parent();
+      try {
+        DiskFile now = listings.get(directory.path());
+        if (now == null) {
+          now = directory.tree();
+          listings.put(directory.path(), now);
+        }
+        any |= log.forgetIfMoved(now.resolve(log.folder().name()));
+      } catch (IOException e) {
+        DebugLog.failure("listing a faulty log again", e);
+      }
+    }
+    return any;
+  }
+
+  /** Returns the directories that have a log of any of these partitions. */
+  List<DirectoryLogs> holding(List<PartitionState> partitions) {
+    return disks.stream()
+        .filter(
+            disk -> partitions.stream().map(PartitionState::id).anyMatch(disk.logs()::containsKey))
+        .toList();
+  }
+
+  private List<DiskLog> scanOnce(List<PartitionState> partitions, DiskHints hints) {
     Map<Host, List<Runnable>> scans = new HashMap<>();
     List<DiskLog> logs = new ArrayList<>();
     for (PartitionState partition : partitions) {
@@ -201,6 +242,7 @@ record StoppedBroker(List<DirectoryLogs> disks) {
     }
     run(segments, "segments");
     logs.stream().map(DiskLog::cache).distinct().forEach(SegmentCache::write);
+    return logs;
   }
 
   private static void run(Map<Host, List<Runnable>> byHost, String unit) {

@@ -57,7 +57,8 @@ public final class StorageDirectory {
       int node,
       Optional<StorageDirectory> previous,
       Map<Path, DiskLog> scanned,
-      SegmentCache cache)
+      SegmentCache cache,
+      boolean withMetadata)
       throws IOException {
     this.cache = cache;
     this.directory = directory;
@@ -72,7 +73,7 @@ public final class StorageDirectory {
     directory.host().batch(KafkaFiles.CHECKPOINTS, name -> readCheckpoint(name, previous));
     checkpoints = DirectoryCheckpoints.of(this::checkpoint);
     readFolders(previous, scanned);
-    metadata = readMetadata(previous);
+    metadata = withMetadata ? readMetadata(previous) : Optional.empty();
   }
 
   private boolean unchanged(Optional<StorageDirectory> previous, String name) {
@@ -206,7 +207,13 @@ public final class StorageDirectory {
       }
     }
     return touched
-        ? new StorageDirectory(new DiskFile(view, path()), node, Optional.of(this), Map.of(), cache)
+        ? new StorageDirectory(
+            new DiskFile(view, path()),
+            node,
+            Optional.of(this),
+            Map.of(),
+            cache,
+            /* withMetadata= */ true)
         : this;
   }
 

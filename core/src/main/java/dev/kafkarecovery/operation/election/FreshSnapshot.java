@@ -91,6 +91,29 @@ final class FreshSnapshot {
     freshUntil = cluster.ticker().after(MAX_AGE);
   }
 
+  /**
+   * Whether a partition that was compared with a disk has had a leader since. A starting broker can
+   * lead, take writes and fail again while the disks are read.
+   */
+  boolean overtaken(List<ReadyElection> ready) throws InterruptedException {
+    Map<TopicPartition, Integer> epochs = new HashMap<>();
+    for (ReadyElection election : ready) {
+      if (election.partition().replicas().stream().anyMatch(Replica::onDisk)) {
+        epochs.put(election.id(), election.partition().leaderEpoch());
+      }
+    }
+    if (epochs.isEmpty()) {
+      return false;
+    }
+    for (var now : cluster.leaders(epochs.keySet(), readTimeout).entrySet()) {
+      // With ZooKeeper, the reordering takes one epoch.
+      if (now.getValue().leaderEpoch() > epochs.getOrDefault(now.getKey(), 0) + 1) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns what the latest reading could not see. */
   List<MissingEvidence> missing() {
     return missing;

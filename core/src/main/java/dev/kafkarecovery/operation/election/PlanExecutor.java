@@ -231,6 +231,9 @@ public final class PlanExecutor {
         listener.onStep(Phase.CHECKING);
         snapshots.refresh(ids(open), ids(attempt == 0 ? coming : open));
         List<ReadyElection> ready = order(save(check(open)), retry, last);
+        if (snapshots.overtaken(ready)) {
+          snapshots.outdate();
+        }
         // Setting the orders may take long, as where the broker that took the request is silent.
         for (int round = 0;
             !ready.isEmpty() && !snapshots.fresh() && round < ORDER_ROUNDS;

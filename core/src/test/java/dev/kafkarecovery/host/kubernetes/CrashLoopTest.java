@@ -79,7 +79,7 @@ final class CrashLoopTest {
     BrokerDisks disks =
         new BrokerDisks(
             List.of(),
-            BrokerDisks.Running.ACCEPTED,
+            BrokerDisks.WrongIdentity.DIAGNOSED,
             new BrokerShells(),
             List.of(),
             Optional.of(pods(restarts, state, seconds, exit)));

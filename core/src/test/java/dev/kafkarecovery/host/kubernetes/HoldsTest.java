@@ -103,7 +103,7 @@ final class HoldsTest {
     return new Collector(
         new BrokerDisks(
             List.of(),
-            BrokerDisks.Running.DEFERRED,
+            BrokerDisks.WrongIdentity.REFUSED,
             new BrokerShells(),
             List.of(),
             Optional.of(cluster)));

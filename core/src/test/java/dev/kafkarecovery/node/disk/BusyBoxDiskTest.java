@@ -32,7 +32,11 @@ final class BusyBoxDiskTest extends CrashedDiskTest {
   BrokerDisks open(String directory) throws InterruptedException {
     BrokerDisks disks =
         new BrokerDisks(
-            List.of(directory), BrokerDisks.Running.DEFERRED, shells, List.of(), Optional.empty());
+            List.of(directory),
+            BrokerDisks.WrongIdentity.REFUSED,
+            shells,
+            List.of(),
+            Optional.empty());
     disks.locate(
         List.of(new Broker(3, "b3", 9092, "", Broker.State.FENCED)),
         DiskWait.of(Duration.ofSeconds(30)));

@@ -91,7 +91,7 @@ final class KafkaProcessTest {
   private BrokerDisks run() {
     BrokerDisks disks =
         new BrokerDisks(
-            List.of(), BrokerDisks.Running.ACCEPTED, shells, List.of(), Optional.empty());
+            List.of(), BrokerDisks.WrongIdentity.DIAGNOSED, shells, List.of(), Optional.empty());
     disks.knownPaths().expect(List.of(PORT));
     disks.knownPaths().resume(remembered);
     disks.knownPaths().onChange(paths -> remembered = paths);
@@ -110,7 +110,7 @@ final class KafkaProcessTest {
     BrokerDisks disks =
         new BrokerDisks(
             List.of("903=" + own),
-            BrokerDisks.Running.ACCEPTED,
+            BrokerDisks.WrongIdentity.DIAGNOSED,
             shells,
             List.of(),
             Optional.empty());

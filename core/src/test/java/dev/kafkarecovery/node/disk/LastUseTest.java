@@ -69,7 +69,11 @@ final class LastUseTest {
   private BrokerDisks open(String... named) throws InterruptedException {
     BrokerDisks disks =
         new BrokerDisks(
-            List.of(named), BrokerDisks.Running.ACCEPTED, shells, List.of(), Optional.empty());
+            List.of(named),
+            BrokerDisks.WrongIdentity.DIAGNOSED,
+            shells,
+            List.of(),
+            Optional.empty());
     disks.hint(Map.of(902, List.of(folder.resolve("d902").toString())));
     disks.locate(List.of(DOWN), DiskWait.of(LIMIT));
     return disks;

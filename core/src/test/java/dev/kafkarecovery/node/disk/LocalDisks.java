@@ -18,7 +18,11 @@ public final class LocalDisks {
 
   public static BrokerDisks open(List<String> directories) {
     return new BrokerDisks(
-        directories, BrokerDisks.Running.DEFERRED, new BrokerShells(), List.of(), Optional.empty());
+        directories,
+        BrokerDisks.WrongIdentity.REFUSED,
+        new BrokerShells(),
+        List.of(),
+        Optional.empty());
   }
 
   public static NodeDisk read(int node, List<Path> directories) throws IOException {

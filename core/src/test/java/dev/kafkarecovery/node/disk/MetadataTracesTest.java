@@ -67,7 +67,7 @@ final class MetadataTracesTest {
       BrokerDisks disks =
           new BrokerDisks(
               List.of("3=" + disk),
-              BrokerDisks.Running.DEFERRED,
+              BrokerDisks.WrongIdentity.REFUSED,
               shells,
               List.of(),
               Optional.empty());

@@ -111,7 +111,7 @@ final class ShellSpeed {
     BrokerDisks disks =
         new BrokerDisks(
             List.of("3=" + disk.directory),
-            BrokerDisks.Running.DEFERRED,
+            BrokerDisks.WrongIdentity.REFUSED,
             shells,
             List.of(),
             Optional.empty());

@@ -1,0 +1,120 @@
+package dev.kafkarecovery.text.steps;
+
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.operation.election.ElectionProposal;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.salvage.topics.TopicKind;
+import dev.kafkarecovery.text.Notice;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.nodes.VoterText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** The words for the choice between waiting for a broker's log recovery and electing beside it. */
+public record RecoveringText(Advice advice) {
+  private static final String RESTORE_COST =
+      "A restore is not the same as waiting: its records follow newer ones, transactions are split, and groups that had read them need a rewind.";
+
+  /** Returns what to know before a step, as far as starting brokers concern it. */
+  List<String> caveats(Step step) {
+    List<String> sentences = new ArrayList<>();
+    if (step.action() == Action.WAIT && step.partitionCount() > 0) {
+      sentences.addAll(whileWaiting(step.nodes()));
+    }
+    if (step.action() == Action.SAVE && anyLeavesTime(step.nodes())) {
+      sentences.add(
+          "Its log recovery leaves time for that. Stop the broker if the save fails, or would end later.");
+    }
+    if (step.insteadOfWaiting()) {
+      sentences.addAll(cost(step.partitions()));
+    }
+    if (step.action() == Action.ELECT) {
+      List<TopicPartition> blocked = advice.starting().stillBelowMinIsr(step);
+      if (!blocked.isEmpty()) {
+        sentences.add(
+            "acks=all still fails afterwards, for lack of replicas, in %s of %s."
+                .formatted(Words.count(blocked.size(), "partition"), Words.few(topics(blocked))));
+      }
+    }
+    return sentences;
+  }
+
+  boolean anyLeavesTime(List<Integer> nodes) {
+    return advice.nodes().values().stream()
+        .anyMatch(node -> nodes.contains(node.node()) && advice.starting().leavesTimeToSave(node));
+  }
+
+  private List<String> whileWaiting(List<Integer> nodes) {
+    List<String> sentences = new ArrayList<>();
+    boolean shownIntact = true;
+    boolean anyWithoutDisk = false;
+    for (int node : nodes) {
+      BrokerStart start = advice.start(node);
+      shownIntact &=
+          start.logsCompared()
+              && !start.verdict().orElseThrow().has(StartRisk.Kind.SEGMENTS_NOT_VERIFIED);
+      anyWithoutDisk |= advice.nodes().containsKey(node) && !advice.hasDiskSource(node);
+    }
+    if (!shownIntact) {
+      sentences.add(
+          "Stop a broker that restarted by itself after a power cut or a disk change: others may truncate to it.");
+      sentences.add(VoterText.beforeStop(advice, nodes));
+    }
+    if (anyWithoutDisk) {
+      sentences.add(
+          "With --broker-shell, its logs can be compared and saved now, so that you need not wait.");
+    }
+    return sentences;
+  }
+
+  private static List<String> cost(List<TopicPartition> partitions) {
+    List<String> sentences = new ArrayList<>(List.of(RESTORE_COST));
+    List<String> internal = topics(partitions.stream().filter(TopicPartition::internal).toList());
+    if (!internal.isEmpty()) {
+      sentences.add("Records of %s cannot be put back.".formatted(Words.few(internal)));
+    }
+    List<String> state =
+        topics(partitions).stream().filter(TopicKind::suggestsApplication).toList();
+    if (!state.isEmpty()) {
+      sentences.add(
+          "Applications' state may not be restorable, going by the name, in %s."
+              .formatted(Words.few(state)));
+    }
+    return sentences;
+  }
+
+  private static List<String> topics(List<TopicPartition> partitions) {
+    return partitions.stream().map(TopicPartition::topic).distinct().sorted().toList();
+  }
+
+  /** Returns the warnings with which the review of these elections begins. */
+  public List<Notice> notices(ElectionProposal proposal) {
+    List<Notice> notices = new ArrayList<>();
+    advice
+        .starting()
+        .toStopAfter(proposal)
+        .forEach(
+            (broker, ids) ->
+                notices.add(
+                    new Notice(
+                        "Broker %d has to be stopped after this election".formatted(broker),
+                        "Broker %d is starting, and will truncate any records of %s that the new leader lacks. This election does not save them, so you have to stop that broker before it serves. Its log recovery then begins again."
+                            .formatted(broker, Words.few(topics(ids))),
+                        ids)));
+    List<TopicPartition> saved =
+        proposal.plan().elections().stream()
+            .map(PlannedElection::id)
+            .filter(id -> Objects.requireNonNull(proposal.decisions().get(id)).savableMeanwhile())
+            .toList();
+    if (!saved.isEmpty() && proposal.salvageDirectory().isPresent()) {
+      notices.add(new Notice("Saved records come back out of order", cost(saved), saved));
+    }
+    return notices;
+  }
+}

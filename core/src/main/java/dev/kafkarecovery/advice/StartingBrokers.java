@@ -1,0 +1,134 @@
+package dev.kafkarecovery.advice;
+
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.Stage;
+import dev.kafkarecovery.check.replicas.MoveRequest;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.operation.election.ElectionProposal;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.plan.Truncation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What follows for the steps from the brokers that are starting, and that may serve at any moment.
+ */
+public final class StartingBrokers {
+  /** Enough to read a step, and to begin its save. */
+  private static final Duration MARGIN = Duration.ofMinutes(5);
+
+  /** A save may run behind a slow line, and the gauge's estimate may be several times too long. */
+  private static final long BYTES_PER_SECOND = 2_000_000;
+
+  private final Evidence evidence;
+
+  StartingBrokers(Evidence evidence) {
+    this.evidence = evidence;
+  }
+
+  /** Whether a save removes all harm of this start, and the gauge shows ample time for it. */
+  public boolean leavesTimeToSave(StartAdvice node) {
+    Optional<Duration> left = BrokerRecovery.timeLeft(List.of(node.node()), evidence.nodes());
+    if (left.isEmpty() || node.step() != StartAdvice.Need.SAVE || !readWhileLoading(node.node())) {
+      return false;
+    }
+    long bytes = 0;
+    for (LogTail tail : node.outcome().unsaved()) {
+      if (tail.bytes().isEmpty()) {
+        return false;
+      }
+      bytes += tail.bytes().getAsLong();
+    }
+    return left.get().compareTo(MARGIN.plusSeconds(bytes / BYTES_PER_SECOND)) > 0;
+  }
+
+  private boolean readWhileLoading(int node) {
+    return evidence.loadsLogs(node) && evidence.start(node).logsCompared();
+  }
+
+  /**
+   * Whether a step only awaits or replaces the spare replicas of such brokers, which a restore need
+   * not wait for.
+   */
+  boolean onlyRestoresReplicas(Step step) {
+    Collection<Integer> brokers = step.action() == Action.WAIT ? step.nodes() : List.of();
+    if (step.finding().flatMap(found -> found.step().repair()).orElse(null)
+        instanceof MoveRequest move) {
+      brokers = move.lost();
+    }
+    return step.stage() == Stage.OFFLINE_REPLICAS
+        && !brokers.isEmpty()
+        && brokers.stream().allMatch(this::readWhileLoading);
+  }
+
+  /**
+   * Returns the starting brokers that these elections leave with unsaved records, and that then
+   * have to be stopped. A pod is held beforehand instead.
+   */
+  public Map<Integer, List<TopicPartition>> toStopAfter(ElectionProposal proposal) {
+    Map<Integer, List<TopicPartition>> brokers = new TreeMap<>();
+    for (int broker : evidence.nodes().keySet()) {
+      if (!(evidence.starting(broker) || evidence.start(broker).running())
+          || evidence.pod(broker).isPresent()) {
+        continue;
+      }
+      for (PlannedElection election : proposal.plan().elections()) {
+        PartitionState partition =
+            Objects.requireNonNull(proposal.decisions().get(election.id())).partition();
+        if (leavesUnsaved(election, partition, broker, proposal.salvageDirectory().isPresent())) {
+          brokers.computeIfAbsent(broker, any -> new ArrayList<>()).add(election.id());
+        }
+      }
+    }
+    return brokers;
+  }
+
+  private static boolean leavesUnsaved(
+      PlannedElection election, PartitionState partition, int broker, boolean saves) {
+    if (partition.replica(broker).filter(Replica::onDisk).isEmpty()) {
+      return election.loss().unreadBrokers().contains(broker);
+    }
+    return !saves
+        && Truncation.offset(partition, election.leader(), broker).orElse(0)
+            < partition.log(broker).orElseThrow().endOffset();
+  }
+
+  /**
+   * Returns the partitions of an election that would reject acks=all writes until a starting broker
+   * is back.
+   */
+  public List<TopicPartition> stillBelowMinIsr(Step election) {
+    Optional<ClusterHealth> health = evidence.findings().asOptional().map(Findings::health);
+    List<TopicPartition> ids = new ArrayList<>();
+    for (OfflineGroup group : election.groups()) {
+      for (Decision decision : group.decisions()) {
+        PartitionState partition = decision.partition();
+        if (partition.assignment().stream().anyMatch(evidence::starting)) {
+          int minimum =
+              health
+                  .flatMap(known -> known.partition(decision.id()))
+                  .map(known -> known.minIsr().orElse(0))
+                  .orElse(0);
+          if (partition.brokers(Replica::online).size()
+              < Math.min(minimum, partition.replicas().size())) {
+            ids.add(decision.id());
+          }
+        }
+      }
+    }
+    return ids;
+  }
+}
