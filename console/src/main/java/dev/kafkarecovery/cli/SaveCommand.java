@@ -169,6 +169,8 @@ final class SaveCommand extends VerbCommand {
       var unused = advice.selectSavedSources(config(), opened.log().clusterId());
       RecoveryContext context = advice.connect(opened);
       requireDisks(disks);
+      var unusedPartitions =
+          disks.failed().take(cluster.repairs().assignments(DiskComparison.READ_TIMEOUT));
       Map<Integer, String> unreached =
           connection.reachesDisks() ? unreached(cluster, disks) : Map.of();
       unreached.values().forEach(result::problem);
@@ -315,7 +317,7 @@ final class SaveCommand extends VerbCommand {
     for (Broker broker :
         cluster.snapshot(Targets.of(Set.of()), DiskComparison.READ_TIMEOUT).brokers()) {
       String problem =
-          broker.live()
+          !disks.hasIdleLogs(broker)
               ? ""
               : disks
                   .site(broker)

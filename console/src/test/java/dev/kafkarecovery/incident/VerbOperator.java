@@ -99,7 +99,7 @@ final class VerbOperator {
   }
 
   /** Returns false for a wait. */
-  private boolean take(JsonNode step) throws Exception {
+  boolean take(JsonNode step) throws Exception {
     String text = step.get("text").asText();
     if (text.startsWith("wait")) {
       Thread.sleep(1_000);
@@ -112,6 +112,10 @@ final class VerbOperator {
       List<Integer> brokers = nodes(step).stream().filter(id -> !lost.contains(id)).toList();
       brokers.forEach(lab::startBroker);
       brokers.forEach(lab::awaitServing);
+      return true;
+    }
+    if (action(step).equals("STOP_STARTING")) {
+      nodes(step).stream().filter(lab::isRunning).forEach(lab::killBroker);
       return true;
     }
     assertThat(commands).as("the commands of %s", step).isNotEmpty();
@@ -154,7 +158,7 @@ final class VerbOperator {
   }
 
   /** Runs a printed command in a shell at the root of the checkout, and prints what it cost. */
-  private Tool.Run run(String command) throws Exception {
+  Tool.Run run(String command) throws Exception {
     long begun = System.nanoTime();
     long before = line.bytesReceived();
     List<String> shell =

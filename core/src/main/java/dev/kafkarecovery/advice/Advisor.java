@@ -15,6 +15,7 @@ import dev.kafkarecovery.plan.StartAdvice;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -173,7 +174,8 @@ public final class Advisor {
         outOfDate |= evidence.controllerResponds();
       } else if (finding.step().action() == FindingAction.COLLECT) {
         boolean inVerdicts = steps.stream().anyMatch(step -> step.action() == Action.SAVE);
-        Set<Integer> live = evidence.cluster().asOptional().orElseThrow().liveIds();
+        Set<Integer> live = new HashSet<>(evidence.cluster().asOptional().orElseThrow().liveIds());
+        live.removeAll(findings.orElseThrow().offline().failedDirs().keySet());
         boolean anyStopped =
             evidence.unsaved().open().stream().anyMatch(tail -> !live.contains(tail.broker()));
         if (anyStopped && !inVerdicts) {

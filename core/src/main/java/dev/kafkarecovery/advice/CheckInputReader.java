@@ -94,10 +94,12 @@ final class CheckInputReader {
     IncidentHistory incident =
         new LedgerUpdate(context)
             .run(search.history(), health, search.searched(), found::notJournalled);
-    UnsavedRecords unsaved = comparison.compare(incident, found::notJournalled);
+    UnsavedRecords unsaved = comparison.compare(health, incident, found::notJournalled);
     Set<Integer> lost =
         incident.declarations(health.cluster()).lostBrokers(health.cluster(), stopped);
-    OfflineBrokers offline = new OfflineBrokers(failedDirs(health), unsaved, stopped, lost);
+    OfflineBrokers offline =
+        new OfflineBrokers(
+            failedDirs(health), unsaved, stopped, lost, minIsrOfOffline(health, stopped));
     return new CheckInput(
         health,
         incident,
@@ -151,6 +153,24 @@ final class CheckInputReader {
       salvaged = new SalvagedEvidence(incident.salvage().directories());
     }
     return salvaged;
+  }
+
+  private Map<String, Integer> minIsrOfOffline(
+      ClusterHealth health, Map<Integer, BrokerRecovery> stopped) throws InterruptedException {
+    Set<String> topics = new TreeSet<>();
+    if (stopped.values().stream().anyMatch(BrokerRecovery::comingBack)) {
+      health
+          .where(PartitionHealth::offline)
+          .forEach(partition -> topics.add(partition.id().topic()));
+    }
+    try {
+      return topics.isEmpty()
+          ? Map.of()
+          : context.cluster().repairs().minIsr(topics, context.settings().readTimeout());
+    } catch (ClusterException e) {
+      // The review of an election asks again, and names the topics whose minimum is unknown.
+      return Map.of();
+    }
   }
 
   /** Live brokers have offline replicas only in such directories. */

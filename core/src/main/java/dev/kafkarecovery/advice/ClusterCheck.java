@@ -18,6 +18,7 @@ import dev.kafkarecovery.check.transactions.TransactionCheck;
 import dev.kafkarecovery.check.unfinished.ReplacedKeysCheck;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionHealth.Service;
@@ -59,9 +60,11 @@ public final class ClusterCheck implements RepairInput.Recheck {
   /** The first findings of a process are journalled at once, since it may not check again. */
   private boolean checkedBefore;
 
-  /** Compares the stopped brokers' disks with the journals. */
+  /** Compares the stopped brokers' disks and failed log directories with the journals. */
   public interface Unsaved {
-    UnsavedRecords compare(IncidentHistory history, Consumer<FileException> notJournalled);
+    UnsavedRecords compare(
+        ClusterHealth health, IncidentHistory history, Consumer<FileException> notJournalled)
+        throws InterruptedException;
   }
 
   /**

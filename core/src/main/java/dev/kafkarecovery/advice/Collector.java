@@ -9,6 +9,7 @@ import dev.kafkarecovery.check.quorum.DifferingLogs;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.LogTail;
@@ -32,6 +33,7 @@ import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.RememberedDisks;
 import dev.kafkarecovery.operation.SalvageTarget;
 import dev.kafkarecovery.operation.UnsavedCheck;
+import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.store.SnapshotFile;
@@ -99,6 +101,7 @@ public final class Collector {
   private volatile Map<Integer, BrokerRecovery> compared = Map.of();
 
   private volatile Observed<Findings> findings = notRead();
+  private volatile Map<Integer, List<LogTail>> inFailedDirectories = Map.of();
   private volatile boolean remoteSegmentsOpen;
 
   private volatile boolean recordsMissing;
@@ -183,7 +186,28 @@ public final class Collector {
   }
 
   private ClusterCheck newCheck() {
-    return new ClusterCheck(context(), () -> nodes, this::compareWithJournals, errorLog);
+    return new ClusterCheck(context(), () -> nodes, this::compareAllDisks, errorLog);
+  }
+
+  /**
+   * A broker with a failed log directory is live, and so has no verdict that would show what its
+   * restart truncates.
+   */
+  private UnsavedRecords compareAllDisks(
+      ClusterHealth health, IncidentHistory history, Consumer<FileException> notJournalled)
+      throws InterruptedException {
+    Map<Integer, List<LogTail>> tails = new TreeMap<>();
+    for (var failed : disks.failed().take(health).entrySet()) {
+      int broker = failed.getKey();
+      if (disks.hasShell(broker) || disks.nodes().contains(broker)) {
+        ClusterSnapshot seen =
+            context().cluster().snapshot(Targets.of(failed.getValue()), LOG_LIMIT);
+        tails.put(
+            broker, StartRisks.of(broker, seen, context().cluster().topicPolicies()).unsaved());
+      }
+    }
+    inFailedDirectories = tails;
+    return compareWithJournals(history, notJournalled);
   }
 
   /** Takes a snapshot that has the logs which were last seen. */
@@ -279,7 +303,7 @@ public final class Collector {
     Path next = SalvageTarget.next(context().log(), history, named.salvageDirectory());
     UnsavedCheck comparison = new UnsavedCheck(context(), next);
     Map<Integer, BrokerRecovery> latest = nodes;
-    UnsavedRecords unsaved = comparison.run(history, latest, notJournalled);
+    UnsavedRecords unsaved = comparison.run(history, latest, inFailedDirectories, notJournalled);
     journals =
         Observed.known(
             new JournalState(
@@ -308,7 +332,7 @@ public final class Collector {
       Optional<Path> next = Optional.of(SalvageTarget.next(log, history, named.salvageDirectory()));
       UnsavedRecords unsaved =
           new UnsavedCheck(log, /* journalled= */ false, next, Optional.empty())
-              .run(history, nodes, failure -> {});
+              .run(history, nodes, Map.of(), failure -> {});
       journals = Observed.known(new JournalState(Optional.of(history), unsaved, List.of(), next));
     }
     stopped = Observed.known(found.with(new DifferingLogs(id -> log).unsaved(found.differences())));

@@ -1,10 +1,8 @@
 package dev.kafkarecovery.advice;
 
-import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.cluster.BrokerRecovery;
-import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -111,17 +109,14 @@ public final class StartingBrokers {
    * is back.
    */
   public List<TopicPartition> stillBelowMinIsr(Step election) {
-    Optional<ClusterHealth> health = evidence.findings().asOptional().map(Findings::health);
+    Map<String, Integer> minIsr =
+        evidence.findings().asOptional().map(found -> found.offline().minIsr()).orElse(Map.of());
     List<TopicPartition> ids = new ArrayList<>();
     for (OfflineGroup group : election.groups()) {
       for (Decision decision : group.decisions()) {
         PartitionState partition = decision.partition();
         if (partition.assignment().stream().anyMatch(evidence::starting)) {
-          int minimum =
-              health
-                  .flatMap(known -> known.partition(decision.id()))
-                  .map(known -> known.minIsr().orElse(0))
-                  .orElse(0);
+          int minimum = minIsr.getOrDefault(decision.id().topic(), 0);
           if (partition.brokers(Replica::online).size()
               < Math.min(minimum, partition.replicas().size())) {
             ids.add(decision.id());

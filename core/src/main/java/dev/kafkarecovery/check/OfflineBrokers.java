@@ -14,12 +14,14 @@ import java.util.Set;
  * @param unsaved what stopped brokers would remove from their logs
  * @param nodes what the logs, disks and pods of the stopped ones show
  * @param lost those that the journals record as declared lost
+ * @param minIsr of the topics with offline partitions; read only while a broker is starting
  */
 public record OfflineBrokers(
     Map<Integer, List<String>> failedDirs,
     UnsavedRecords unsaved,
     Map<Integer, BrokerRecovery> nodes,
-    Set<Integer> lost) {
+    Set<Integer> lost,
+    Map<String, Integer> minIsr) {
 
   public boolean anyInPod(Collection<Integer> brokers) {
     return nodes.values().stream()

@@ -115,4 +115,10 @@ public record ClusterHealth(
     return !cluster().has(MissingEvidence.Kind.CONTROLLER)
         && partition(id).filter(PartitionHealth::offline).isEmpty();
   }
+
+  /** Whether a broker is live, and has this partition in no failed log directory. */
+  public boolean hasLoaded(int broker, TopicPartition id) {
+    return cluster().broker(broker).filter(Broker::live).isPresent()
+        && partition(id).filter(known -> known.down().contains(broker)).isEmpty();
+  }
 }

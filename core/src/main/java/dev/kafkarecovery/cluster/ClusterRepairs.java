@@ -19,6 +19,9 @@ public interface ClusterRepairs {
   /** These topics by the metadata and the controller alone. */
   ClusterHealth assignments(Set<String> topics, Duration timeLimit) throws InterruptedException;
 
+  /** The leaders and replicas of all topics, by the metadata alone. */
+  ClusterHealth assignments(Duration timeLimit) throws InterruptedException;
+
   /** {@code min.insync.replicas} of those of these topics whose configuration can be read. */
   Map<String, Integer> minIsr(Set<String> topics, Duration timeLimit) throws InterruptedException;
 

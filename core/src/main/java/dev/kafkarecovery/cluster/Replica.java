@@ -106,9 +106,9 @@ public record Replica(
     NOT_REGISTERED,
     /** Fenced or not registered. Brokers before KIP-1073 do not say which. */
     NOT_LIVE,
-    /** Its broker is live, and its log directory is offline. */
+    /** Its broker is live, and its log directory is offline. Its log may be read from there. */
     LOG_DIR_OFFLINE,
-    /** Its broker is stopped, and its log is read from the broker's disk. */
+    /** Its broker is stopped or starting, and its log is read from the broker's disk. */
     ON_DISK,
     /** The same, but the log is damaged: it may have held more than can be read. */
     ON_DISK_DAMAGED
@@ -123,9 +123,17 @@ public record Replica(
     return online() || onDisk();
   }
 
-  /** Whether its log is read from the disk of a stopped broker. */
+  /** Whether its log is read from a disk that no broker serves from. */
   public boolean onDisk() {
-    return state == State.ON_DISK || state == State.ON_DISK_DAMAGED;
+    return state == State.ON_DISK
+        || state == State.ON_DISK_DAMAGED
+        || (state == State.LOG_DIR_OFFLINE && log.isKnown());
+  }
+
+  /** Whether its disk may have held more than can be read. */
+  public boolean damaged() {
+    return state == State.ON_DISK_DAMAGED
+        || (state == State.LOG_DIR_OFFLINE && flaws().stream().anyMatch(LogFlaw::seen));
   }
 
   public Replica withLog(Observed<ReplicaLog> newLog) {

@@ -56,8 +56,7 @@ public record OtherLeader(int broker, ResultCode code, PartitionState seen, Part
   private boolean unread() {
     List<Integer> inSync = before.lastInSync();
     for (Replica replica : before.replicas()) {
-      boolean read =
-          replica.latestLog().isPresent() && replica.state() != Replica.State.ON_DISK_DAMAGED;
+      boolean read = replica.latestLog().isPresent() && !replica.damaged();
       if (read && inSync.contains(replica.broker())) {
         return false;
       }

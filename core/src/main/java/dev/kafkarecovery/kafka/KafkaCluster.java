@@ -286,7 +286,7 @@ public final class KafkaCluster implements Cluster {
       Duration timeLimit)
       throws InterruptedException {
     Node node = live.get(broker);
-    if (node == null) {
+    if (node == null || disks.failed().holds(broker, partition)) {
       return disks.readLog(partition, topicId, broker, offset, maxBytes, timeLimit);
     }
     Deadline deadline = Deadline.after(timeLimit);

@@ -101,6 +101,12 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
   }
 
   @Override
+  public ClusterHealth assignments(Duration timeLimit) throws InterruptedException {
+    return new HealthReader(cluster, brokers, known::candidates, timeLimit)
+        .assignments(Optional.empty());
+  }
+
+  @Override
   public Map<String, Integer> minIsr(Set<String> topics, Duration timeLimit)
       throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);

@@ -357,6 +357,7 @@ final class SnapshotReader implements AutoCloseable {
 
   /** Looks for the disks of stopped brokers where the live ones have theirs. */
   private void locateDisks(ClusterMetadata metadata, DiskWait wait) throws InterruptedException {
+    disks.failed().take(metadata.partitions());
     if (disks.wantsHint(metadata.brokers().values())) {
       Deadline deadline = Deadline.after(wait.limit()).atMost(RULES_LIMIT);
       Map<Integer, List<String>> directories = new TreeMap<>();

@@ -125,7 +125,7 @@ public record LogReading(
         || replica.flaws().stream().anyMatch(flaw -> flaw.kind() == LogFlaw.Kind.IN_USE)) {
       marks.add(Mark.UNCONFIRMED);
     }
-    if (replica.state() == Replica.State.ON_DISK_DAMAGED) {
+    if (replica.damaged()) {
       marks.add(Mark.DAMAGED);
     }
     if (UncertainReplicas.shrunk(partition, replica)) {

@@ -75,7 +75,7 @@ final class DivergentTails {
         OptionalLong divergence = Truncation.divergence(leader.get(), log);
         if (divergence.isPresent()) {
           long from = Math.max(divergence.getAsLong(), log.startOffset());
-          boolean intact = replica.state() == Replica.State.ON_DISK;
+          boolean intact = replica.onDisk() && !replica.damaged();
           logs.add(new Compared(replica.broker(), log, from, intact));
         }
       }

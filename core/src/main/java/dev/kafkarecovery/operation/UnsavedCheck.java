@@ -63,13 +63,17 @@ public record UnsavedCheck(
    * Compares what the disks show with the journals and the salvage directories.
    *
    * @param recovery what the brokers' disks show now
+   * @param inFailedDirectories what the restart of each live broker would remove
    * @param notJournalled takes the failure, if the journal cannot be written
    */
   public UnsavedRecords run(
       IncidentHistory history,
       Map<Integer, BrokerRecovery> recovery,
+      Map<Integer, List<LogTail>> inFailedDirectories,
       Consumer<FileException> notJournalled) {
-    UnsavedRecords found = compare(history, atRisk(recovery), notJournalled);
+    Map<Integer, List<LogTail>> removed = new TreeMap<>(inFailedDirectories);
+    removed.putAll(atRisk(recovery));
+    UnsavedRecords found = compare(history, removed, notJournalled);
     for (BrokerRecovery node : recovery.values()) {
       boolean awaitsSave =
           found.unread().contains(node.broker())

@@ -142,8 +142,7 @@ public record Decision(
   public List<Integer> damaged() {
     return partition.brokers(
         replica ->
-            (replica.state() == Replica.State.ON_DISK_DAMAGED
-                    || replica.flaws().stream().anyMatch(LogFlaw::seen))
+            (replica.damaged() || replica.flaws().stream().anyMatch(LogFlaw::seen))
                 && brokers.contains(replica.broker()));
   }
 

@@ -76,7 +76,7 @@ public record OfflineCase(
       if (replica.log().isUnknown(Reason.NOT_SUPPLIED)) {
         return NOT_SUPPLIED;
       }
-      if (replica.state() == Replica.State.ON_DISK_DAMAGED) {
+      if (replica.damaged()) {
         return DAMAGED;
       }
       return replica.log().isKnown() ? READ : NOT_READ;

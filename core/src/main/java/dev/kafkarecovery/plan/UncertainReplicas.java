@@ -94,7 +94,7 @@ public final class UncertainReplicas {
    * holds less than the elected log.
    */
   private static boolean damaged(PartitionState partition, int broker, Replica replica) {
-    if (replica.state() == Replica.State.ON_DISK_DAMAGED) {
+    if (replica.damaged()) {
       return true;
     }
     if (!replica.onDisk() || !partition.lastInSync().contains(replica.broker())) {

@@ -266,6 +266,11 @@ public final class FakeRepairs implements ClusterRepairs {
   }
 
   @Override
+  public ClusterHealth assignments(Duration timeLimit) {
+    return health(timeLimit);
+  }
+
+  @Override
   public ClusterHealth assignments(Set<String> topics, Duration timeLimit) {
     return health(timeLimit);
   }

@@ -286,7 +286,7 @@ public final class ReplicaFindingText {
             .formatted(down(all))
         + (all.offline().failedDirs().isEmpty()
             ? ""
-            : " A log directory that was repaired needs a restart of its broker."
+            : " A log directory that was repaired needs a restart of its broker, which truncates the records that only it has. So check again first, with --broker-shell or --log-dirs."
                 + VoterText.beforeRestart(all, all.offline().failedDirs().keySet()));
   }
 

@@ -179,7 +179,7 @@ public final class ReplicaText {
       return "";
     }
     if (replica.onDisk()) {
-      return replica.state() == Replica.State.ON_DISK ? "disk" : "damaged";
+      return replica.damaged() ? "damaged" : "disk";
     }
     if (recovery.filter(BrokerRecovery::comingBack).isPresent() && !replica.online()) {
       return "loading";

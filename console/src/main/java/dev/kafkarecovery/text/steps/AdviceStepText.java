@@ -203,6 +203,10 @@ public record AdviceStepText(Advice advice, Step step) {
       sentences.add("A new pod starts by itself, so take the next steps at once.");
     }
     sentences.addAll(new RecoveringText(advice).caveats(step));
+    if (step.movesReplicas() && !advice.findings().orElseThrow().offline().failedDirs().isEmpty()) {
+      sentences.add(
+          "If a failed directory comes back, restart its broker once a check with that disk shows nothing to save.");
+    }
     if (advice.overtakesRewind(step)) {
       sentences.add(
           "First stop the groups that need a rewind, or they skip records once producers resume.");

@@ -2,7 +2,6 @@ package dev.kafkarecovery.tui.presenter;
 
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
-import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.LogTail;
@@ -88,7 +87,10 @@ public final class SavePresenter {
   /** Compares the disks again if something has changed. */
   public void see(ClusterSnapshot snapshot) {
     Map<Integer, DiskContents> stopped = new TreeMap<>(disks.listing().contents());
-    stopped.keySet().removeIf(id -> snapshot.broker(id).filter(Broker::live).isPresent());
+    stopped
+        .keySet()
+        .removeIf(
+            id -> snapshot.broker(id).filter(broker -> !disks.hasIdleLogs(broker)).isPresent());
     withDisks = stopped.keySet();
     // Elections come first, and save what they truncate.
     boolean early =

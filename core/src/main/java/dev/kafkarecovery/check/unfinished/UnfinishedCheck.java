@@ -99,7 +99,7 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
 
   private static FindingStep save(List<LogTail> tails, ClusterHealth health) {
     boolean allStarted =
-        health.liveBrokers().containsAll(tails.stream().map(LogTail::broker).toList());
+        tails.stream().allMatch(tail -> health.hasLoaded(tail.broker(), tail.id()));
     boolean allLed = tails.stream().map(LogTail::id).allMatch(health::hasWorkingLeader);
     return allStarted && allLed
         ? FindingStep.repair(

@@ -70,6 +70,7 @@ public final class BrokerDisks {
   private final SegmentCaches caches = new SegmentCaches();
   private final Set<Integer> verifiedInFull = ConcurrentHashMap.newKeySet();
   private final WaitLimits waits = new WaitLimits();
+  private final FailedDirectories failed = new FailedDirectories();
 
   /** In a view for one node's verdict, the other brokers. They matter only where nobody leads. */
   private final Set<Integer> peers = new HashSet<>();
@@ -205,7 +206,10 @@ public final class BrokerDisks {
         listing()
             .disks()
             .anyMatch(known -> known.broker() == broker && known.directory().equals(directory));
-    if (open && DirectoryLogs.locked(directory)) {
+    boolean served =
+        failed.on(broker)
+            && new ServingSigns(directory).recent(DirectoryLogs.servedAtSecond(directory));
+    if ((open || served) && DirectoryLogs.locked(directory)) {
       return false;
     }
     DirectoryLogs disk = DirectoryLogs.open(directory, Optional.of(broker), caches);
@@ -250,6 +254,10 @@ public final class BrokerDisks {
         .map(reader -> RecoveryDamage.inFull(broker, reader.stopped().current(partitions), stop));
   }
 
+  public FailedDirectories failed() {
+    return failed;
+  }
+
   public WaitLimits waits() {
     return waits;
   }
@@ -262,7 +270,12 @@ public final class BrokerDisks {
   /** Whether {@link #locate} could use the log directories of the live brokers. */
   public boolean wantsHint(Collection<Broker> brokers) {
     return finder.lacksHint()
-        && brokers.stream().anyMatch(broker -> !broker.live() && finder.hasShell(broker.id()));
+        && brokers.stream().anyMatch(broker -> hasIdleLogs(broker) && finder.hasShell(broker.id()));
+  }
+
+  /** Whether a broker is down, or has a failed log directory. */
+  public boolean hasIdleLogs(Broker broker) {
+    return !broker.live() || failed.on(broker.id());
   }
 
   public DiskProofs proofs() {
@@ -311,7 +324,7 @@ public final class BrokerDisks {
     finder.known().expect(brokers.stream().map(Broker::port).toList());
     Map<Integer, CompletableFuture<BrokerSite>> searches = new TreeMap<>();
     for (Broker broker : brokers) {
-      if (broker.live()) {
+      if (!hasIdleLogs(broker)) {
         lastUses.forget(broker.id());
         finder.forget(broker.id());
         drop(disk -> disk.broker() == broker.id());
@@ -565,7 +578,7 @@ public final class BrokerDisks {
       List<MissingEvidence> gaps,
       DiskWait wait)
       throws InterruptedException {
-    return new SnapshotLogs(byBroker.values(), peers, verifiedInFull, lastUses, waits)
+    return new SnapshotLogs(byBroker.values(), peers, verifiedInFull, lastUses, waits, failed)
         .addTo(partitions, live, hints, gaps, wait);
   }
 

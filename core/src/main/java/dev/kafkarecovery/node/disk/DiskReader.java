@@ -308,6 +308,9 @@ final class DiskReader {
 
   Replica describe(Replica replica, PartitionState partition, DiskHints hints) {
     Replica read = stopped.describe(replica, partition, hints);
+    if (replica.state() == Replica.State.LOG_DIR_OFFLINE) {
+      read = inFailedDirectory(replica, read);
+    }
     if (serving && !partition.offline()) {
       // It may follow the leader, whose log was read earlier.
       return replica;
@@ -319,6 +322,22 @@ final class DiskReader {
                   Long.MAX_VALUE, LogFlaw.Kind.IN_USE, "its broker runs, and may still write"));
     }
     return unconfirmed && partition.offline() ? read.asGuessed() : read;
+  }
+
+  /**
+   * Keeps the state, which says that its broker cannot simply be started. A log that is not found
+   * may be on a volume that has yet to return.
+   */
+  private static Replica inFailedDirectory(Replica unread, Replica read) {
+    if (!read.onDisk()) {
+      return unread;
+    }
+    Replica replica = read.withLog(Replica.State.LOG_DIR_OFFLINE, read.log());
+    long end = read.log().asOptional().orElseThrow().endOffset();
+    return read.damaged() && !replica.damaged()
+        ? replica.withFlaw(
+            LogFlaw.onwards(end, LogFlaw.Kind.DAMAGE, "its failed log directory is damaged"))
+        : replica;
   }
 
   Observed<LogChunk> readLog(

@@ -3,6 +3,7 @@ package dev.kafkarecovery.node.disk;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Deadline;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,7 +24,8 @@ record SnapshotLogs(
     Set<Integer> peers,
     Set<Integer> verifiedInFull,
     LastUses lastUses,
-    WaitLimits waits) {
+    WaitLimits waits,
+    FailedDirectories failed) {
 
   /** Implements {@link BrokerDisks#addLogs}. */
   List<PartitionState> addTo(
@@ -39,18 +41,19 @@ record SnapshotLogs(
     Map<Integer, RecoveryDamage> damage = new TreeMap<>();
     Map<Integer, DiskReader> stopped = new TreeMap<>();
     for (DiskReader reader : readers) {
-      if (live.contains(reader.broker())) {
+      if (live.contains(reader.broker()) && !failed.on(reader.broker())) {
         reader.markOutdated();
         gaps.add(reader.missing("it is live and is queried directly"));
       } else {
         stopped.put(reader.broker(), reader);
+        List<PartitionState> wanted = peers.contains(reader.broker()) ? offline : partitions;
+        if (live.contains(reader.broker())) {
+          Set<TopicPartition> idle = failed.partitions(reader.broker());
+          wanted = wanted.stream().filter(partition -> idle.contains(partition.id())).toList();
+        }
         scans.put(
             reader,
-            reader.startScan(
-                peers.contains(reader.broker()) ? offline : partitions,
-                hints,
-                wait,
-                verifiedInFull.contains(reader.broker())));
+            reader.startScan(wanted, hints, wait, verifiedInFull.contains(reader.broker())));
       }
     }
     for (Map.Entry<DiskReader, DiskReader.Scan> scan : scans.entrySet()) {
@@ -87,7 +90,10 @@ record SnapshotLogs(
     List<Replica> replicas = new ArrayList<>();
     for (Replica replica : partition.replicas()) {
       DiskReader reader = stopped.get(replica.broker());
-      replicas.add(reader == null ? replica : reader.describe(replica, partition, hints));
+      replicas.add(
+          reader == null || replica.online()
+              ? replica
+              : reader.describe(replica, partition, hints));
     }
     for (DiskReader reader : stopped.values()) {
       if (!partition.offline() && partition.replica(reader.broker()).isEmpty()) {

@@ -79,6 +79,7 @@ public final class DiskComparison {
     for (Map.Entry<Integer, DiskContents> disk : disks.listing().contents().entrySet()) {
       if (brokers.contains(disk.getKey())) {
         partitions.addAll(disk.getValue().folders().keySet());
+        partitions.addAll(disks.failed().partitions(disk.getKey()));
       }
     }
     ClusterSnapshot snapshot =

@@ -243,7 +243,10 @@ public final class SaveOperation
     for (PartitionState partition : after.snapshot().partitions()) {
       TopicPartition id = partition.id();
       boolean onDisk =
-          partition.replica(broker).map(Replica::state).equals(Optional.of(Replica.State.ON_DISK));
+          partition
+              .replica(broker)
+              .filter(replica -> replica.onDisk() && !replica.damaged())
+              .isPresent();
       if (intact && onDisk && compared.contains(id) && !saved.failed().containsKey(id)) {
         complete.add(id);
         epochs.add(partition.leaderEpoch());

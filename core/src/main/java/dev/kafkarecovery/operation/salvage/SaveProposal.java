@@ -79,8 +79,15 @@ public record SaveProposal(
   /** Those of the brokers that are live, and so have truncated their logs. */
   public List<Integer> running() {
     return brokers.stream()
-        .filter(id -> snapshot.broker(id).filter(Broker::live).isPresent())
+        .filter(
+            id -> snapshot.broker(id).filter(Broker::live).isPresent() && !hasFailedDirectory(id))
         .toList();
+  }
+
+  private boolean hasFailedDirectory(int broker) {
+    return snapshot.partitions().stream()
+        .flatMap(partition -> partition.replica(broker).stream())
+        .anyMatch(replica -> replica.state() == Replica.State.LOG_DIR_OFFLINE);
   }
 
   /** Whether every log on the disks could be found, read and compared. */
@@ -93,7 +100,7 @@ public record SaveProposal(
   }
 
   public Volume volume(int broker, DiskContents disk) {
-    if (running().contains(broker)) {
+    if (running().contains(broker) || hasFailedDirectory(broker)) {
       return Volume.RUNNING;
     }
     if (unsaved.stream().anyMatch(tail -> tail.broker() == broker)) {

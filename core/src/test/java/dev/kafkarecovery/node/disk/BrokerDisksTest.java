@@ -15,7 +15,6 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.io.RandomAccessFile;
-import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -281,7 +280,7 @@ final class BrokerDisksTest {
   }
 
   @Test
-  void directories_of_running_brokers_and_other_clusters_are_refused() throws Exception {
+  void directories_of_other_brokers_and_clusters_are_refused() throws Exception {
     BrokerDisks disks = open();
     assertThatThrownBy(() -> disks.check("cluster-2"))
         .isInstanceOf(ClusterException.class)
@@ -290,13 +289,7 @@ final class BrokerDisksTest {
         .hasMessageContaining("it belongs to broker 3");
     assertThatThrownBy(() -> LocalDisks.open(List.of(folder.toString())))
         .hasMessageContaining("no meta.properties");
-    try (RandomAccessFile file =
-            new RandomAccessFile(disk.directory.resolve(".lock").toFile(), "rw");
-        FileLock lock = file.getChannel().lock()) {
-      assertThat(lock.isValid()).isTrue();
-      assertThatThrownBy(() -> open().leaveOutServing(Set.of()))
-          .hasMessageContaining("broker 3 is running on it");
-    }
+
     assertThat(open().brokers()).containsExactly(3);
   }
 

@@ -13,6 +13,7 @@ import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.Progress;
 import dev.kafkarecovery.lab.Topics;
+import dev.kafkarecovery.lab.Writer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -158,13 +159,14 @@ final class SlowRecovery extends IncidentScript {
     return new Expected.Waiting(last, last == RECOVERING, ends, lost);
   }
 
-  /** What only broker 3 has is one segment for each record. */
+  /** What only broker 3 has is one segment for each record. No partition has a value twice. */
   @Override
   void send(Phase phase, Map<TopicPartition, Integer> records) {
+    Writer distinct = writer.numberingFrom(phase.ordinal() * SEGMENTS);
     if (phase == ONLY3) {
-      writer.writeOneByOne(records);
+      distinct.writeOneByOne(records);
     } else {
-      writer.write(records);
+      distinct.write(records);
     }
   }
 
