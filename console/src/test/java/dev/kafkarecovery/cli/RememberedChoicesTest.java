@@ -24,6 +24,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -106,9 +107,9 @@ final class RememberedChoicesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, 0", "false, 2"})
-  void a_change_passes_over_the_directory_of_a_broker_that_serves(boolean serves, int status)
-      throws IOException {
+  @CsvSource({"true, 2", "false, 0"})
+  void a_locked_directory_is_saved_unless_its_broker_serves_and_holds_up_no_repair(
+      boolean serves, int status) throws IOException {
     if (serves) {
       rig.cluster.put(partition("orders", 0).alive(1, "0:20").alive(3, "0:20").leader(3).isr(1, 3));
     }
@@ -117,8 +118,8 @@ final class RememberedChoicesTest {
             disk.directory.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       assertThat(lock.lock().isValid()).isTrue();
 
-      assertThat(rig.tools.verb("repair offsets --yes --log-dirs @host/disk").status())
-          .isEqualTo(status);
+      assertThat(rig.tools.verb("repair offsets --yes --log-dirs @host/disk").status()).isZero();
+      assertThat(rig.tools.verb("save @saved --log-dirs @host/disk").status()).isEqualTo(status);
     }
   }
 
@@ -255,5 +256,17 @@ final class RememberedChoicesTest {
         });
     assertThat(console.advice().lost()).containsExactly(3);
     console.stopWatching();
+  }
+
+  @Test
+  void a_topic_without_a_partition_stands_for_its_offline_partitions() {
+    rig.cluster.put(
+        partition("wide", 1).alive(1, "0:10").dead(3).isr(3),
+        partition("wide", 2).alive(1, "0:10").dead(3).isr(3));
+
+    ask("elect --topic wide --yes");
+
+    assertThat(rig.cluster.elections().stream().flatMap(Set::stream).map(Object::toString))
+        .containsExactlyInAnyOrder("wide-1", "wide-2");
   }
 }

@@ -344,4 +344,22 @@ final class UnknownLossTest extends RestoreFixture {
                 .asInt())
         .isEqualTo(2);
   }
+
+  @Test
+  void a_failed_directory_is_to_be_saved_before_its_broker_restarts() {
+    incident.leaveRecordsOnDisk();
+    rig.cluster.put(
+        pay()
+            .alive(1, "0:10")
+            .replica(3, Replica.State.LOG_DIR_OFFLINE, Observed.known(Partitions.log(0, "0:12")))
+            .leader(1)
+            .isr(1),
+        Partitions.partition("other", 0).alive(3, "0:1").leader(3).isr(3));
+
+    JsonNode step = rig.tools.verb("check --log-dirs @disk --output json").tree().at("/steps/0");
+
+    assertThat(step.path("finding").asText()).as("%s", step).isEqualTo("UNSAVED_RECORDS");
+    assertThat(step.findValuesAsText("command")).singleElement().asString().contains(" save ");
+    assertThat(sum("save @saved --log-dirs @disk").at("/counted/saved").asInt()).isEqualTo(2);
+  }
 }

@@ -43,6 +43,7 @@ final class RandomRecoveryIT {
   private static final int RECOVERING = 3;
   private static final int STALE = 2;
   private static final int PARTITIONS = 4;
+  private static final int LOGIN_BYTES = 20_000;
   private static final Duration LIMIT = Duration.ofMinutes(2);
   private static final Pattern NUMBER = Pattern.compile("\"n\":(\\d+)");
 
@@ -90,7 +91,14 @@ final class RandomRecoveryIT {
             .withKafkaVersion(release)
             .withBrokers(3)
             .withOneJvm(false)
-            .withBrokerConfig(Map.of("log.flush.offset.checkpoint.interval.ms", "3600000"));
+            .withBrokerConfig(
+                Map.of(
+                    "log.flush.offset.checkpoint.interval.ms",
+                    "3600000",
+                    "offsets.topic.num.partitions",
+                    "1",
+                    "transaction.state.log.num.partitions",
+                    "1"));
     try (Lab started = Lab.start(spec, Progress.silent())) {
       lab = started;
       lab.line().setSpeed(LineSpeed.of(4, 10));
@@ -132,10 +140,11 @@ final class RandomRecoveryIT {
           new FutureTask<>(
               () ->
                   operator.run(
-                      "bin/kafka-recovery elect --topic %s --yes --salvage-dir %s/saved --journal %s --bootstrap-server %s %s"
-                          .formatted(topic, state, journal(state), lab.bootstrapServers(), shell)));
+                      "bin/kafka-recovery elect --topic %s --yes --salvage-dir %s/saved  --bootstrap-server %s %s"
+                          .formatted(topic, state, lab.bootstrapServers(), shell)));
+      long received = lab.line().bytesReceived();
       new Thread(election).start();
-      while (!election.isDone() && !reached(moment, state)) {
+      while (!election.isDone() && !reached(moment, state, received)) {
         Thread.sleep(5);
       }
       Thread.sleep(random.nextInt(moment == Moment.READ ? 4_000 : 200));
@@ -166,16 +175,12 @@ final class RandomRecoveryIT {
     lab.admin().deleteTopics(List.of(topic)).all().get();
   }
 
-  private static Path journal(Path state) {
-    return state.resolve("kafka-recovery-console/election.jsonl");
-  }
-
-  private static boolean reached(Moment moment, Path state) {
+  private boolean reached(Moment moment, Path state, long received) {
     return switch (moment) {
-      case READ -> true;
+      case READ -> lab.line().bytesReceived() > received + LOGIN_BYTES;
       case SAVE -> Files.exists(state.resolve("saved"));
       case ELECTION ->
-          Tool.text(journal(state)).split("\"type\":\"saved\"", -1).length > PARTITIONS;
+          Tool.text(state.resolve("saved/manifest.jsonl")).lines().count() > PARTITIONS;
     };
   }
 

@@ -8,6 +8,7 @@ import dev.kafkarecovery.check.controller.ControllerCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.journal.file.UnfinishedRun;
 import dev.kafkarecovery.plan.RecoveryPlanner;
@@ -15,7 +16,6 @@ import dev.kafkarecovery.plan.StartAdvice;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -174,10 +174,10 @@ public final class Advisor {
         outOfDate |= evidence.controllerResponds();
       } else if (finding.step().action() == FindingAction.COLLECT) {
         boolean inVerdicts = steps.stream().anyMatch(step -> step.action() == Action.SAVE);
-        Set<Integer> live = new HashSet<>(evidence.cluster().asOptional().orElseThrow().liveIds());
-        live.removeAll(findings.orElseThrow().offline().failedDirs().keySet());
+        ClusterHealth health = findings.orElseThrow().health();
         boolean anyStopped =
-            evidence.unsaved().open().stream().anyMatch(tail -> !live.contains(tail.broker()));
+            evidence.unsaved().open().stream()
+                .anyMatch(tail -> !health.hasLoaded(tail.broker(), tail.id()));
         if (anyStopped && !inVerdicts) {
           steps.add(Step.of(finding));
         }

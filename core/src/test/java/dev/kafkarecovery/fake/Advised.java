@@ -11,6 +11,7 @@ import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
@@ -64,7 +65,7 @@ public final class Advised {
             List.of(faults),
             Map.of(),
             List.of(),
-            /* diskChecked= */ true,
+            /* diskChecked= */ !verdict.has(StartRisk.Kind.DISK_NOT_READ),
             /* pending= */ false,
             Optional.of(verdict),
             Optional.empty(),

@@ -1,0 +1,153 @@
+package dev.kafkarecovery.incident;
+
+import dev.kafkarecovery.lab.Await;
+import dev.kafkarecovery.lab.Lab;
+import dev.kafkarecovery.lab.LabSpec;
+import dev.kafkarecovery.lab.LineSpeed;
+import dev.kafkarecovery.lab.Progress;
+import dev.kafkarecovery.lab.Topics;
+import dev.kafkarecovery.lab.Writer;
+import dev.kafkarecovery.lab.busy.Busy;
+import dev.kafkarecovery.lab.busy.Outage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * For bench/log-recovery-speed. Arguments: the program, a work folder, and the megabytes of each
+ * lab.
+ */
+final class LogRecoverySpeed {
+  private static final int RECOVERING = 3;
+  private static final Duration LIMIT = Duration.ofHours(1);
+  private static final Pattern LOADED = Pattern.compile("Loaded \\d+ logs in (\\d+)ms");
+
+  /**
+   * A small recovery ends before any election, so sizes are compared beside a broker that stands
+   * still.
+   */
+  private enum Way {
+    WAIT,
+    ELECT,
+    ELECT_BESIDE_FROZEN,
+    ELECT_BESIDE_FROZEN_WITHOUT_INDEXES
+  }
+
+  private final Lab lab;
+  private final String program;
+  private final Path work;
+
+  private LogRecoverySpeed(Lab lab, String program, Path work) {
+    this.lab = lab;
+    this.program = program;
+    this.work = work;
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    for (String size : List.of(arguments).subList(2, arguments.length)) {
+      Path work = Path.of(arguments[1]);
+      try (Lab lab =
+          Lab.start(
+              LabSpec.defaults().withDir(work.resolve("lab")),
+              new Busy(Integer.parseInt(size)),
+              Progress.silent())) {
+        lab.line().setSpeed(LineSpeed.of(Integer.getInteger("delay"), 10));
+        for (Way way : Way.values()) {
+          System.out.printf(
+              "%6s MB  %-36s %s%n",
+              size, way, new LogRecoverySpeed(lab, arguments[0], work).measure(way));
+        }
+      }
+    }
+  }
+
+  private String measure(Way way) throws Exception {
+    Topics topics = new Topics(lab.admin());
+    List<TopicPartition> partitions =
+        topics.describe().orElseThrow().keySet().stream()
+            .filter(id -> !id.topic().startsWith("__"))
+            .toList();
+    Outage.LEADER_LOST.strike(lab, Progress.silent());
+    Path disk = lab.logDirs(RECOVERING).get(0);
+    // Without recovery points, the broker recovers every segment.
+    Files.deleteIfExists(disk.resolve("recovery-point-offset-checkpoint"));
+    if (way == Way.ELECT_BESIDE_FROZEN_WITHOUT_INDEXES) {
+      sh("find \"$0\" -name '*.index' -delete", disk);
+    }
+    sh(
+        "sync && find \"$0\" -name '*.log' -exec dd if={} iflag=nocache count=0 status=none ';'",
+        disk);
+    int logged = log(0).length();
+    lab.startBroker(RECOVERING);
+    Await.until("the recovery to begin", LIMIT, () -> log(logged).contains("Loading logs from"));
+    long begun = System.nanoTime();
+    if (way.compareTo(Way.ELECT_BESIDE_FROZEN) >= 0) {
+      lab.suspendBroker(RECOVERING);
+    }
+    Optional<Tool.Running> election = way == Way.WAIT ? Optional.empty() : Optional.of(elect());
+    Await.until(
+        "the minimum ISR",
+        LIMIT,
+        () ->
+            topics
+                .describe()
+                .filter(
+                    all ->
+                        all.values().stream()
+                            .allMatch(info -> info.leader() != null && info.isr().size() >= 2))
+                .isPresent());
+    new Writer(lab.bootstrapServers())
+        .write(partitions.stream().collect(Collectors.toMap(id -> id, id -> 1)));
+    double seconds = (System.nanoTime() - begun) / 1e9;
+    String elected = election.isEmpty() ? "" : summary(election.get().await());
+    lab.resumeBroker(RECOVERING);
+    Await.until("the recovery to end", LIMIT, () -> LOADED.matcher(log(logged)).find());
+    lab.awaitServing(RECOVERING);
+    long recoveryMs =
+        Long.parseLong(LOADED.matcher(log(logged)).results().findFirst().orElseThrow().group(1));
+    return "acks=all after %5.1f s, recovery %5.1f s  %s"
+        .formatted(seconds, recoveryMs / 1e3, elected);
+  }
+
+  private Tool.Running elect() throws IOException {
+    Path state = Files.createTempDirectory(work, "state");
+    return Tool.start(
+        state,
+        program,
+        "elect",
+        "--all-offline-partitions",
+        "--yes",
+        "--salvage-dir=" + state.resolve("saved"),
+        "--bootstrap-server=" + lab.bootstrapServers(),
+        "--broker-shell=" + lab.line().access().brokerShell());
+  }
+
+  private static String summary(Tool.Run run) {
+    List<String> lines =
+        (run.out() + run.err())
+            .lines()
+            .filter(line -> line.matches("\\d+ elected, .*|Lost for good.*"))
+            .toList();
+    if (run.status() != 0) {
+      System.err.print(run.out() + run.err());
+    }
+    return String.join("; ", lines);
+  }
+
+  private String log(int from) {
+    return Tool.text(lab.serverLog(RECOVERING)).substring(from);
+  }
+
+  private static void sh(String script, Path argument) throws IOException, InterruptedException {
+    if (new ProcessBuilder("sh", "-c", script, argument.toString()).inheritIO().start().waitFor()
+        != 0) {
+      throw new IOException("failed: " + script);
+    }
+  }
+}

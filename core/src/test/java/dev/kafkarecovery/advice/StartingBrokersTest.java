@@ -1,0 +1,140 @@
+package dev.kafkarecovery.advice;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.LastSeenLogs;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.fake.Advised;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.fake.Snapshots;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.StartRisks;
+import dev.kafkarecovery.plan.UnsavedRecords;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Broker 3 is loading its logs, and its disk is read. */
+final class StartingBrokersTest {
+  private static final Duration LONG = Duration.ofHours(2);
+
+  private static Advice advise(Duration left, Partitions... partitions) {
+    ClusterSnapshot snapshot = snapshot(partitions);
+    StartVerdict verdict =
+        StartRisks.of(3, snapshot, Map.of())
+            .whileRunning()
+            .with(List.of(StartRisk.of(StartRisk.Kind.RUNNING, "")));
+    BrokerRecovery node =
+        new BrokerRecovery(
+            3,
+            BrokerRecovery.State.RECOVERING,
+            OptionalInt.empty(),
+            OptionalInt.empty(),
+            Observed.known(left),
+            0,
+            "",
+            new BrokerStart(
+                List.of(),
+                Map.of(),
+                List.of(),
+                /* diskChecked= */ false,
+                /* pending= */ false,
+                Optional.of(verdict),
+                Optional.empty(),
+                Optional.empty()));
+    return Advised.advice(snapshot, Map.of(3, node), UnsavedRecords.NONE, Set.of());
+  }
+
+  private static Partitions waiting(String topic, String onDisk) {
+    return partition(topic, 0).alive(1, "0:10").onDisk(3, onDisk).isr(3);
+  }
+
+  @Test
+  void a_lossless_election_comes_before_the_wait_and_any_other_is_offered_after_it() {
+    List<Step> steps =
+        advise(
+                LONG,
+                waiting("same", "0:10"),
+                waiting("more", "0:15"),
+                partition("unread", 0).alive(1, "0:10").dead(3).isr(3))
+            .steps();
+
+    assertThat(steps).map(Step::action).startsWith(Action.ELECT, Action.WAIT, Action.ELECT);
+    assertThat(steps.get(0).partitions()).hasToString("[same-0]");
+    assertThat(steps.get(2).partitions()).hasToString("[more-0]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"120, SAVE", "2, STOP_STARTING"})
+  void unsaved_records_are_saved_only_if_there_is_ample_time(int minutes, Action first) {
+    Advice advice =
+        advise(
+            Duration.ofMinutes(minutes),
+            partition("led", 0).alive(1, "0:10 2:20").killed(3, "0:15").leader(1).isr(1));
+
+    assertThat(advice.steps().get(0).action()).isEqualTo(first);
+  }
+
+  @Test
+  void no_time_is_ample_if_others_would_truncate_to_it() {
+    assertThat(advise(LONG, waiting("short", "0:5")).toStop()).containsExactly(3);
+  }
+
+  @Test
+  void it_is_not_stopped_for_a_partition_that_stays_offline() {
+    Advice advice =
+        advise(
+            Duration.ofMinutes(1),
+            partition("other", 0).alive(1, "0:10").onDisk(3, "0:15").dead(4).isr(4));
+
+    assertThat(advice.toStop()).isEmpty();
+  }
+
+  @Test
+  void an_election_without_a_save_names_the_broker_that_it_would_stop() {
+    Advice advice = advise(LONG, waiting("same", "0:10"), waiting("more", "0:15"));
+
+    assertThat(advice.starting().toStopAfter(Advised.proposal(advice))).hasToString("{3=[more-0]}");
+  }
+
+  @Test
+  void a_log_that_the_recovery_has_cut_does_not_make_an_election_lossless() {
+    LastSeenLogs seen = new LastSeenLogs();
+    seen.withLastSeen(snapshot(waiting("cut", "0:15")), news -> {});
+
+    PartitionState now =
+        seen.withLastSeen(snapshot(waiting("cut", "0:10")), news -> {}).partitions().get(0);
+
+    assertThat(DataLoss.of(now, 1, Set.of()).unreadBrokers()).containsExactly(3);
+  }
+
+  private static ClusterSnapshot snapshot(Partitions... partitions) {
+    List<Broker> brokers =
+        List.of(
+            new Broker(1, "b1", 9092, "", Broker.State.LIVE),
+            new Broker(3, "b3", 9092, "", Broker.State.FENCED));
+    return Snapshots.of(
+        "cluster",
+        Instant.EPOCH,
+        brokers,
+        partitions.length,
+        Stream.of(partitions).map(Partitions::build).toList(),
+        List.of());
+  }
+}
