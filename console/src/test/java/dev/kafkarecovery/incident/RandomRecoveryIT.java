@@ -140,7 +140,7 @@ final class RandomRecoveryIT {
           new FutureTask<>(
               () ->
                   operator.run(
-                      "bin/kafka-recovery elect --topic %s --yes --salvage-dir %s/saved  --bootstrap-server %s %s"
+                      "bin/kafka-recovery elect --topic %s --yes --salvage-dir %s/saved --bootstrap-server %s %s"
                           .formatted(topic, state, lab.bootstrapServers(), shell)));
       long received = lab.line().bytesReceived();
       new Thread(election).start();
@@ -202,7 +202,7 @@ final class RandomRecoveryIT {
     lab.awaitServing(STALE);
     int logged = Tool.text(lab.serverLog(RECOVERING)).length();
     lab.startBroker(RECOVERING);
-    lab.slowBroker(RECOVERING, 30);
+    lab.slowBroker(RECOVERING, 20);
     Await.until(
         "the recovery to begin",
         LIMIT,

@@ -183,6 +183,11 @@ public record Replica(
     return storage.flatMap(Storage::guessed).orElse(false);
   }
 
+  /** Whether its log was read from a disk that its fenced broker may still write. */
+  public boolean inUse() {
+    return flaws().stream().anyMatch(flaw -> flaw.kind() == LogFlaw.Kind.IN_USE);
+  }
+
   public Replica asGuessed() {
     return withStorage(
         storage.map(

@@ -67,6 +67,14 @@ public interface Host {
   /** Whether a process that can be seen from there has locked this file. */
   boolean locked(Path file) throws IOException;
 
+  /**
+   * Whether this is known to be a host on which {@link #locked} sees every process, also those of
+   * its containers.
+   */
+  default boolean seesAllLocks() {
+    return false;
+  }
+
   /** Empty if there is no such directory. */
   Optional<Location> locate(Path directory) throws IOException;
 

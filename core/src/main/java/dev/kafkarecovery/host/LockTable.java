@@ -9,6 +9,10 @@ import java.util.regex.Pattern;
  */
 final class LockTable {
   static final String FILE = "/proc/locks";
+
+  /** The host's own PID namespace. In any other, the list leaves out the processes outside it. */
+  static final String HOST_NAMESPACE = "pid:[4026531836]";
+
   private static final Pattern LOCK = Pattern.compile(" (\\p{XDigit}+):(\\p{XDigit}+):(\\d+) ");
 
   private LockTable() {}

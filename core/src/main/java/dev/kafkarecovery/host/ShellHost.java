@@ -255,6 +255,14 @@ public final class ShellHost implements Host, AutoCloseable {
   }
 
   @Override
+  public boolean seesAllLocks() {
+    return run("test -r %s && readlink /proc/self/ns/pid".formatted(LockTable.FILE), 0)
+        .text()
+        .strip()
+        .equals(LockTable.HOST_NAMESPACE);
+  }
+
+  @Override
   public Optional<Location> locate(Path directory) throws IOException {
     try {
       String script = "stat -L -c '%%d %%i' %s/. && cd %s && pwd -P";

@@ -121,8 +121,7 @@ public record LogReading(
         partition.offline()
             ? replica.guessed()
             : replica.onDisk() && disks.oldCopy(replica.broker()).isPresent();
-    if (unconfirmed
-        || replica.flaws().stream().anyMatch(flaw -> flaw.kind() == LogFlaw.Kind.IN_USE)) {
+    if (unconfirmed || replica.inUse()) {
       marks.add(Mark.UNCONFIRMED);
     }
     if (replica.damaged()) {

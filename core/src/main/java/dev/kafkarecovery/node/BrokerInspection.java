@@ -28,6 +28,7 @@ import dev.kafkarecovery.node.log.ServerLog;
 import dev.kafkarecovery.node.log.ServerLogSources;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -81,7 +82,10 @@ final class BrokerInspection implements AutoCloseable {
   private volatile Optional<BrokerRecovery> latest = Optional.empty();
   private Optional<LogFeed> feed = Optional.empty();
   private List<String> loggedDirectories = List.of();
-  private boolean lockSeen;
+
+  /** Whether the lock would be seen if the broker held it. */
+  private volatile boolean lockVisible;
+
   private Optional<LogCoverage> coverage = Optional.empty();
   private boolean endsAtFormat;
   private DiskTrouble trouble = DiskTrouble.NONE;
@@ -192,6 +196,10 @@ final class BrokerInspection implements AutoCloseable {
     boolean loading = loadsLogs && !failsAgain;
     NodeDisk read = inspection.read(site, log, loading);
     disk = Optional.of(read.check());
+    if (loading && !read.running() && pod().isEmpty() && wouldShowLock(read, log)) {
+      lockVisible = true;
+      return inspection.diagnose(inspection.read(site, log, /* loading= */ false), log);
+    }
     // Its lock may be invisible from here.
     if (!loading && !starting && !read.running()) {
       return inspection.diagnose(read, log);
@@ -199,6 +207,13 @@ final class BrokerInspection implements AutoCloseable {
     return failsAgain
         ? inspection.diagnoseCrashLoop(read, log)
         : inspection.diagnoseRunning(read, log, loading);
+  }
+
+  /** A copy of the directories has no lock, so they must be the ones that the log names. */
+  private static boolean wouldShowLock(NodeDisk read, FromLog log) {
+    return !log.directories().isEmpty()
+        && log.directories().stream().map(Path::of).allMatch(read.layout().directories()::contains)
+        && read.host().seesAllLocks();
   }
 
   private void followLog() {
@@ -237,12 +252,16 @@ final class BrokerInspection implements AutoCloseable {
         : unlessEnded(byLog, checked);
   }
 
-  /** A broker holds its lock while it loads logs. Once the lock was seen, its absence counts. */
+  /**
+   * A broker holds its lock while it loads logs. Where the lock can be seen, its absence counts.
+   */
   private BrokerRecovery unlessEnded(BrokerRecovery byLog, Optional<DiskCheck> checked) {
     boolean locked = checked.filter(DiskCheck::running).isPresent();
-    lockSeen |= locked;
+    if (locked) {
+      lockVisible = true;
+    }
 
-    if (locked || !lockSeen || !byLog.loadsLogs()) {
+    if (locked || !lockVisible || !byLog.loadsLogs()) {
       return byLog;
     }
     // It may have been restarted since the lock was looked at, so it does not count as down.

@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Backoff;
 import dev.kafkarecovery.common.Deadline;
 import java.time.Clock;
 import java.time.Duration;
@@ -25,6 +26,11 @@ final class FreshSnapshot {
 
   /** One snapshot covers what comes next, too: it costs as much as an election. */
   private static final int AHEAD = 10_000;
+
+  /** A broker that has just loaded its logs is given this long to lead by itself. */
+  private static final Duration UNFENCING = Duration.ofSeconds(10);
+
+  private static final Backoff AGAIN = new Backoff(500, 2_000);
 
   private final Cluster cluster;
   private final Clock clock;
@@ -83,9 +89,20 @@ final class FreshSnapshot {
       return;
     }
     Set<TopicPartition> next = Set.copyOf(coming.subList(0, Math.min(AHEAD, coming.size())));
-    take(
-        recall.apply(
-            cluster.snapshot(Targets.of(next).with(Targets.Disks.READ_AGAIN), readTimeout)));
+    cluster
+        .ticker()
+        .after(UNFENCING)
+        .poll(
+            AGAIN,
+            () -> {
+              take(
+                  recall.apply(
+                      cluster.snapshot(
+                          Targets.of(next).with(Targets.Disks.READ_AGAIN), readTimeout)));
+              return partitions.values().stream()
+                  .flatMap(partition -> partition.replicas().stream())
+                  .noneMatch(Replica::inUse);
+            });
     covered = next;
     // A broker that is not responding takes all the time: that must not make it too old at once.
     freshUntil = cluster.ticker().after(MAX_AGE);

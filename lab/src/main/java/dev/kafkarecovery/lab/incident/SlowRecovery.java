@@ -42,6 +42,9 @@ final class SlowRecovery extends IncidentScript {
   static final Map<String, String> TINY_SEGMENTS =
       Map.of("segment.index.bytes", "12", "index.interval.bytes", "0");
 
+  /** Where the values of the next phase begin. */
+  private int nextNumber;
+
   SlowRecovery(Lab lab, Progress progress, int partitions) {
     super(lab, progress, 6, plans(partitions));
   }
@@ -162,7 +165,8 @@ final class SlowRecovery extends IncidentScript {
   /** What only broker 3 has is one segment for each record. No partition has a value twice. */
   @Override
   void send(Phase phase, Map<TopicPartition, Integer> records) {
-    Writer distinct = writer.numberingFrom(phase.ordinal() * SEGMENTS);
+    Writer distinct = writer.numberingFrom(nextNumber);
+    nextNumber += SEGMENTS;
     if (phase == ONLY3) {
       distinct.writeOneByOne(records);
     } else {
