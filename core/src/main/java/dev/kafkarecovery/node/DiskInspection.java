@@ -99,7 +99,7 @@ final class DiskInspection {
         NodeLayout.of(site, node, log.directories().stream().map(Path::of).toList());
     NodeDisk now =
         NodeDisk.read(site.host(), node, layout, last, disks, /* withMetadata= */ !loading);
-    if (last.isPresent() && !now.running() && now.differsFrom(last.get())) {
+    if (last.isPresent() && !loading && !now.running() && now.differsFrom(last.get())) {
       disks.reload(node);
       suffix = "";
     }
@@ -111,9 +111,9 @@ final class DiskInspection {
   }
 
   /**
-   * The files of a running node change, so they are judged only where they confirm what its start
-   * is stuck on. Kafka retries a wrong cluster ID for a minute, and then is often restarted at
-   * once.
+   * The files of a running node change, so their faults count only where they confirm what its
+   * start is stuck on. Kafka retries a wrong cluster ID for a minute, and then is often restarted
+   * at once.
    */
   private Diagnosis confirmStuck(NodeDisk disk, FromLog log)
       throws IOException, InterruptedException {
@@ -128,22 +128,21 @@ final class DiskInspection {
 
   /**
    * A supervisor may have started the node, and it can still be stopped, so it gets the verdict of
-   * a stopped one. Once it serves, only the earlier warnings are left.
+   * a stopped one. Once it serves, its logs change, and the last verdict stands.
    *
    * @param loading whether it has begun to load its logs, and so is past the faults of a start
    */
   Diagnosis diagnoseRunning(NodeDisk disk, FromLog log, boolean loading)
       throws IOException, InterruptedException {
-    boolean serves = disk.serves();
-    if (!serves) {
+    if (!disk.serves()) {
       var unused = diagnose(disk, log, loading);
     }
-    StartVerdict warnings = serves ? judged.warnings() : judged.whileRunning();
+    StartVerdict verdict = judged.whileRunning();
     Diagnosis found = loading ? Diagnosis.ofRunning(log.faults()) : confirmStuck(disk, log);
     return found.with(
         runsNoBroker(disk)
-            ? warnings.with(List.of(StartRisk.of(StartRisk.Kind.CONTROLLER_ONLY, "")))
-            : warnings);
+            ? verdict.with(List.of(StartRisk.of(StartRisk.Kind.CONTROLLER_ONLY, "")))
+            : verdict);
   }
 
   /** Reads a controller's configuration again, since a quick restart can make it a broker. */

@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Remedy;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -98,7 +99,11 @@ public record UnsavedCheck(
 
   /** A verdict with offline partitions may be older than their election. */
   private static boolean leavesNothingToSave(StartVerdict verdict) {
-    return verdict.startable() && verdict.offline().isEmpty();
+    StartVerdict ofLogs =
+        verdict.has(StartRisk.Kind.COMPARED_WHILE_RUNNING)
+            ? verdict.without(StartRisk.Kind.RUNNING)
+            : verdict;
+    return ofLogs.startable() && verdict.offline().isEmpty();
   }
 
   /** What the start of each broker would remove, for those whose disks were compared. */

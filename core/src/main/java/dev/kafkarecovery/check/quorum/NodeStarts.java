@@ -94,7 +94,7 @@ final class NodeStarts {
     }
     if (!waiting.isEmpty()) {
       int node = waiting.get(0);
-      // The controller locks its directory, and no log is read from a locked one.
+
       boolean mayStop = evidence.controllers().filter(quorum -> quorum.spare() > 0).isPresent();
       return hasRecordsToSave(node) && state.running(node) && mayStop
           ? QuorumStep.of(
