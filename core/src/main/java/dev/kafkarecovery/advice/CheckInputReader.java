@@ -163,14 +163,7 @@ final class CheckInputReader {
           .where(PartitionHealth::offline)
           .forEach(partition -> topics.add(partition.id().topic()));
     }
-    try {
-      return topics.isEmpty()
-          ? Map.of()
-          : context.cluster().repairs().minIsr(topics, context.settings().readTimeout());
-    } catch (ClusterException e) {
-      // The review of an election asks again, and names the topics whose minimum is unknown.
-      return Map.of();
-    }
+    return context.minIsr(topics);
   }
 
   /** Live brokers have offline replicas only in such directories. */

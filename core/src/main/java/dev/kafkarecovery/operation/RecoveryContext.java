@@ -311,4 +311,15 @@ public final class RecoveryContext {
         ? target.directory().resolve(JournalFolder.stamp(opened) + "-" + folder)
         : target.directory();
   }
+
+  /** Returns the minimum ISR of those of these topics whose configuration can be read. */
+  public Map<String, Integer> minIsr(Set<String> topics) throws InterruptedException {
+    try {
+      return topics.isEmpty()
+          ? Map.of()
+          : cluster().repairs().minIsr(topics, settings().readTimeout());
+    } catch (ClusterException e) {
+      return Map.of();
+    }
+  }
 }

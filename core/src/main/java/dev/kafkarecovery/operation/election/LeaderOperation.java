@@ -12,7 +12,6 @@ import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.store.FileException;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -46,20 +45,9 @@ public abstract sealed class LeaderOperation implements Operation<ElectionProgre
               .toList();
       Set<String> topics = new HashSet<>();
       known.plan().elections().forEach(election -> topics.add(election.id().topic()));
-      proposal = known.with(clients(lossy).withMinIsr(minIsr(topics)));
+      proposal = known.with(clients(lossy).withMinIsr(context.minIsr(topics)));
     }
     return proposal;
-  }
-
-  /** Without the topics whose configuration cannot be read. */
-  private Map<String, Integer> minIsr(Set<String> topics) throws InterruptedException {
-    try {
-      return topics.isEmpty()
-          ? Map.of()
-          : context.cluster().repairs().minIsr(topics, context.settings().readTimeout());
-    } catch (ClusterException e) {
-      return Map.of();
-    }
   }
 
   /** Consumer groups and transactions, as far as the brokers tell. */
