@@ -359,6 +359,7 @@ final class UnknownLossTest extends RestoreFixture {
     JsonNode step = rig.tools.verb("check --log-dirs @disk --output json").tree().at("/steps/0");
 
     assertThat(step.path("finding").asText()).as("%s", step).isEqualTo("UNSAVED_RECORDS");
+    assertThat(sum("check --log-dirs @disk").at("/counted/atRisk").asInt()).isEqualTo(2);
     assertThat(step.findValuesAsText("command")).singleElement().asString().contains(" save ");
     assertThat(sum("save @saved --log-dirs @disk").at("/counted/saved").asInt()).isEqualTo(2);
   }

@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 final class CheckInputReader {
   private final RecoveryContext context;
   private final Supplier<Map<Integer, BrokerRecovery>> recovery;
+  private final ClusterCheck.FailedDisks failedDisks;
   private final ClusterCheck.Unsaved comparison;
 
   /** Kept until more records are saved, because it reads their files. */
@@ -48,7 +49,9 @@ final class CheckInputReader {
   CheckInputReader(
       RecoveryContext context,
       Supplier<Map<Integer, BrokerRecovery>> recovery,
+      ClusterCheck.FailedDisks failedDisks,
       ClusterCheck.Unsaved comparison) {
+    this.failedDisks = failedDisks;
     this.comparison = comparison;
     this.context = context;
     this.recovery = recovery;
@@ -70,6 +73,7 @@ final class CheckInputReader {
           "another cluster now answers at this address: " + health.cluster().clusterId());
     }
     addUnread(health, found);
+    failedDisks.read(health);
     ElectionTraces traces = context.electionSearch().traces(health);
     // After the cluster, so that the journal has every election that the cluster shows.
     BackgroundTask<IncidentHistory> journals =
@@ -94,7 +98,7 @@ final class CheckInputReader {
     IncidentHistory incident =
         new LedgerUpdate(context)
             .run(search.history(), health, search.searched(), found::notJournalled);
-    UnsavedRecords unsaved = comparison.compare(health, incident, found::notJournalled);
+    UnsavedRecords unsaved = comparison.compare(incident, found::notJournalled);
     Set<Integer> lost =
         incident.declarations(health.cluster()).lostBrokers(health.cluster(), stopped);
     OfflineBrokers offline =

@@ -62,9 +62,12 @@ public final class ClusterCheck implements RepairInput.Recheck {
 
   /** Compares the stopped brokers' disks and failed log directories with the journals. */
   public interface Unsaved {
-    UnsavedRecords compare(
-        ClusterHealth health, IncidentHistory history, Consumer<FileException> notJournalled)
-        throws InterruptedException;
+    UnsavedRecords compare(IncidentHistory history, Consumer<FileException> notJournalled);
+  }
+
+  /** Opens and reads the failed log directories that the metadata show. */
+  public interface FailedDisks {
+    void read(ClusterHealth health) throws InterruptedException;
   }
 
   /**
@@ -74,10 +77,11 @@ public final class ClusterCheck implements RepairInput.Recheck {
   public ClusterCheck(
       RecoveryContext context,
       Supplier<Map<Integer, BrokerRecovery>> recovery,
+      FailedDisks failed,
       Unsaved unsaved,
       ErrorLog logs) {
     this.context = context;
-    reader = new CheckInputReader(context, recovery, unsaved);
+    reader = new CheckInputReader(context, recovery, failed, unsaved);
     FaultSearch search = new FaultSearch(context, logs);
     replicas = new ReplicaCheck(context, search);
     checks =

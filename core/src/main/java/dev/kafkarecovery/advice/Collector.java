@@ -186,16 +186,15 @@ public final class Collector {
   }
 
   private ClusterCheck newCheck() {
-    return new ClusterCheck(context(), () -> nodes, this::compareAllDisks, errorLog);
+    return new ClusterCheck(
+        context(), () -> nodes, this::readFailedDirectories, this::compareWithJournals, errorLog);
   }
 
   /**
    * A broker with a failed log directory is live, and so has no verdict that would show what its
    * restart truncates.
    */
-  private UnsavedRecords compareAllDisks(
-      ClusterHealth health, IncidentHistory history, Consumer<FileException> notJournalled)
-      throws InterruptedException {
+  private void readFailedDirectories(ClusterHealth health) throws InterruptedException {
     Map<Integer, List<LogTail>> tails = new TreeMap<>();
     for (var failed : disks.failed().take(health).entrySet()) {
       int broker = failed.getKey();
@@ -207,7 +206,6 @@ public final class Collector {
       }
     }
     inFailedDirectories = tails;
-    return compareWithJournals(history, notJournalled);
   }
 
   /** Takes a snapshot that has the logs which were last seen. */

@@ -18,7 +18,6 @@ import dev.kafkarecovery.plan.ExternalElection.Tail;
 import dev.kafkarecovery.plan.Truncation;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -92,19 +91,24 @@ final class DivergentTails {
       throws InterruptedException {
     List<Searched> searched = new ArrayList<>();
     // A broker that has run since has another log.
-    Set<Integer> live = health.liveBrokers();
     comparisons
         .values()
-        .removeIf(last -> !Collections.disjoint(last.partition().brokers(Replica::onDisk), live));
+        .removeIf(
+            last ->
+                last.partition().brokers(Replica::onDisk).stream()
+                    .anyMatch(broker -> health.hasLoaded(broker, last.partition().id())));
+    Set<Integer> live = health.liveBrokers();
     Set<TopicPartition> wanted = new HashSet<>();
     for (Map.Entry<Integer, Set<TopicPartition>> disk : sources.onDisks().entrySet()) {
       int broker = disk.getKey();
-      if (live.contains(broker)) {
+      List<TopicPartition> idle =
+          disk.getValue().stream().filter(id -> !health.hasLoaded(broker, id)).toList();
+      if (live.contains(broker) && idle.isEmpty()) {
         continue;
       }
       searched.add(new Searched(Source.DISK, broker, Optional.empty(), Optional.empty(), ""));
       Set<TopicPartition> tails = differing.getOrDefault(broker, disk.getValue());
-      for (TopicPartition id : disk.getValue()) {
+      for (TopicPartition id : idle) {
         PartitionHealth partition = health.partition(id).orElse(null);
         boolean relevant = recorded.contains(id) || tails.contains(id);
         if (relevant && partition != null && !partition.offline() && !compared(partition, broker)) {

@@ -333,8 +333,7 @@ public final class ElectionSearch {
    * count.
    */
   private Set<TopicPartition> wantedFromDisks(IncidentHistory history, ClusterHealth health) {
-    Set<Integer> supplied = new HashSet<>(sources.onDisks().keySet());
-    supplied.removeAll(health.liveBrokers());
+    Set<Integer> supplied = sources.onDisks().keySet();
     Set<TopicPartition> ids = supplied.isEmpty() ? new HashSet<>() : history.concerned();
     ids.removeIf(
         id ->
