@@ -169,8 +169,7 @@ final class SaveCommand extends VerbCommand {
       var unused = advice.selectSavedSources(config(), opened.log().clusterId());
       RecoveryContext context = advice.connect(opened);
       requireDisks(disks);
-      var unusedPartitions =
-          disks.failed().take(cluster.repairs().assignments(DiskComparison.READ_TIMEOUT));
+      new DiskComparison(context).findFailedDirectories(disks);
       Map<Integer, String> unreached =
           connection.reachesDisks() ? unreached(cluster, disks) : Map.of();
       unreached.values().forEach(result::problem);

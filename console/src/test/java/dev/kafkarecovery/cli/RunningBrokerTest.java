@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.lab.Await;
+import dev.kafkarecovery.lab.LabException;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
@@ -45,7 +47,10 @@ final class RunningBrokerTest {
         () -> {
           throw new ClusterException(ClusterException.Kind.CONNECTION, "no broker answers");
         });
-    Path data = new DiskFolder(folder.resolve("data"), 903, FakeCluster.ID).directory;
+    DiskFolder disk = new DiskFolder(folder.resolve("data"), 903, FakeCluster.ID);
+    // A broker that starts on an empty disk is to be stopped.
+    disk.log(Partitions.partition("orders", 0).dead(903).build()).fill(0, 10);
+    Path data = disk.directory;
     lock =
         FileChannel.open(
             data.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -100,7 +105,11 @@ final class RunningBrokerTest {
   }
 
   private static void await(HeadlessConsole console, String text) {
-    Await.until(text, Duration.ofSeconds(30), () -> console.press().contains(text));
+    try {
+      Await.until(text, Duration.ofSeconds(30), () -> console.press().contains(text));
+    } catch (LabException e) {
+      throw new AssertionError(console.press(), e);
+    }
   }
 
   private List<String> remembered() {

@@ -20,6 +20,7 @@ import dev.kafkarecovery.kafka.AddOns;
 import dev.kafkarecovery.node.StartInspector;
 import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.BrokerDisks.WrongIdentity;
 import dev.kafkarecovery.node.disk.DiskWait;
 import dev.kafkarecovery.node.log.ElectionTraceReader;
 import dev.kafkarecovery.node.log.LiveBrokerLogs;
@@ -304,7 +305,7 @@ public final class ConnectionOptions {
    * that the same options work after its start.
    */
   public BrokerDisks disks(Environment environment) throws InterruptedException {
-    BrokerDisks disks = disks(environment, BrokerDisks.WrongIdentity.REFUSED, hosts);
+    BrokerDisks disks = disks(environment, WrongIdentity.REFUSED, hosts);
     if (disks.anyRunning()) {
       disks.leaveOutServing(servingBrokers(environment));
     }
@@ -323,16 +324,12 @@ public final class ConnectionOptions {
   /** The same for a command that only looks, so that it can be repeated after a start. */
   public BrokerDisks disksIncludingRunning(Environment environment) {
     return disks(
-        environment,
-        hasProgressSource()
-            ? BrokerDisks.WrongIdentity.DIAGNOSED
-            : BrokerDisks.WrongIdentity.REFUSED,
-        hosts);
+        environment, hasProgressSource() ? WrongIdentity.DIAGNOSED : WrongIdentity.REFUSED, hosts);
   }
 
   /** The directories of nodes that may be running. */
   public BrokerDisks disksOfAnyNode(Environment environment) {
-    return disks(environment, BrokerDisks.WrongIdentity.DIAGNOSED, hosts);
+    return disks(environment, WrongIdentity.DIAGNOSED, hosts);
   }
 
   /** Opens this cluster with other disks; nothing without an address. */
@@ -347,7 +344,7 @@ public final class ConnectionOptions {
   }
 
   private BrokerDisks disks(
-      Environment environment, BrokerDisks.WrongIdentity wrongIdentity, HostOptions through) {
+      Environment environment, WrongIdentity wrongIdentity, HostOptions through) {
     BootstrapServers servers = new BootstrapServers(address());
     try {
       through.requirePipe(environment);
@@ -435,12 +432,8 @@ public final class ConnectionOptions {
       BrokerDisks disks =
           shell && !discover && !hosts.any()
               ? new BrokerDisks(
-                  List.of(),
-                  BrokerDisks.WrongIdentity.DIAGNOSED,
-                  shells,
-                  List.of(),
-                  Optional.empty())
-              : disks(environment, BrokerDisks.WrongIdentity.DIAGNOSED, trial);
+                  List.of(), WrongIdentity.DIAGNOSED, shells, List.of(), Optional.empty())
+              : disks(environment, WrongIdentity.DIAGNOSED, trial);
       StoppedCluster found =
           discover ? stopped(disks, Targets.Disks.IN_BACKGROUND) : StoppedCluster.NONE;
       SourceTrial read =

@@ -65,6 +65,11 @@ public final class DiskComparison {
     return context;
   }
 
+  /** Lets the next snapshot open the failed log directories of live brokers too. */
+  public void findFailedDirectories(BrokerDisks disks) throws InterruptedException {
+    var unused = disks.failed().take(context.cluster().repairs().assignments(READ_TIMEOUT));
+  }
+
   /**
    * What the leaders lack of these brokers' logs, and all that their start verdicts ask to save.
    * Adds their other configured directories to the disks.
