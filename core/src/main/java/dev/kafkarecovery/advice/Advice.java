@@ -288,6 +288,20 @@ public final class Advice {
     return true;
   }
 
+  /**
+   * The topics with an offline partition that needs another step than this one or a lossless
+   * election.
+   */
+  public Set<String> topicsWithOtherSteps(Step step) {
+    Set<String> topics = new HashSet<>();
+    for (OfflineGroup group : partitions.groups()) {
+      if (!group.lossless() && !step.groups().contains(group)) {
+        group.decisions().forEach(decision -> topics.add(decision.id().topic()));
+      }
+    }
+    return topics;
+  }
+
   /** Whether this step starts applications whose groups could still skip the restored records. */
   public boolean overtakesSkip(Step step) {
     boolean startsApplications =

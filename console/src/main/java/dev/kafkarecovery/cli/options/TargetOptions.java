@@ -1,8 +1,12 @@
 package dev.kafkarecovery.cli.options;
 
 import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.store.InputFile;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -27,29 +31,35 @@ public final class TargetOptions {
   @ArgGroup(exclusive = false)
   private @Nullable OneTopic one;
 
-  /** A topic, or one of its partitions. */
+  /** A topic, or some of its partitions. */
   static final class OneTopic {
     @Option(names = "--topic", required = true, paramLabel = "<topic>", description = "One topic.")
     private String topic = "";
 
-    @Option(names = "--partition", paramLabel = "<n>", description = "Only this partition of it.")
-    private @Nullable Integer partition;
+    @Option(
+        names = "--partition",
+        split = ",",
+        paramLabel = "<n>",
+        description = "Only these partitions of it.")
+    private List<Integer> partitions = new ArrayList<>();
   }
 
   /**
-   * The topic that was named without a partition. {@link #targets} does not know its partitions.
+   * The topic that was named without partitions. It limits {@link #targets}, once its partitions
+   * are known.
    */
   public Optional<String> wholeTopic() {
-    return one != null && one.partition == null
-        ? Optional.of(OnePartition.id(one.topic, 0).topic())
-        : Optional.empty();
+    return one != null && one.partitions.isEmpty() ? Optional.of(one.topic) : Optional.empty();
   }
 
   /** To be called once: the file may be a pipe. */
   public Targets targets() {
-    if (one != null) {
-      return Targets.of(
-          Set.of(OnePartition.id(one.topic, one.partition == null ? 0 : one.partition)));
+    if (one != null && !one.partitions.isEmpty()) {
+      Set<TopicPartition> ids = new HashSet<>();
+      for (int partition : one.partitions) {
+        ids.add(OnePartition.id(one.topic, partition));
+      }
+      return Targets.of(ids);
     }
     return input == null ? Targets.ALL_OFFLINE : Targets.of(InputFile.read(input));
   }

@@ -16,7 +16,9 @@ import dev.kafkarecovery.cli.run.RecoveryRequest.Mode;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -108,14 +110,24 @@ public final class RecoveryRun {
     }
   }
 
-  /**
-   * Targets those of these partitions that belong to the named topic. Without any, its partition 0
-   * shows that it has leaders or does not exist.
-   */
-  private void targetWholeTopic(Collection<TopicPartition> partitions) {
+  /** Returns a topic's offline partitions, or all of them if each has a leader. */
+  private static Targets ofTopic(String topic, Cluster cluster, Duration limit)
+      throws InterruptedException {
+    ClusterHealth known = cluster.repairs().assignments(Set.of(topic), limit);
+    List<TopicPartition> offline =
+        known.where(PartitionHealth::offline).stream().map(PartitionHealth::id).toList();
+    return ofTopic(
+        topic, offline.isEmpty() ? known.partitions().keySet() : offline, /* liveCluster= */ true);
+  }
+
+  private static Targets ofTopic(
+      String topic, Collection<TopicPartition> partitions, boolean liveCluster) {
     Set<TopicPartition> ids = new HashSet<>(partitions);
-    ids.removeIf(id -> !wholeTopic.equals(Optional.of(id.topic())));
-    targets = ids.isEmpty() ? targets : Targets.of(ids);
+    ids.removeIf(id -> !id.topic().equals(topic));
+    if (ids.isEmpty()) {
+      throw new UsageException(StatusText.missing("--topic " + topic, liveCluster));
+    }
+    return Targets.of(ids);
   }
 
   /** Returns the exit status. */
@@ -132,7 +144,11 @@ public final class RecoveryRun {
 
   private int onSavedSnapshot(Path file) {
     SnapshotFile.Saved opened = SnapshotFile.open(file);
-    targetWholeTopic(opened.cluster().partitions().stream().map(PartitionState::id).toList());
+    if (wholeTopic.isPresent()) {
+      List<TopicPartition> all =
+          opened.cluster().partitions().stream().map(PartitionState::id).toList();
+      targets = ofTopic(wholeTopic.get(), all, /* liveCluster= */ false);
+    }
     ClusterSnapshot saved =
         opened
             .cluster()
@@ -180,7 +196,7 @@ public final class RecoveryRun {
       ClusterSnapshot snapshot;
       try {
         if (wholeTopic.isPresent()) {
-          targetWholeTopic(cluster.offline(timeLimit).keySet());
+          targets = ofTopic(wholeTopic.get(), cluster, timeLimit);
         }
         snapshot =
             new MetadataLogsRun(disks, timeLimit, output, report).snapshotOrRank(cluster, targets);
@@ -431,7 +447,7 @@ public final class RecoveryRun {
     snapshot.partitions().forEach(partition -> missing.remove(partition.id()));
     for (TopicPartition id : missing) {
       elections.failed();
-      String sentence = StatusText.missing(id, request.snapshotFile().isEmpty());
+      String sentence = StatusText.missing(id.toString(), request.snapshotFile().isEmpty());
       report.missing(id, sentence);
       output.error(sentence);
     }

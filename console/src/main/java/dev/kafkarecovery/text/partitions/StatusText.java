@@ -1,7 +1,6 @@
 package dev.kafkarecovery.text.partitions;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
-import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.text.Words;
 import java.time.Instant;
@@ -24,11 +23,11 @@ public final class StatusText {
         .formatted(decision.id(), String.join(" ", DecisionText.sentences(decision, recovery)));
   }
 
-  public static String missing(TopicPartition id, boolean liveCluster) {
+  public static String missing(String name, boolean liveCluster) {
     return (liveCluster
             ? "%s does not exist, or DESCRIBE permission on its topic is missing."
             : "%s is not in this snapshot.")
-        .formatted(id);
+        .formatted(name);
   }
 
   public static String backOnline(Instant seenAt, int partitions) {

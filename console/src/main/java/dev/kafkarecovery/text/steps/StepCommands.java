@@ -26,6 +26,7 @@ import dev.kafkarecovery.text.partitions.JournalText;
 import dev.kafkarecovery.text.partitions.LossText;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The command lines that take a step.
@@ -363,32 +365,45 @@ public record StepCommands(Advice advice, Step step, String connection) {
   }
 
   private List<Instruction> electionsByTopic() {
-    Map<String, List<DataLoss>> losses = new TreeMap<>();
+    Map<String, List<Decision>> offered = new TreeMap<>();
     for (OfflineGroup group : step.groups()) {
       for (Decision decision : group.decisions()) {
-        losses
-            .computeIfAbsent(decision.id().topic(), any -> new ArrayList<>())
-            .add(decision.loss());
+        offered.computeIfAbsent(decision.id().topic(), any -> new ArrayList<>()).add(decision);
       }
     }
+    Set<String> mixed = advice.topicsWithOtherSteps(step);
     List<Instruction> lines = new ArrayList<>();
-    if (losses.size() > 1 && step.partitionCount() == advice.partitions().decisions().size()) {
+    if (offered.size() > 1 && mixed.isEmpty()) {
       lines.add(line("For all topics", change(ALL)));
     }
-    if (losses.size() > ELECTIONS_NAMED) {
+    if (offered.size() > ELECTIONS_NAMED) {
       lines.add(
-          line(
-              "With TOPIC set to one of " + Words.few(losses.keySet()),
-              change("--topic=\"${TOPIC:?}\"")));
+          Collections.disjoint(mixed, offered.keySet())
+              ? line(
+                  "With TOPIC set to one of " + Words.few(offered.keySet()),
+                  change("--topic=\"${TOPIC:?}\""))
+              : line(
+                  "To choose among them, in the console",
+                  Verb.CONSOLE.command() + lostOption(List.of())));
       return lines;
     }
-    losses.forEach(
-        (topic, all) ->
-            lines.add(
-                line(
-                    "For %s, which truncates %s".formatted(topic, LossText.loss(DataLoss.sum(all))),
-                    change("--topic=" + Words.shell(topic)))));
+    offered.forEach(
+        (topic, decisions) -> lines.add(election(topic, decisions, mixed.contains(topic))));
     return lines;
+  }
+
+  private Instruction election(String topic, List<Decision> decisions, boolean onlyThese) {
+    DataLoss loss = DataLoss.sum(decisions.stream().map(Decision::loss).toList());
+    String numbers =
+        decisions.stream()
+            .map(decision -> decision.id().partition())
+            .sorted()
+            .map(String::valueOf)
+            .collect(Collectors.joining(","));
+    return line(
+        "For %s%s, which truncates %s"
+            .formatted(onlyThese ? "a part of " : "", topic, LossText.loss(loss)),
+        change("--topic=" + Words.shell(topic) + (onlyThese ? " --partition " + numbers : "")));
   }
 
   /** A check would lack the lost brokers of a run that could not journal them. */
