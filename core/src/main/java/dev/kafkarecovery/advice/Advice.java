@@ -191,10 +191,8 @@ public final class Advice {
           !outline.isEmpty()
               && !partitions.decisions().isEmpty()
               && step.stage() == Stage.OFFLINE_REPLICAS
-              && step.finding().flatMap(found -> found.step().repair()).orElse(null)
-                  instanceof MoveRequest move
-              && !move.lost().isEmpty()
-              && Collections.disjoint(move.lost(), lost);
+              && !step.movesFrom().isEmpty()
+              && Collections.disjoint(step.movesFrom(), lost);
       if (!included && !mayEndWithMove && !premature) {
         outline.add(step);
       }

@@ -15,6 +15,7 @@ import dev.kafkarecovery.cluster.LogDirectory;
 import dev.kafkarecovery.cluster.OpenTransactions;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionHealth.Service;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.journal.IncidentHistory;
@@ -25,7 +26,6 @@ import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.SalvagedEvidence;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -73,7 +73,7 @@ final class CheckInputReader {
           "another cluster now answers at this address: " + health.cluster().clusterId());
     }
     addUnread(health, found);
-    failedDisks.read(health);
+    Map<Integer, StartVerdict> restarts = new TreeMap<>(failedDisks.read(health));
     ElectionTraces traces = context.electionSearch().traces(health);
     // After the cluster, so that the journal has every election that the cluster shows.
     BackgroundTask<IncidentHistory> journals =
@@ -101,9 +101,10 @@ final class CheckInputReader {
     UnsavedRecords unsaved = comparison.compare(incident, found::notJournalled);
     Set<Integer> lost =
         incident.declarations(health.cluster()).lostBrokers(health.cluster(), stopped);
+    restarts.replaceAll((broker, verdict) -> unsaved.apply(broker, verdict).withLost(lost));
     OfflineBrokers offline =
         new OfflineBrokers(
-            failedDirs(health), unsaved, stopped, lost, minIsrOfOffline(health, stopped));
+            failedDirs(health), restarts, unsaved, stopped, lost, minIsrOfOffline(health, stopped));
     return new CheckInput(
         health,
         incident,
@@ -170,11 +171,10 @@ final class CheckInputReader {
     return context.minIsr(topics);
   }
 
-  /** Live brokers have offline replicas only in such directories. */
   private Map<Integer, List<String>> failedDirs(ClusterHealth health) throws InterruptedException {
-    Set<Integer> live = health.liveBrokers();
+
     Map<Integer, List<String>> failed = new TreeMap<>();
-    if (health.where(partition -> !Collections.disjoint(partition.down(), live)).isEmpty()) {
+    if (health.inFailedDirectories().isEmpty()) {
       return failed;
     }
     Map<Integer, DiskUsage> disks =

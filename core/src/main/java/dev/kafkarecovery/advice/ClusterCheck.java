@@ -22,6 +22,7 @@ import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionHealth.Service;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.common.Backoff;
 import dev.kafkarecovery.journal.IncidentEvent;
@@ -65,9 +66,12 @@ public final class ClusterCheck implements RepairInput.Recheck {
     UnsavedRecords compare(IncidentHistory history, Consumer<FileException> notJournalled);
   }
 
-  /** Opens and reads the failed log directories that the metadata show. */
+  /**
+   * Reads the failed log directories that the metadata show, and judges the restart of their
+   * brokers.
+   */
   public interface FailedDisks {
-    void read(ClusterHealth health) throws InterruptedException;
+    Map<Integer, StartVerdict> read(ClusterHealth health) throws InterruptedException;
   }
 
   /**

@@ -16,6 +16,7 @@ import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.host.kubernetes.Pods;
@@ -33,7 +34,6 @@ import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.RememberedDisks;
 import dev.kafkarecovery.operation.SalvageTarget;
 import dev.kafkarecovery.operation.UnsavedCheck;
-import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.store.SnapshotFile;
@@ -101,7 +101,7 @@ public final class Collector {
   private volatile Map<Integer, BrokerRecovery> compared = Map.of();
 
   private volatile Observed<Findings> findings = notRead();
-  private volatile Map<Integer, List<LogTail>> inFailedDirectories = Map.of();
+  private volatile Map<Integer, StartVerdict> restarts = Map.of();
   private volatile boolean remoteSegmentsOpen;
 
   private volatile boolean recordsMissing;
@@ -190,22 +190,10 @@ public final class Collector {
         context(), () -> nodes, this::readFailedDirectories, this::compareWithJournals, errorLog);
   }
 
-  /**
-   * A broker with a failed log directory is live, and so has no verdict that would show what its
-   * restart truncates.
-   */
-  private void readFailedDirectories(ClusterHealth health) throws InterruptedException {
-    Map<Integer, List<LogTail>> tails = new TreeMap<>();
-    for (var failed : disks.failed().take(health).entrySet()) {
-      int broker = failed.getKey();
-      if (disks.hasShell(broker) || disks.nodes().contains(broker)) {
-        ClusterSnapshot seen =
-            context().cluster().snapshot(Targets.of(failed.getValue()), LOG_LIMIT);
-        tails.put(
-            broker, StartRisks.of(broker, seen, context().cluster().topicPolicies()).unsaved());
-      }
-    }
-    inFailedDirectories = tails;
+  private Map<Integer, StartVerdict> readFailedDirectories(ClusterHealth health)
+      throws InterruptedException {
+    restarts = new RestartVerdicts(context().cluster(), disks, LOG_LIMIT).read(health);
+    return restarts;
   }
 
   /** Takes a snapshot that has the logs which were last seen. */
@@ -278,7 +266,7 @@ public final class Collector {
   }
 
   private boolean hasFiles(int node) {
-    return disks.hasShell(node) || disks.nodes().contains(node) || named.logs().get().covers(node);
+    return disks.hasSource(node) || named.logs().get().covers(node);
   }
 
   private static boolean silent(BrokerRecovery node) {
@@ -301,7 +289,7 @@ public final class Collector {
     Path next = SalvageTarget.next(context().log(), history, named.salvageDirectory());
     UnsavedCheck comparison = new UnsavedCheck(context(), next);
     Map<Integer, BrokerRecovery> latest = nodes;
-    UnsavedRecords unsaved = comparison.run(history, latest, inFailedDirectories, notJournalled);
+    UnsavedRecords unsaved = comparison.run(history, latest, restarts, notJournalled);
     journals =
         Observed.known(
             new JournalState(

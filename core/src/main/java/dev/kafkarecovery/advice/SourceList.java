@@ -68,7 +68,7 @@ final class SourceList {
    * @param awaited whether its verdict was waited for, so that the lack of one is a failure
    */
   void addNode(int node, @Nullable BrokerRecovery reading, boolean awaited) {
-    if (disks.hasShell(node) || disks.nodes().contains(node)) {
+    if (disks.hasSource(node)) {
       if (reading == null || reading.start().pending()) {
         add(Kind.DISK, node, awaited && reading != null ? State.FAILED : State.SKIPPED, "");
       } else {

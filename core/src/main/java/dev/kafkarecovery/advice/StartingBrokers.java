@@ -1,7 +1,6 @@
 package dev.kafkarecovery.advice;
 
 import dev.kafkarecovery.check.Stage;
-import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -62,11 +61,7 @@ public final class StartingBrokers {
    * not wait for.
    */
   boolean onlyRestoresReplicas(Step step) {
-    Collection<Integer> brokers = step.action() == Action.WAIT ? step.nodes() : List.of();
-    if (step.finding().flatMap(found -> found.step().repair()).orElse(null)
-        instanceof MoveRequest move) {
-      brokers = move.lost();
-    }
+    Collection<Integer> brokers = step.action() == Action.WAIT ? step.nodes() : step.movesFrom();
     return step.stage() == Stage.OFFLINE_REPLICAS
         && !brokers.isEmpty()
         && brokers.stream().allMatch(this::readWhileLoading);

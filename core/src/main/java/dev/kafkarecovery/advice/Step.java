@@ -4,6 +4,7 @@ import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Stage;
+import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
@@ -91,6 +92,13 @@ public record Step(
   /** Whether it is the election that is offered beside the wait for a log recovery. */
   public boolean insteadOfWaiting() {
     return action == Action.ELECT && groups.get(0).offered();
+  }
+
+  /** The brokers whose offline replicas it replaces. */
+  public Collection<Integer> movesFrom() {
+    return finding.flatMap(found -> found.step().repair()).orElse(null) instanceof MoveRequest move
+        ? move.lost()
+        : List.of();
   }
 
   public boolean movesReplicas() {

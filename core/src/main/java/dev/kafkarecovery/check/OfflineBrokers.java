@@ -1,6 +1,7 @@
 package dev.kafkarecovery.check;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import java.util.Collection;
 import java.util.List;
@@ -11,6 +12,7 @@ import java.util.Set;
  * What is known about the brokers that have offline replicas.
  *
  * @param failedDirs the offline log directories of live brokers
+ * @param restarts what a restart of each of those brokers would do
  * @param unsaved what stopped brokers would remove from their logs
  * @param nodes what the logs, disks and pods of the stopped ones show
  * @param lost those that the journals record as declared lost
@@ -18,6 +20,7 @@ import java.util.Set;
  */
 public record OfflineBrokers(
     Map<Integer, List<String>> failedDirs,
+    Map<Integer, StartVerdict> restarts,
     UnsavedRecords unsaved,
     Map<Integer, BrokerRecovery> nodes,
     Set<Integer> lost,

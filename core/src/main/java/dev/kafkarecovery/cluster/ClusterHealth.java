@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -120,5 +121,19 @@ public record ClusterHealth(
   public boolean hasLoaded(int broker, TopicPartition id) {
     return cluster().broker(broker).filter(Broker::live).isPresent()
         && partition(id).filter(known -> known.down().contains(broker)).isEmpty();
+  }
+
+  /** The replicas that each live broker has in failed log directories. */
+  public Map<Integer, Set<TopicPartition>> inFailedDirectories() {
+    Set<Integer> live = liveBrokers();
+    Map<Integer, Set<TopicPartition>> found = new TreeMap<>();
+    for (PartitionHealth partition : partitions().values()) {
+      for (int broker : partition.down()) {
+        if (live.contains(broker)) {
+          found.computeIfAbsent(broker, any -> new HashSet<>()).add(partition.id());
+        }
+      }
+    }
+    return found;
   }
 }

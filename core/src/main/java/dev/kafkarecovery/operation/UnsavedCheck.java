@@ -64,16 +64,16 @@ public record UnsavedCheck(
    * Compares what the disks show with the journals and the salvage directories.
    *
    * @param recovery what the brokers' disks show now
-   * @param inFailedDirectories what the restart of each live broker would remove
+   * @param restarts the verdicts on live brokers with failed log directories
    * @param notJournalled takes the failure, if the journal cannot be written
    */
   public UnsavedRecords run(
       IncidentHistory history,
       Map<Integer, BrokerRecovery> recovery,
-      Map<Integer, List<LogTail>> inFailedDirectories,
+      Map<Integer, StartVerdict> restarts,
       Consumer<FileException> notJournalled) {
-    Map<Integer, List<LogTail>> removed = new TreeMap<>(inFailedDirectories);
-    removed.putAll(atRisk(recovery));
+    Map<Integer, List<LogTail>> removed = atRisk(recovery);
+    restarts.forEach((broker, verdict) -> removed.putIfAbsent(broker, verdict.unsaved()));
     UnsavedRecords found = compare(history, removed, notJournalled);
     for (BrokerRecovery node : recovery.values()) {
       boolean awaitsSave =

@@ -14,6 +14,7 @@ import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.findings.FindingTexts.Description;
 import dev.kafkarecovery.text.findings.FindingTexts.KindText;
 import dev.kafkarecovery.text.nodes.FaultText;
+import dev.kafkarecovery.text.nodes.RestartText;
 import dev.kafkarecovery.text.nodes.VoterText;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -286,7 +287,8 @@ public final class ReplicaFindingText {
             .formatted(down(all))
         + (all.offline().failedDirs().isEmpty()
             ? ""
-            : " A log directory that was repaired needs a restart of its broker, which truncates the records that only it has. So check again first, with --broker-shell or --log-dirs."
+            : " A log directory that was repaired needs a restart of its broker. "
+                + String.join(" ", RestartText.sentences(all, all.health().downBrokers()))
                 + VoterText.beforeRestart(all, all.offline().failedDirs().keySet()));
   }
 

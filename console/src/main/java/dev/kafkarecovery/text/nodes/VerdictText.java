@@ -277,7 +277,7 @@ public final class VerdictText {
     return reasons;
   }
 
-  private static String truncation(int node, StartVerdict verdict) {
+  static String truncation(int node, StartVerdict verdict) {
     List<LogTail> tails = verdict.unsaved();
     long offsets = LogTail.offsets(tails);
     boolean onlyOwn = tails.stream().allMatch(tail -> tail.broker() == node);

@@ -69,7 +69,7 @@ public final class DecisionText {
     sentences.addAll(JournalText.lastSeen(decision));
     if (decision.diskOffline()) {
       sentences.add(
-          "A log directory is offline: repair it, then restart the broker with it."
+          "A log directory is offline: repair it, check again, then restart the broker with it."
               + " Without it the broker would lead with an empty log, and the other replicas"
               + " would truncate theirs.");
     }

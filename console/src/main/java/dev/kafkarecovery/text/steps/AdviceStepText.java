@@ -22,6 +22,7 @@ import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.findings.FindingText;
 import dev.kafkarecovery.text.findings.ReplicaFindingText;
 import dev.kafkarecovery.text.nodes.PodText;
+import dev.kafkarecovery.text.nodes.RestartText;
 import dev.kafkarecovery.text.nodes.StartRiskText;
 import dev.kafkarecovery.text.nodes.VoterText;
 import dev.kafkarecovery.text.partitions.CostText;
@@ -203,10 +204,14 @@ public record AdviceStepText(Advice advice, Step step) {
       sentences.add("A new pod starts by itself, so take the next steps at once.");
     }
     sentences.addAll(new RecoveringText(advice).caveats(step));
-    if (step.movesReplicas() && !advice.findings().orElseThrow().offline().failedDirs().isEmpty()) {
-      sentences.add(
-          "If a failed directory comes back, restart its broker once a check with that disk shows nothing to save.");
-    }
+    advice
+        .findings()
+        .ifPresent(
+            found ->
+                sentences.addAll(
+                    RestartText.sentences(
+                        found,
+                        step.action() == Action.REPAIR_DIRS ? step.nodes() : step.movesFrom())));
     if (advice.overtakesRewind(step)) {
       sentences.add(
           "First stop the groups that need a rewind, or they skip records once producers resume.");

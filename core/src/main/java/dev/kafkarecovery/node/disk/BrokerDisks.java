@@ -384,6 +384,11 @@ public final class BrokerDisks {
     return finder.hasShell(node);
   }
 
+  /** Whether an option leads to this node's disk. */
+  public boolean hasSource(int node) {
+    return hasShell(node) || nodes().contains(node);
+  }
+
   /** The pod through which this node's files are read. */
   public Optional<NodePod> podOfFiles(int node) {
     return shells.commands().of(node).isPresent()

@@ -1,7 +1,6 @@
 package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
-import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -20,20 +19,10 @@ public final class FailedDirectories {
 
   FailedDirectories() {}
 
-  /** Takes the state of all partitions, and returns those with such a replica, by broker. */
-  public synchronized Map<Integer, Set<TopicPartition>> take(ClusterHealth health) {
-    Set<Integer> live = health.liveBrokers();
-    Map<Integer, Set<TopicPartition>> found = new TreeMap<>();
-    for (PartitionHealth partition : health.partitions().values()) {
-      for (int broker : partition.down()) {
-        if (live.contains(broker)) {
-          found.computeIfAbsent(broker, any -> new HashSet<>()).add(partition.id());
-        }
-      }
-    }
+  /** Takes the state of all partitions. */
+  public synchronized void take(ClusterHealth health) {
     replicas.clear();
-    found.forEach((broker, ids) -> replicas.put(broker, new HashSet<>(ids)));
-    return found;
+    replicas.putAll(health.inFailedDirectories());
   }
 
   /** Takes the metadata of some partitions. */

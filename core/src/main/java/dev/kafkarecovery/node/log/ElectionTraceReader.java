@@ -158,7 +158,7 @@ public final class ElectionTraceReader implements ElectionSources {
     List<Search> listings = new ArrayList<>();
     for (Broker broker : health.cluster().brokers()) {
       int node = broker.id();
-      boolean readable = disks.hasShell(node) || disks.nodes().contains(node);
+      boolean readable = disks.hasSource(node);
       if (readable && broker.live() && !health.silent().contains(node)) {
         listings.add(
             start(

@@ -1,0 +1,46 @@
+package dev.kafkarecovery.advice;
+
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.plan.StartRisks;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** Judges the restart that a live broker needs before it uses a failed log directory again. */
+record RestartVerdicts(Cluster cluster, BrokerDisks disks, Duration timeLimit) {
+
+  /** Reads the failed directories, and returns a verdict for each of their brokers. */
+  Map<Integer, StartVerdict> read(ClusterHealth health) throws InterruptedException {
+    disks.failed().take(health);
+    Map<Integer, StartVerdict> verdicts = new TreeMap<>();
+    for (var failed : health.inFailedDirectories().entrySet()) {
+      verdicts.put(failed.getKey(), read(failed.getKey(), failed.getValue()));
+    }
+    return verdicts;
+  }
+
+  private StartVerdict read(int broker, Set<TopicPartition> ids) throws InterruptedException {
+    StartVerdict unread = StartVerdict.of(StartRisk.Kind.DISK_NOT_READ, "");
+    if (!disks.hasSource(broker)) {
+      return unread;
+    }
+    ClusterSnapshot seen =
+        cluster.snapshot(Targets.of(ids).with(Targets.Disks.VERIFIED), timeLimit);
+    long read =
+        seen.partitions().stream()
+            .flatMap(partition -> partition.replica(broker).stream())
+            .filter(Replica::onDisk)
+            .count();
+    StartVerdict verdict = StartRisks.of(broker, seen, cluster.topicPolicies());
+    return read == ids.size() ? verdict : verdict.with(unread.risks());
+  }
+}
