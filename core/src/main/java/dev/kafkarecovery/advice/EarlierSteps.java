@@ -59,14 +59,20 @@ final class EarlierSteps {
   /** A step for offline partitions counts only for those of them that these elections may harm. */
   static List<Step> of(Advice advice, ElectionProposal proposal) {
     Set<TopicPartition> lossy = new HashSet<>();
-    Set<Integer> unread = new TreeSet<>();
+    Set<Integer> unsaved = new TreeSet<>();
     for (PlannedElection election : proposal.plan().elections()) {
       if (!election.losesNothing()) {
         lossy.add(election.id());
-        unread.addAll(election.loss().unreadBrokers());
+        unsaved.addAll(election.loss().unreadBrokers());
       }
     }
-    List<Step> earlier = holds(advice, unread);
+    for (int node : advice.nodes().keySet()) {
+      if (advice.start(node).pod().isPresent()
+          && !advice.starting().leftUnsaved(proposal, node).isEmpty()) {
+        unsaved.add(node);
+      }
+    }
+    List<Step> earlier = holds(advice, unsaved);
     for (Step step : of(advice, Stage.BROKERS)) {
       boolean comesFirst =
           step.stage().compareTo(Stage.ELECTIONS) < 0 || step.action() == Action.KEEP_DOWN;
@@ -84,13 +90,13 @@ final class EarlierSteps {
   }
 
   /**
-   * Pods start by themselves, and then truncate what an election has not read. They are held as far
-   * as the quorum survives it, since the election needs a controller.
+   * Pods start by themselves, and then truncate what an election has not saved. They are held as
+   * far as the quorum survives it, since the election needs a controller.
    */
-  private static List<Step> holds(Advice advice, Set<Integer> unread) {
+  private static List<Step> holds(Advice advice, Set<Integer> unsaved) {
     Set<Integer> toHold = new TreeSet<>(advice.nodesTo(Action.HOLD_POD));
     Set<Integer> needed = new TreeSet<>();
-    for (int node : unread) {
+    for (int node : unsaved) {
       if (toHold.contains(node)
           || advice.start(node).pod().filter(pod -> pod.state() != NodePod.State.HELD).isEmpty()) {
         continue;

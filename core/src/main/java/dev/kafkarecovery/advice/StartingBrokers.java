@@ -74,29 +74,48 @@ public final class StartingBrokers {
   public Map<Integer, List<TopicPartition>> toStopAfter(ElectionProposal proposal) {
     Map<Integer, List<TopicPartition>> brokers = new TreeMap<>();
     for (int broker : evidence.nodes().keySet()) {
-      if (!(evidence.starting(broker) || evidence.start(broker).running())
-          || evidence.pod(broker).isPresent()) {
-        continue;
-      }
-      for (PlannedElection election : proposal.plan().elections()) {
-        PartitionState partition =
-            Objects.requireNonNull(proposal.decisions().get(election.id())).partition();
-        if (leavesUnsaved(election, partition, broker, proposal.salvageDirectory().isPresent())) {
-          brokers.computeIfAbsent(broker, any -> new ArrayList<>()).add(election.id());
-        }
+      boolean runs = evidence.starting(broker) || evidence.start(broker).running();
+      if (runs && evidence.pod(broker).isEmpty()) {
+        brokers.put(broker, leftUnsaved(proposal, broker));
       }
     }
+    brokers.values().removeIf(List::isEmpty);
     return brokers;
   }
 
-  private static boolean leavesUnsaved(
+  /**
+   * Returns the partitions in which these elections may leave a broker's disk with unsaved records.
+   */
+  List<TopicPartition> leftUnsaved(ElectionProposal proposal, int broker) {
+    List<TopicPartition> ids = new ArrayList<>();
+    for (PlannedElection election : proposal.plan().elections()) {
+      PartitionState partition =
+          Objects.requireNonNull(proposal.decisions().get(election.id())).partition();
+      if (leavesUnsaved(election, partition, broker, proposal.salvageDirectory().isPresent())) {
+        ids.add(election.id());
+      }
+    }
+    return ids;
+  }
+
+  private boolean leavesUnsaved(
       PlannedElection election, PartitionState partition, int broker, boolean saves) {
     if (partition.replica(broker).filter(Replica::onDisk).isEmpty()) {
       return election.loss().unreadBrokers().contains(broker);
     }
     return !saves
         && Truncation.offset(partition, election.leader(), broker).orElse(0)
-            < partition.log(broker).orElseThrow().endOffset();
+            < partition.log(broker).orElseThrow().endOffset()
+        && !savedEarlier(election, partition);
+  }
+
+  private boolean savedEarlier(PlannedElection election, PartitionState partition) {
+    return evidence
+        .salvage()
+        .map(ledger -> ledger.ifElected(partition, election.leader(), election.loss()))
+        .filter(
+            risk -> risk.saved() > 0 && risk.unsaved() + risk.abandoned() == 0 && !risk.unknown())
+        .isPresent();
   }
 
   /**
@@ -110,12 +129,9 @@ public final class StartingBrokers {
     for (OfflineGroup group : election.groups()) {
       for (Decision decision : group.decisions()) {
         PartitionState partition = decision.partition();
-        if (partition.assignment().stream().anyMatch(evidence::starting)) {
-          int minimum = minIsr.getOrDefault(decision.id().topic(), 0);
-          if (partition.brokers(Replica::online).size()
-              < Math.min(minimum, partition.replicas().size())) {
-            ids.add(decision.id());
-          }
+        if (partition.assignment().stream().anyMatch(evidence::starting)
+            && partition.tooFewOnline(minIsr)) {
+          ids.add(decision.id());
         }
       }
     }

@@ -3,6 +3,7 @@ package dev.kafkarecovery.cluster;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -207,5 +208,14 @@ public record PartitionState(
     List<Replica> all = new ArrayList<>(replicas);
     all.add(0, new Replica(broker, Replica.State.ONLINE, Observed.known(empty)));
     return withReplicas(all);
+  }
+
+  /**
+   * Whether its online replicas cannot reach the minimum ISR; false if that is not given for its
+   * topic.
+   */
+  public boolean tooFewOnline(Map<String, Integer> minIsr) {
+    return brokers(Replica::online).size()
+        < Math.min(replicas().size(), minIsr.getOrDefault(id().topic(), 0));
   }
 }

@@ -186,10 +186,7 @@ public record ElectionProposal(
     return plan.elections().stream()
         .filter(election -> newReplicas.isEmpty())
         .map(this::state)
-        .filter(
-            state ->
-                state.brokers(Replica::online).size()
-                    < Math.min(state.replicas().size(), minIsr.getOrDefault(state.id().topic(), 0)))
+        .filter(state -> state.tooFewOnline(minIsr))
         .map(PartitionState::id)
         .toList();
   }
