@@ -12,13 +12,13 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ErrorLog;
-import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Ticker;
 import dev.kafkarecovery.host.kubernetes.Pods;
 import dev.kafkarecovery.journal.Declarations;
 import dev.kafkarecovery.journal.IncidentEvent;
@@ -46,7 +46,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -97,8 +96,7 @@ public final class Collector {
   private volatile Map<Integer, BrokerRecovery> nodes = Map.of();
   private volatile Observed<JournalState> journals = notRead();
 
-  /** The readings of the nodes when they were last compared with the journals. */
-  private volatile Map<Integer, BrokerRecovery> compared = Map.of();
+  private final ComparedVerdicts compared = new ComparedVerdicts(Ticker.SYSTEM);
 
   private volatile Observed<Findings> findings = notRead();
   private volatile Map<Integer, StartVerdict> restarts = Map.of();
@@ -122,7 +120,7 @@ public final class Collector {
 
   public Evidence evidence() {
     List<NodePod> pods = disks.pods().map(Pods::all).orElse(List.of());
-    Map<Integer, BrokerRecovery> latest = withComparedVerdicts();
+    Map<Integer, BrokerRecovery> latest = compared.shown(nodes);
     Observed<Findings> found = findings;
     SourceList sources = new SourceList(disks, named);
     cluster.asOptional().ifPresent(sources::addCluster);
@@ -141,26 +139,6 @@ public final class Collector {
         recordsMissing,
         sources.readings(),
         pods);
-  }
-
-  /**
-   * A running broker's new verdict waits for the journals, or it would call for a stop because of
-   * records that are saved.
-   */
-  private Map<Integer, BrokerRecovery> withComparedVerdicts() {
-    Map<Integer, BrokerRecovery> shown = new TreeMap<>(nodes);
-    Map<Integer, BrokerRecovery> before = compared;
-    Map<Integer, List<LogTail>> known = UnsavedCheck.atRisk(before);
-    UnsavedCheck.atRisk(shown)
-        .forEach(
-            (id, tails) -> {
-              BrokerRecovery earlier = before.get(id);
-              if (earlier != null && !tails.isEmpty() && !tails.equals(known.get(id))) {
-                shown.computeIfPresent(
-                    id, (any, node) -> node.start().running() ? node.with(earlier.start()) : node);
-              }
-            });
-    return shown;
   }
 
   /**
@@ -224,7 +202,7 @@ public final class Collector {
     findings = Observed.unknown(Reason.UNREACHABLE, "");
     stopped = notRead();
     nodes = Map.of();
-    compared = Map.of();
+    compared.take(nodes);
   }
 
   /** Reads the logs of all offline partitions. */
@@ -297,7 +275,7 @@ public final class Collector {
                 unsaved,
                 context().log().unfinishedRuns(),
                 Optional.of(next)));
-    compared = latest;
+    compared.take(latest);
     return unsaved;
   }
 

@@ -19,7 +19,7 @@ public record LogFlaw(Kind kind, long from, long to, String description) {
     FOLDER,
     /** Closed segments were not read, so a hole would not be seen. Nothing shows any damage. */
     UNREAD,
-    /** Its broker is fenced but leads or follows, so the log may have grown since. */
+    /** Its broker may have led or followed since the reading, as even a fenced one can. */
     IN_USE
   }
 

@@ -218,4 +218,12 @@ public record PartitionState(
     return brokers(Replica::online).size()
         < Math.min(replicas().size(), minIsr.getOrDefault(id().topic(), 0));
   }
+
+  /**
+   * Whether a partition may have had a leader between two readings without one. With ZooKeeper, a
+   * reordering takes one epoch.
+   */
+  public static boolean hadLeaderBetween(int earlierEpoch, int laterEpoch) {
+    return laterEpoch > earlierEpoch + 1;
+  }
 }

@@ -68,10 +68,10 @@ public interface Host {
   boolean locked(Path file) throws IOException;
 
   /**
-   * Whether this is known to be a host on which {@link #locked} sees every process, also those of
-   * its containers.
+   * Whether {@link #locked} is known to see every process that could lock this file, also those in
+   * containers.
    */
-  default boolean seesAllLocks() {
+  default boolean seesAllLocks(Path file) {
     return false;
   }
 

@@ -109,7 +109,19 @@ final class LocalHost implements Host {
           number(id, "ino").longValue());
     } catch (NoSuchFileException | AccessDeniedException e) {
       // Only Linux lists its locks. Elsewhere the cluster and the broker's log tell that it runs.
+      return false;
+    }
+  }
 
+  @Override
+  public boolean seesAllLocks(Path file) {
+    try {
+      // Without a block device, the file may be another machine's.
+      return LockTable.major(number(Files.readAttributes(file, "unix:dev"), "dev").longValue()) != 0
+          && Files.readSymbolicLink(Path.of(LockTable.NAMESPACE))
+              .toString()
+              .equals(LockTable.HOST_NAMESPACE);
+    } catch (IOException e) {
       return false;
     }
   }

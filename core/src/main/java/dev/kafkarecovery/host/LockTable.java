@@ -9,6 +9,7 @@ import java.util.regex.Pattern;
  */
 final class LockTable {
   static final String FILE = "/proc/locks";
+  static final String NAMESPACE = "/proc/self/ns/pid";
 
   /** The host's own PID namespace. In any other, the list leaves out the processes outside it. */
   static final String HOST_NAMESPACE = "pid:[4026531836]";
@@ -21,7 +22,7 @@ final class LockTable {
    * Whether the text of {@link #FILE} has a lock on the file with these numbers from {@code stat}.
    */
   static boolean lists(String table, long device, long inode) {
-    long major = (device >> 8) & 0xfff;
+    long major = major(device);
     long minor = (device & 0xff) | ((device >> 12) & 0xfff00);
     for (MatchResult lock : LOCK.matcher(table).results().toList()) {
       // Overlay and Btrfs report other device numbers to stat than the kernel lists.
@@ -34,5 +35,9 @@ final class LockTable {
       }
     }
     return false;
+  }
+
+  static long major(long device) {
+    return (device >> 8) & 0xfff;
   }
 }

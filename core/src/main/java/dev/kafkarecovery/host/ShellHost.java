@@ -255,8 +255,8 @@ public final class ShellHost implements Host, AutoCloseable {
   }
 
   @Override
-  public boolean seesAllLocks() {
-    return run("test -r %s && readlink /proc/self/ns/pid".formatted(LockTable.FILE), 0)
+  public boolean seesAllLocks(Path file) {
+    return run("test -r %s && readlink %s".formatted(LockTable.FILE, LockTable.NAMESPACE), 0)
         .text()
         .strip()
         .equals(LockTable.HOST_NAMESPACE);

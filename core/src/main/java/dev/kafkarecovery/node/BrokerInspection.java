@@ -18,6 +18,7 @@ import dev.kafkarecovery.node.causes.Cause;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.BrokerSite;
 import dev.kafkarecovery.node.disk.DiskCheck;
+import dev.kafkarecovery.node.disk.KafkaFiles;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import dev.kafkarecovery.node.log.BrokerRun;
 import dev.kafkarecovery.node.log.DiskTrouble;
@@ -209,11 +210,15 @@ final class BrokerInspection implements AutoCloseable {
         : inspection.diagnoseRunning(read, log, loading);
   }
 
-  /** A copy of the directories has no lock, so they must be the ones that the log names. */
+  /**
+   * A copy of the directories has no lock, so they must be on the broker's host, and the ones that
+   * its log names.
+   */
   private static boolean wouldShowLock(NodeDisk read, FromLog log) {
-    return !log.directories().isEmpty()
+    return read.host().remote()
+        && !log.directories().isEmpty()
         && log.directories().stream().map(Path::of).allMatch(read.layout().directories()::contains)
-        && read.host().seesAllLocks();
+        && read.host().seesAllLocks(Path.of(log.directories().get(0), KafkaFiles.LOCK));
   }
 
   private void followLog() {

@@ -163,7 +163,6 @@ final class DiskInspection {
    * pod and checks the files before it changes any.
    */
   Diagnosis diagnoseCrashLoop(NodeDisk disk, FromLog log) throws IOException, InterruptedException {
-
     Diagnosis found = diagnose(disk, log);
     List<StartFault> standing =
         found.faults().stream()

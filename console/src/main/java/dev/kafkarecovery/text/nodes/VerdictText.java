@@ -79,7 +79,7 @@ public final class VerdictText {
       StartAdvice node = advice.nodes().get(broker);
       if (node == null || !advice.start(broker).logsCompared()) {
         lines.add(
-            "Broker %d was not verified: that needs the disk of a stopped broker."
+            "Broker %d was not verified: that needs the disk of a broker that does not serve."
                 .formatted(broker));
       } else if (node.verdict().has(StartRisk.Kind.NOT_COMPARED)) {
         lines.add(
@@ -90,6 +90,9 @@ public final class VerdictText {
             node.verdict().has(StartRisk.Kind.UNUSUAL_LOG)
                 ? "Its verdict names the faults."
                 : "That recovery deletes no intact record.";
+        if (advice.start(broker).running()) {
+          result += " It has begun, and what it has deleted already cannot be seen.";
+        }
         lines.add(
             "Broker %d: what it will recover of offline partitions was verified, in this run or an earlier one since it stopped. %s"
                 .formatted(broker, result));

@@ -148,7 +148,15 @@ record DirectoryLogs(
    * writes no high watermarks.
    */
   boolean mayServe() {
-    return running && new ServingSigns(directory).recent(servedAtSecond);
+    return (running || !closedCleanly)
+        && new ServingSigns(directory).recent(servedAtSecond)
+        && (running || lockHidden());
+  }
+
+  /** Whether a process in another container, or on another machine, could hold its lock unseen. */
+  private boolean lockHidden() {
+    DiskFile lock = directory.resolve(KafkaFiles.LOCK);
+    return lock.exists() && !lock.host().seesAllLocks(lock.path());
   }
 
   /** Whether its logs may have been written since it was opened. May wait for a few seconds. */

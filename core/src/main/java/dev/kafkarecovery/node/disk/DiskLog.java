@@ -23,6 +23,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
@@ -39,6 +40,9 @@ final class DiskLog {
 
   private static final Pattern TOPIC_ID = Pattern.compile("topic_id: *([\\w-]{22})\\s*$");
   static final String NO_TOPIC_ID = Uuid.ZERO_UUID.toString();
+
+  /** A log recovery passes each log once, so its files come to rest. */
+  static final int RESCANS = 3;
 
   /** What a folder is to its broker. */
   enum Role {
@@ -78,6 +82,9 @@ final class DiskLog {
 
   /** Whether a later listing has shown the same files, so that the scan's faults are real. */
   private volatile boolean confirmed;
+
+  /** How often its scan was dropped. */
+  private final AtomicInteger moves = new AtomicInteger();
 
   /** What was read before its files moved. */
   private volatile Optional<ReplicaLog> earlier = Optional.empty();
@@ -224,6 +231,7 @@ final class DiskLog {
       confirmed = present == signature;
       if (!confirmed && log != null) {
         earlier = earlier.or(() -> log(NO_TOPIC_ID).asOptional());
+        moves.incrementAndGet();
         log = null;
         recovered = null;
         folder = now;
@@ -309,21 +317,29 @@ final class DiskLog {
    * @throws IOException also if its broker has changed the log's records since they were scanned
    */
   LogChunk chunk(ReplicaLog known, long offset, int maxBytes) throws IOException {
-    try {
-      LogChunk chunk = readChunk(known, offset, maxBytes);
-      if (asScanned(chunk, known, offset) || !forgetIfMoved(folder.tree())) {
-        return chunk;
+    for (int round = 0; round <= RESCANS; round++) {
+      int before = moves.get();
+      scan(topicId, scannedAsTiered);
+      if (log(topicId).asOptional().filter(known::sameEnd).isEmpty()) {
+        continue;
       }
-    } catch (IOException e) {
-      if (DiskFile.deviceFailed(e) || !forgetIfMoved(folder.tree())) {
-        throw e;
+      try {
+        LogChunk chunk = readChunk(known, offset, maxBytes);
+        if (asScanned(chunk, known, offset) || !movedSince(before)) {
+          return chunk;
+        }
+      } catch (IOException e) {
+        if (DiskFile.deviceFailed(e) || !movedSince(before)) {
+          throw e;
+        }
       }
     }
-    scan(topicId, scannedAsTiered);
-    if (log(topicId).asOptional().filter(known::sameEnd).isEmpty()) {
-      throw new IOException("its broker has changed %s since it was read".formatted(folder));
-    }
-    return readChunk(known, offset, maxBytes);
+    throw new IOException("its broker has changed %s since it was read".formatted(folder));
+  }
+
+  /** Whether the files have moved, also if another thread has noticed that first. */
+  private boolean movedSince(int movesBefore) throws IOException {
+    return forgetIfMoved(folder.tree()) || moves.get() != movesBefore;
   }
 
   /**

@@ -73,8 +73,6 @@ final class DiskReader {
   /** Why the ends of the logs could not be read again, the last time that this was tried. */
   private volatile Optional<String> notReadAgain = Optional.empty();
 
-  private volatile Optional<String> notConfirmed = Optional.empty();
-
   /** The directories may be old copies, so their logs cannot show that nothing is lost. */
   private volatile boolean unconfirmed;
 
@@ -180,7 +178,6 @@ final class DiskReader {
   }
 
   private void reopen() {
-    outdated = true;
     stopped = stopped.reopened(caches);
     outdated = false;
     notReadAgain = Optional.empty();
@@ -201,15 +198,16 @@ final class DiskReader {
     }
     try {
       if (serving || disks.stream().anyMatch(DirectoryLogs::usedSince)) {
+        // The doubt stays if the directories cannot be opened again.
+        serving = true;
         reopen();
         serving = stopped.holding(partitions).stream().anyMatch(DirectoryLogs::mayServe);
         stopped.scan(partitions, hints);
       }
       partitions.forEach(partition -> confirmedIn.put(partition.id(), partition.leaderEpoch()));
-      notConfirmed = Optional.empty();
+
     } catch (HostException e) {
       DebugLog.failure("confirming that a broker has not served", e);
-      notConfirmed = Optional.of(String.valueOf(e.getMessage()));
     }
   }
 
@@ -250,11 +248,8 @@ final class DiskReader {
       missing.add(missing(Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse("")));
       result = Optional.empty();
     }
-    notReadAgain
-        .or(() -> notConfirmed)
-        .ifPresent(
-            why ->
-                missing.add(missing("an earlier reading stands, since a new one failed: " + why)));
+    notReadAgain.ifPresent(
+        why -> missing.add(missing("an earlier reading stands, since a new one failed: " + why)));
     missing.addAll(summarize(MissingEvidence.Kind.LOG_DIRS, stopped.damage()));
     missing.addAll(summarize(MissingEvidence.Kind.LOG_FILE, stopped.ignored()));
     return result;
@@ -315,11 +310,16 @@ final class DiskReader {
       // It may follow the leader, whose log was read earlier.
       return replica;
     }
-    if (serving && read.onDisk()) {
+    int confirmed = confirmedIn.getOrDefault(partition.id(), partition.leaderEpoch());
+    boolean mayHaveLed =
+        partition.offline() && PartitionState.hadLeaderBetween(confirmed, partition.leaderEpoch());
+    if ((serving || mayHaveLed) && read.onDisk()) {
       read =
           read.withFlaw(
               LogFlaw.onwards(
-                  Long.MAX_VALUE, LogFlaw.Kind.IN_USE, "its broker runs, and may still write"));
+                  Long.MAX_VALUE,
+                  LogFlaw.Kind.IN_USE,
+                  "its broker may have written since it was read"));
     }
     return unconfirmed && partition.offline() ? read.asGuessed() : read;
   }

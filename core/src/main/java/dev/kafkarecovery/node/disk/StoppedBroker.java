@@ -24,8 +24,6 @@ import java.util.stream.Stream;
 
 /** The supplied log directories of one broker, and what they hold together. */
 record StoppedBroker(List<DirectoryLogs> disks) {
-  /** A log recovery passes each log once, so its files come to rest. */
-  private static final int RESCANS = 3;
 
   StoppedBroker {
     disks = List.copyOf(disks);
@@ -186,7 +184,7 @@ record StoppedBroker(List<DirectoryLogs> disks) {
   /** Scans the folders of many partitions, those of each directory together. */
   void scan(List<PartitionState> partitions, DiskHints hints) {
     List<DiskLog> logs = scanOnce(partitions, hints);
-    for (int round = 0; round < RESCANS && forgetMoved(logs); round++) {
+    for (int round = 0; round < DiskLog.RESCANS && forgetMoved(logs); round++) {
       logs = scanOnce(partitions, hints);
     }
   }

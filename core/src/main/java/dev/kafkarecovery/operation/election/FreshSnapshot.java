@@ -109,10 +109,20 @@ final class FreshSnapshot {
   }
 
   /**
+   * Whether these elections may rest on the last reading. Otherwise the next refresh reads again.
+   */
+  boolean holdsFor(List<ReadyElection> ready) throws InterruptedException {
+    if (fresh() && overtaken(ready)) {
+      outdate();
+    }
+    return fresh();
+  }
+
+  /**
    * Whether a partition that was compared with a disk has had a leader since. A starting broker can
    * lead, take writes and fail again while the disks are read.
    */
-  boolean overtaken(List<ReadyElection> ready) throws InterruptedException {
+  private boolean overtaken(List<ReadyElection> ready) throws InterruptedException {
     Map<TopicPartition, Integer> epochs = new HashMap<>();
     for (ReadyElection election : ready) {
       if (election.partition().replicas().stream().anyMatch(Replica::onDisk)) {
@@ -123,8 +133,8 @@ final class FreshSnapshot {
       return false;
     }
     for (var now : cluster.leaders(epochs.keySet(), readTimeout).entrySet()) {
-      // With ZooKeeper, the reordering takes one epoch.
-      if (now.getValue().leaderEpoch() > epochs.getOrDefault(now.getKey(), 0) + 1) {
+      if (PartitionState.hadLeaderBetween(
+          epochs.getOrDefault(now.getKey(), 0), now.getValue().leaderEpoch())) {
         return true;
       }
     }

@@ -231,12 +231,10 @@ public final class PlanExecutor {
         listener.onStep(Phase.CHECKING);
         snapshots.refresh(ids(open), ids(attempt == 0 ? coming : open));
         List<ReadyElection> ready = order(save(check(open)), retry, last);
-        if (snapshots.overtaken(ready)) {
-          snapshots.outdate();
-        }
+
         // Setting the orders may take long, as where the broker that took the request is silent.
         for (int round = 0;
-            !ready.isEmpty() && !snapshots.fresh() && round < ORDER_ROUNDS;
+            !ready.isEmpty() && !snapshots.holdsFor(ready) && round < ORDER_ROUNDS;
             round++) {
           List<PlannedElection> kept = ready.stream().map(ReadyElection::election).toList();
           snapshots.refresh(ids(kept), ids(kept));
