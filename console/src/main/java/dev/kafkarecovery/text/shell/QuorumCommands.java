@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -177,39 +176,23 @@ public record QuorumCommands(QuorumAdvice advice, String connection) {
                         connection))));
   }
 
-  /**
-   * The options that lead to the disks which a node's verdict has compared, unless they are locked.
-   */
+  /** The options that lead to the disks which a node's verdict has compared. */
   public String withComparedDisks(int node) {
     Set<Integer> nodes = new TreeSet<>(advice.evidence().brokersRead());
     nodes.removeIf(
         other ->
             advice.evidence().running().contains(other)
                 && !advice.evidence().verdicts().containsKey(other));
-    nodes.removeIf(other -> unlocked(other).isEmpty());
+
     nodes.add(node);
-    return withLogDirs(
-        nodes, id -> unlocked(id).isEmpty() ? advice.place(id).directories() : unlocked(id));
+    return withAllDirectories(nodes);
   }
 
-  /** The options for a command that asks no cluster, and takes locked directories too. */
+  /** The options that lead to all directories of these nodes. */
   public String withAllDirectories(Collection<Integer> nodes) {
-    return withLogDirs(nodes, node -> advice.place(node).directories());
-  }
-
-  /** A controller locks the directory of its metadata log. */
-  private List<Path> unlocked(int node) {
-    List<Path> directories = new ArrayList<>(advice.place(node).directories());
-    if (advice.evidence().running().contains(node)) {
-      advice.place(node).metadata().ifPresent(directories::remove);
-    }
-    return directories;
-  }
-
-  private String withLogDirs(Collection<Integer> nodes, IntFunction<List<Path>> directories) {
     List<String> named = new ArrayList<>();
     for (int node : nodes) {
-      directories.apply(node).forEach(path -> named.add(node + "=" + path));
+      advice.place(node).directories().forEach(path -> named.add(node + "=" + path));
     }
     return "%s --log-dirs %s".formatted(connection, Words.shell(String.join(",", named)));
   }

@@ -477,11 +477,7 @@ public final class QuorumStepText {
         new ArrayList<>(
             VerdictText.lines(
                 node, verdict(node), advice.unsaved(), printed.withComparedDisks(node)));
-    if (advice.evidence().running().contains(node) && !verdict(node).unsaved().isEmpty()) {
-      lines.add(
-          AdviceLine.detail(
-              "The quorum needs this node. If the directory of its metadata log also holds partitions, give a copy of it in --log-dirs, because the controller has locked it."));
-    }
+
     if (!state().active()
         && !advice.evidence().running().contains(node)
         && verdict(node).kind() == StartVerdict.Kind.UNKNOWN

@@ -93,15 +93,7 @@ final class NodeStarts {
       }
     }
     if (!waiting.isEmpty()) {
-      int node = waiting.get(0);
-
-      boolean mayStop = evidence.controllers().filter(quorum -> quorum.spare() > 0).isPresent();
-      return hasRecordsToSave(node) && state.running(node) && mayStop
-          ? QuorumStep.of(
-              Kind.STOP,
-              node,
-              "its broker would truncate records, which can be saved while it is stopped")
-          : QuorumStep.of(Kind.HOLD, node);
+      return QuorumStep.of(Kind.HOLD, waiting.get(0));
     }
     if (state.active()) {
       return new QuorumStep(Kind.DONE, List.of(), "");

@@ -178,11 +178,11 @@ final class QuorumPlannerTest {
   }
 
   @Test
-  void a_controller_is_stopped_so_that_its_brokers_records_can_be_saved() {
+  void a_controller_keeps_running_while_its_brokers_records_are_saved() {
     List.of(1, 3).forEach(id -> nodes.combined(id).log(3, 90, "orders").holds("orders").runs());
     nodes.ledBy(1);
     nodes.combined(2).log(3, 90, "orders").holds("orders").controllerOnly().truncates().runs();
-    assertStep(plan(2), Kind.STOP, 2);
+    assertStep(plan(2), Kind.HOLD, 2);
     nodes.combined(2).log(3, 90, "orders").holds("orders").controllerOnly().truncates();
     assertStep(plan(2), Kind.HOLD, 2);
     nodes.combined(2).log(3, 90, "orders").holds("orders").controllerOnly();
