@@ -258,15 +258,24 @@ final class RememberedChoicesTest {
     console.stopWatching();
   }
 
-  @Test
-  void a_topic_without_a_partition_stands_for_its_offline_partitions() {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "wide | [wide-1, wide-2, wide-3]",
+        "wide --partition 1,3 | [wide-1, wide-3]",
+        "wid | []"
+      })
+  void a_topic_stands_for_its_offline_partitions_or_the_listed_ones(String topic, String elected) {
     rig.cluster.put(
         partition("wide", 1).alive(1, "0:10").dead(3).isr(3),
-        partition("wide", 2).alive(1, "0:10").dead(3).isr(3));
+        partition("wide", 2).alive(1, "0:10").dead(3).isr(3),
+        partition("wide", 3).alive(1, "0:10").dead(3).isr(3));
 
-    ask("elect --topic wide --yes");
+    assertThat(rig.tools.verb("elect --yes --topic " + topic).status())
+        .isEqualTo(elected.equals("[]") ? 2 : 0);
 
-    assertThat(rig.cluster.elections().stream().flatMap(Set::stream).map(Object::toString))
-        .containsExactlyInAnyOrder("wide-1", "wide-2");
+    assertThat(rig.cluster.elections().stream().flatMap(Set::stream).sorted().toList())
+        .hasToString(elected);
   }
 }

@@ -12,6 +12,7 @@ import dev.kafkarecovery.lab.busy.Judgement;
 import dev.kafkarecovery.lab.busy.Outage;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -20,8 +21,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Recovers the scenario {@code busy} under its traffic, with the disks behind SSH at 40 ms and 10
  * MB/s. {@code -Dbusy.megabytes=5000} sets the size of a broker, and {@code busy.delay} and {@code
- * busy.rate} another line. By default only the verbs recover the lost leader, at 4 ms; {@code
- * -Drecovery.long=true} adds the killed brokers and the console.
+ * busy.rate} another line. By default only the verbs elect beside a recovering leader, at 4 ms;
+ * {@code -Drecovery.long=true} adds the lost leader, the killed brokers and the console.
  */
 final class BusyIT {
   @TempDir private Path folder;
@@ -42,6 +43,31 @@ final class BusyIT {
   }
 
   @Test
+  void verbs_elect_beside_a_recovering_leader_and_bring_back_its_records() throws Exception {
+    try (Lab lab = start()) {
+      Outage.LEADER_LOST.strike(lab, System.out::println);
+      lab.startBroker(3);
+      // Slowing waits for the recovery to begin. Logs this small would still load before the
+      // election.
+      lab.slowBroker(3, 100);
+      lab.suspendBroker(3);
+      Optional<Long> process = lab.pid(3);
+      VerbOperator operator = new VerbOperator(folder, lab, Set.of());
+
+      assertThat(operator.takeOffer(VerbOperator.disks(lab))).doesNotContain("STOP_STARTING");
+      lab.resumeBroker(3);
+      lab.awaitServing(3);
+      NetSum sum = operator.follow(VerbOperator.disks(lab)).sum();
+
+      assertEveryRecordOnce(lab);
+      assertThat(lab.pid(3)).isEqualTo(process);
+      sum.assertNoLossOutsideInternalTopics();
+      assertThat(sum.putBack()).isPositive();
+    }
+  }
+
+  @Test
+  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
   void verbs_bring_back_the_records_of_a_lost_leader() throws Exception {
     try (Lab lab = start()) {
       Outage.LEADER_LOST.strike(lab, System.out::println);

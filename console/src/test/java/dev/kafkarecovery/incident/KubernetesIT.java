@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.lab.Expected;
 import dev.kafkarecovery.lab.Folders;
 import dev.kafkarecovery.lab.KubernetesLab;
 import dev.kafkarecovery.lab.Lab;
@@ -437,7 +438,8 @@ final class KubernetesIT {
   }
 
   @Test
-  void a_recovering_broker_shows_its_gauge_and_frozen_it_hides_no_other() throws Exception {
+  void a_recovering_broker_shows_its_gauge_hides_no_other_and_is_saved_from_while_it_runs()
+      throws Exception {
     try (Lab lab = incident(Scenario.SLOW_RECOVERY);
         Shell shell = new Shell(folder).resize(120, 35)) {
       lab.killBroker(BROKEN);
@@ -461,10 +463,42 @@ final class KubernetesIT {
       Tool.Run seen =
           operator.shell("bin/kafka-unclean-recovery.sh --show-replica-info" + operator.options());
       assertThat(seen.out()).as(seen.err()).containsPattern("(?m)^\\S+ +1 +online +100 ");
-      unused = Shell.sh("kill -CONT %s %s".formatted(java, frozen));
-      pods.awaitPod(BROKEN, "condition=Ready");
+      unused = Shell.sh("kill -CONT " + frozen);
       shell.type("q").await("status=");
+      electBeside(lab, operator, java);
     }
+  }
+
+  /** Elects one topic as offered, lets the frozen broker finish, and restores. */
+  private static void electBeside(Lab lab, PodOperator operator, String java) throws Exception {
+    String run = operator.run(BROKEN);
+    Tool.Run check = operator.shell("bin/kafka-recovery check --output json" + operator.options());
+    List<String> offers =
+        new ObjectMapper()
+            .readTree(check.out()).get("steps").findValuesAsText("command").stream()
+                .filter(command -> command.contains("--topic=warehouse.moves "))
+                .toList();
+    assertThat(offers).as(check.out()).hasSize(1);
+    assertThat(operator.steps(offers.get(0) + " --yes")).doesNotContainKey(Action.HOLD_POD);
+    assertThat(operator.records()).containsEntry("warehouse.moves-0", 40L);
+
+    var unused = Shell.sh("kill -CONT " + java);
+    operator.pods().awaitServing(BROKEN);
+    unused =
+        operator.succeed(
+            "bin/kafka-recovery restore %s --into-source-topic --yes%s"
+                .formatted(
+                    offers.get(0).replaceAll(".*--salvage-dir (\\S+).*", "$1"),
+                    operator.options()));
+
+    Map<String, Long> written = new TreeMap<>();
+    for (Expected.ExpectedPartition one : lab.expected().partitions()) {
+      if (one.waiting().lastInSync() == BROKEN) {
+        written.put(one.topic() + "-" + one.partition(), one.waiting().logEndOffsets().get(BROKEN));
+      }
+    }
+    assertThat(operator.records()).containsAllEntriesOf(written);
+    assertThat(operator.run(BROKEN)).isEqualTo(run);
   }
 
   @Test

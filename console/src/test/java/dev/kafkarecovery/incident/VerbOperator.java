@@ -55,6 +55,19 @@ final class VerbOperator {
             .formatted(lab.bootstrapServers(), options));
   }
 
+  /**
+   * Takes the offer to save and elect all topics beside a recovering broker, and returns the
+   * actions that follow.
+   */
+  List<String> takeOffer(String options) throws Exception {
+    JsonNode steps = new ObjectMapper().readTree(check(options).out()).get("steps");
+    assertThat(steps.findValuesAsText("action")).as("%s", steps).endsWith("WAIT", "ELECT");
+    String offer = steps.get(steps.size() - 1).findValuesAsText("command").get(0);
+    Tool.Run run = run(offer + " --yes --output json");
+    assertThat(run.status()).as(run.err()).isZero();
+    return new ObjectMapper().readTree(run.out()).get("steps").findValuesAsText("action");
+  }
+
   /** The options that reach every broker's disk and log over the lab's SSH line. */
   static String disks(Lab lab) {
     // A container, or a machine that has just booted, cannot rule out a power cut.

@@ -412,7 +412,7 @@ public final class Collector {
     Declarations earlier = known.history().orElseThrow().declarations(now);
     earlier.unended(now).forEach(old -> declared.remove(old.broker()));
     List<IncidentEvent> news = new ArrayList<>(IncidentEvent.Declared.lost(declared));
-    Map<String, Integer> directories = disks.directories();
+    Map<String, Integer> directories = disks.listing().localDirectories();
     directories.values().retainAll(stopped);
     news.addAll(remembered.news(directories, earlier.disks(now)));
     if (!news.isEmpty()) {

@@ -13,6 +13,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.fake.Advised;
+import dev.kafkarecovery.fake.FakeTicker;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.plan.DataLoss;
@@ -111,6 +112,36 @@ final class StartingBrokersTest {
     Advice advice = advise(LONG, waiting("same", "0:10"), waiting("more", "0:15"));
 
     assertThat(advice.starting().toStopAfter(Advised.proposal(advice))).hasToString("{3=[more-0]}");
+  }
+
+  @Test
+  void a_topic_is_mixed_only_if_a_partition_of_it_has_to_wait_for_something_else() {
+    Advice advice =
+        advise(
+            LONG,
+            waiting("whole", "0:15"),
+            partition("whole", 1).alive(1, "0:10").onDisk(3, "0:10").isr(3),
+            waiting("mixed", "0:15"),
+            partition("mixed", 1).alive(1, "0:10").dead(4).isr(4));
+    Step offer = advice.steps().stream().filter(Step::insteadOfWaiting).findFirst().orElseThrow();
+
+    assertThat(advice.topicsWithOtherSteps(offer)).containsExactly("mixed");
+  }
+
+  @Test
+  void new_unsaved_records_wait_for_the_journals_only_briefly_and_other_harm_not_at_all() {
+    FakeTicker ticker = new FakeTicker();
+    ComparedVerdicts verdicts = new ComparedVerdicts(ticker);
+    Map<Integer, BrokerRecovery> before = advise(LONG, waiting("pay", "0:15")).recovery();
+    Partitions led = partition("pay", 0).alive(1, "0:10 2:20").killed(3, "0:15").leader(1).isr(1);
+    Map<Integer, BrokerRecovery> unsaved = advise(LONG, led).recovery();
+    Map<Integer, BrokerRecovery> harmful = advise(LONG, led, waiting("short", "0:5")).recovery();
+    verdicts.take(before);
+
+    assertThat(verdicts.shown(unsaved)).isEqualTo(before);
+    assertThat(verdicts.shown(harmful)).isEqualTo(harmful);
+    ticker.advance(ComparedVerdicts.LIMIT.plusMillis(1));
+    assertThat(verdicts.shown(unsaved)).isEqualTo(unsaved);
   }
 
   @Test

@@ -55,6 +55,12 @@ public final class FakeLogs implements LogSource {
     return log(partition, broker).read(offset, Math.min(maxBytes, chunkBytes));
   }
 
+  /** Replaces a replica's log with an empty one. */
+  Log replace(TopicPartition partition, int broker) {
+    logs.remove(partition + "/" + broker);
+    return log(partition, broker);
+  }
+
   /** An election of broker 1, whose followers remove what they hold from an offset on. */
   public Removal election(TopicPartition partition, long truncationOffset, int... followers) {
     List<Replica> replicas = new ArrayList<>();

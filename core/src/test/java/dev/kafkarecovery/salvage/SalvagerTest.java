@@ -285,6 +285,18 @@ final class SalvagerTest {
   }
 
   @Test
+  void a_save_fails_if_its_broker_begins_to_follow_another_history() throws Exception {
+    logs.log(P, 2).fill(1, 300);
+    logs.beforeRead =
+        () -> {
+          if (logs.reads.get() == 2) {
+            logs.replace(P, 2).fill(1, 100).fill(9, 400);
+          }
+        };
+    assertThat(save(100).failed()).containsOnlyKeys(P);
+  }
+
+  @Test
   void another_history_of_the_log_is_not_mixed_with_what_was_saved() throws Exception {
     logs.log(P, 2).fill(1, 200);
     save(100);

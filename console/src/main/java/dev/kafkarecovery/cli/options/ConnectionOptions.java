@@ -567,7 +567,7 @@ public final class ConnectionOptions {
 
   /** The option for the local directories that were added in the console; may be empty. */
   public String addedDirectories(BrokerDisks disks) {
-    Set<String> added = new TreeSet<>(disks.directories().keySet());
+    Set<String> added = new TreeSet<>(disks.listing().localDirectories().keySet());
     logDirs.forEach(named -> added.remove(absolute(named)));
     return added.isEmpty() ? "" : " --log-dirs " + Words.shell(String.join(",", added));
   }

@@ -142,7 +142,8 @@ public final class CommandAdvice {
           .forEach((disk, why) -> output.error(JournalText.diskNotResumed(disk, why)));
 
       disks
-          .directories()
+          .listing()
+          .localDirectories()
           .forEach(
               (directory, broker) -> {
                 if (remembered.opened().contains(broker)) {
@@ -220,7 +221,7 @@ public final class CommandAdvice {
         last.steps().stream().anyMatch(step -> step.stage() == Stage.CONTROLLER)
             || last.nodes().values().stream()
                 .anyMatch(node -> node.outcome().has(StartRisk.Kind.METADATA_OLDER));
-    Map<String, Integer> leftOut = new HashMap<>(disks.directories());
+    Map<String, Integer> leftOut = new HashMap<>(disks.listing().localDirectories());
     leftOut
         .values()
         .removeIf(
@@ -232,7 +233,8 @@ public final class CommandAdvice {
                         .isEmpty());
     // The journal keeps an old copy until the right directories are named, which then replace it.
     disks
-        .directories()
+        .listing()
+        .localDirectories()
         .forEach(
             (directory, id) -> {
               if (journalsDisks && disks.oldCopy(id).isPresent()) {

@@ -76,7 +76,8 @@ public final class ResumePresenter {
     earlier.overtaken().forEach(broker -> problems.add(JournalText.overtaken(broker)));
     RememberedDisks remembered = RememberedDisks.open(earlier.disks(), disks, snapshot.clusterId());
     remembered.failed().forEach((disk, why) -> problems.add(JournalText.diskNotResumed(disk, why)));
-    List<IncidentEvent> supplied = remembered.news(disks.directories(), earlier.disks());
+    List<IncidentEvent> supplied =
+        remembered.news(disks.listing().localDirectories(), earlier.disks());
     Set<TopicPartition> back = new HashSet<>(earlier.outages().keySet());
     snapshot.partitions().forEach(partition -> back.remove(partition.id()));
     return new Resumed(
@@ -102,7 +103,7 @@ public final class ResumePresenter {
     connected = true;
     resumed.earlier().disks().forEach(disk -> recordedDisks.add(disk.directory()));
 
-    recordedDisks.addAll(disks.directories().keySet());
+    recordedDisks.addAll(disks.listing().localDirectories().keySet());
     unwritten.add(new Batch(console.context(), resumed.supplied(), List.of()));
     state.choices().resume(resumed.earlier());
     state.resume(resumed.earlier().outages(), resumed.led());
@@ -174,7 +175,8 @@ public final class ResumePresenter {
     Choices choices = console.state().choices();
     List<IncidentEvent> decisions = new ArrayList<>(choices.takeDeclarations());
     disks
-        .directories()
+        .listing()
+        .localDirectories()
         .forEach(
             (directory, broker) -> {
               if (recordedDisks.add(directory)) {

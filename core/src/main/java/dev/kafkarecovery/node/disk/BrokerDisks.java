@@ -505,11 +505,6 @@ public final class BrokerDisks {
     return disk.broker();
   }
 
-  /** The broker of each directory on this machine, by its absolute path. */
-  public Map<String, Integer> directories() {
-    return listing().localDirectories();
-  }
-
   public Set<Integer> brokers() {
     return new TreeSet<>(byBroker.keySet());
   }

@@ -100,7 +100,8 @@ public final class DiskListing {
     return disks().flatMap(disk -> disk.logs().keySet().stream()).collect(Collectors.toSet());
   }
 
-  Map<String, Integer> localDirectories() {
+  /** The broker of each directory on this machine, by its absolute path. */
+  public Map<String, Integer> localDirectories() {
     return disks()
         .filter(disk -> !disk.directory().host().remote())
         .collect(

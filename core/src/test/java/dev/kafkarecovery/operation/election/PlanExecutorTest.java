@@ -261,6 +261,28 @@ final class PlanExecutorTest {
   }
 
   @Test
+  void nobody_is_elected_on_a_disk_whose_broker_has_led_since_it_was_read() {
+    cluster.put(
+        partition("foo", 0).onDisk(1, "4:5000").alive(2, "4:100").alive(3, "4:5000").isr(1));
+    RecoveryPlan plan = plan(3);
+    cluster.before(
+        Call.ORDER,
+        () -> {
+          cluster.before(Call.ORDER, () -> {});
+          cluster.put(
+              partition("foo", 0)
+                  .onDisk(1, "4:5000 6:5010")
+                  .alive(2, "4:100")
+                  .alive(3, "4:5000")
+                  .isr(1));
+          cluster.lead(FOO, OptionalInt.of(1));
+          cluster.lead(FOO, OptionalInt.empty());
+        });
+    var unused = run(plan);
+    assertThat(cluster.elections()).isEmpty();
+  }
+
+  @Test
   void nobody_is_elected_while_it_is_unknown_what_a_reassignment_would_remove() {
     cluster.put(foo());
     cluster.change(
