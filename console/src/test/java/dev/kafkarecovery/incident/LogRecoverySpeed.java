@@ -21,7 +21,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /**
  * For bench/log-recovery-speed. Arguments: the program, a work folder, and the megabytes of each
- * lab.
+ * lab, the largest last.
  */
 final class LogRecoverySpeed {
   private static final int RECOVERING = 3;
@@ -34,6 +34,8 @@ final class LogRecoverySpeed {
    */
   private enum Way {
     WAIT,
+    /** The program has started before, so that its own start takes no processor from the broker. */
+    WAIT_WHILE_WATCHING,
     ELECT,
     ELECT_BESIDE_FROZEN,
     ELECT_BESIDE_FROZEN_WITHOUT_INDEXES
@@ -58,10 +60,14 @@ final class LogRecoverySpeed {
               new Busy(Integer.parseInt(size)),
               Progress.silent())) {
         lab.line().setSpeed(LineSpeed.of(Integer.getInteger("delay"), 10));
-        for (Way way : Way.values()) {
-          System.out.printf(
-              "%6s MB  %-36s %s%n",
-              size, way, new LogRecoverySpeed(lab, arguments[0], work).measure(way));
+        for (int round = 0; round < Integer.getInteger("rounds"); round++) {
+          for (Way way : Way.values()) {
+            if (size.equals(arguments[arguments.length - 1]) || way == Way.ELECT_BESIDE_FROZEN) {
+              System.out.printf(
+                  "%6s MB  %-36s %s%n",
+                  size, way, new LogRecoverySpeed(lab, arguments[0], work).measure(way));
+            }
+          }
         }
       }
     }
@@ -80,6 +86,8 @@ final class LogRecoverySpeed {
     if (way == Way.ELECT_BESIDE_FROZEN_WITHOUT_INDEXES) {
       sh("find \"$0\" -name '*.index' -delete", disk);
     }
+    Optional<Tool.Running> watch =
+        way == Way.WAIT_WHILE_WATCHING ? Optional.of(watch()) : Optional.empty();
     sh(
         "sync && find \"$0\" -name '*.log' -exec dd if={} iflag=nocache count=0 status=none ';'",
         disk);
@@ -87,10 +95,12 @@ final class LogRecoverySpeed {
     lab.startBroker(RECOVERING);
     Await.until("the recovery to begin", LIMIT, () -> log(logged).contains("Loading logs from"));
     long begun = System.nanoTime();
+    long received = lab.line().bytesReceived();
     if (way.compareTo(Way.ELECT_BESIDE_FROZEN) >= 0) {
       lab.suspendBroker(RECOVERING);
     }
-    Optional<Tool.Running> election = way == Way.WAIT ? Optional.empty() : Optional.of(elect());
+    Optional<Tool.Running> election =
+        way.compareTo(Way.ELECT) < 0 ? Optional.empty() : Optional.of(elect());
     Await.until(
         "the minimum ISR",
         LIMIT,
@@ -105,14 +115,29 @@ final class LogRecoverySpeed {
     new Writer(lab.bootstrapServers())
         .write(partitions.stream().collect(Collectors.toMap(id -> id, id -> 1)));
     double seconds = (System.nanoTime() - begun) / 1e9;
-    String elected = election.isEmpty() ? "" : summary(election.get().await());
+    double megabytes = (lab.line().bytesReceived() - received) / 1e6;
+    watch.ifPresent(running -> running.process().destroy());
     lab.resumeBroker(RECOVERING);
+    String elected = election.isEmpty() ? "" : summary(election.get().await());
     Await.until("the recovery to end", LIMIT, () -> LOADED.matcher(log(logged)).find());
     lab.awaitServing(RECOVERING);
     long recoveryMs =
         Long.parseLong(LOADED.matcher(log(logged)).results().findFirst().orElseThrow().group(1));
-    return "acks=all after %5.1f s, recovery %5.1f s  %s"
-        .formatted(seconds, recoveryMs / 1e3, elected);
+    return "acks=all after %5.1f s, recovery %5.1f s, %5.1f MB read  %s"
+        .formatted(seconds, recoveryMs / 1e3, megabytes, elected);
+  }
+
+  private Tool.Running watch() throws IOException {
+    Tool.Running watch =
+        Tool.start(
+            Files.createTempDirectory(work, "state"),
+            program,
+            "brokers",
+            "--watch",
+            "--bootstrap-server=" + lab.bootstrapServers(),
+            "--broker-shell=" + lab.line().access().brokerShell());
+    Await.until("its first report", LIMIT, () -> !Tool.text(watch.out()).isBlank());
+    return watch;
   }
 
   private Tool.Running elect() throws IOException {
