@@ -21,24 +21,25 @@ import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Recovers the scenario {@code slow-recovery} over SSH, while broker 3 loads its logs. Broker 4 is
- * started when a step says so.
+ * started when a step says so, unless it is lost.
  */
 @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 final class SlowRecoveryIT {
   @TempDir private Path folder;
 
-  @ParameterizedTest(name = "electing [{0}]")
-  @ValueSource(strings = {"", "warehouse.moves", "warehouse.events warehouse.moves"})
-  void every_record_is_there_once_and_broker_3_is_never_stopped(String elected) throws Exception {
+  @ParameterizedTest(name = "electing [{0}], broker 4 lost: {1}")
+  @CsvSource({"'', false", "warehouse.moves, false", "warehouse.events warehouse.moves, true"})
+  void every_record_is_there_once_and_broker_3_is_never_stopped(String elected, boolean lost)
+      throws Exception {
     Prerequisite.OPENSSH.require();
     try (Lab lab = Lab.start(LabSpec.defaults(), Scenario.SLOW_RECOVERY, Progress.silent())) {
       lab.line().setSpeed(LineSpeed.of(4, 10));
       Optional<Long> process = lab.pid(3);
-      VerbOperator operator = new VerbOperator(folder, lab, Set.of());
+      VerbOperator operator = new VerbOperator(folder, lab, lost ? Set.of(4) : Set.of());
       String shell = "--broker-shell '%s'".formatted(lab.line().access().brokerShell());
       JsonNode steps = new ObjectMapper().readTree(operator.check(shell).out()).get("steps");
       System.out.println(steps.toPrettyString());
@@ -68,6 +69,10 @@ final class SlowRecoveryIT {
             new TopicPartition(partition.topic(), partition.partition()),
             waiting.logEndOffsets().get(waiting.lastInSync()));
         truncated += topics.contains(partition.topic()) ? waiting.lostByElectingNow() : 0;
+        if (lost && waiting.lastInSync() == 4) {
+          Map<Integer, Long> left = new HashMap<>(waiting.logEndOffsets());
+          truncated += left.remove(4) - left.values().stream().max(Long::compare).orElse(0L);
+        }
       }
       Committed.read(lab, ends.keySet())
           .forEach(

@@ -61,8 +61,11 @@ final class VerbOperator {
    */
   List<String> takeOffer(String options) throws Exception {
     JsonNode steps = new ObjectMapper().readTree(check(options).out()).get("steps");
-    assertThat(steps.findValuesAsText("action")).as("%s", steps).endsWith("WAIT", "ELECT");
-    String offer = steps.get(steps.size() - 1).findValuesAsText("command").get(0);
+    JsonNode step = steps.path(steps.findValuesAsText("action").lastIndexOf("ELECT"));
+    assertThat(step.findValuesAsText("command"))
+        .as("%s", steps)
+        .anyMatch(command -> command.contains("--topic="));
+    String offer = step.findValuesAsText("command").get(0);
     Tool.Run run = run(offer + " --yes --output json");
     assertThat(run.status()).as(run.err()).isZero();
     return new ObjectMapper().readTree(run.out()).get("steps").findValuesAsText("action");

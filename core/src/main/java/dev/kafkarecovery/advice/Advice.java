@@ -164,11 +164,12 @@ public final class Advice {
   /** The next step, and those that it must not hide. */
   public List<Step> upcoming() {
     List<Step> upcoming = new ArrayList<>();
+    boolean hidden = false;
     for (Step step : foreseeable()) {
-      upcoming.add(step);
-      if (!step.mayNeverEnd()) {
-        break;
+      if (!hidden || starting().isChoice(step)) {
+        upcoming.add(step);
       }
+      hidden |= !step.mayNeverEnd();
     }
     return upcoming;
   }

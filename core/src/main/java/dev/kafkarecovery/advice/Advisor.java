@@ -50,6 +50,8 @@ import java.util.Set;
  *   <li>End the holds and pauses on Kubernetes. Read what could not be read ({@link ClosingSteps}).
  * </ol>
  *
+ * <p>What need not wait for a log recovery goes ahead of that wait ({@link StepsDuringRecovery}).
+ *
  * <p>While no broker answers, the first item is followed by: save what differs between the disks;
  * start the controllers that running or failed brokers need; wait for the brokers that run; read
  * every disk; start the others, those with the newest logs first. Brokers with a warning stay down.
@@ -101,13 +103,8 @@ public final class Advisor {
         addCleanUp(evidence, partitions, steps);
         new ClosingSteps(evidence, choices.lost()).addTo(steps);
       }
-      StartingBrokers starting = new StartingBrokers(evidence);
-      steps.replaceAll(
-          step ->
-              starting.onlyRestoresReplicas(step)
-                  ? new Step(
-                      Stage.SETTINGS, step.action(), step.nodes(), step.groups(), step.finding())
-                  : step);
+      StepsDuringRecovery during = new StepsDuringRecovery(new StartingBrokers(evidence));
+      steps.replaceAll(during::staged);
       steps.sort(
           Comparator.comparing(Step::stage)
               .thenComparing(Step::action)
@@ -115,6 +112,7 @@ public final class Advisor {
               .thenComparing(step -> timeLeft(step, evidence))
               .thenComparing(step -> -step.partitionCount()));
       deferWaiting(steps);
+      during.deferWait(steps);
     } else {
       steps.addAll(new OutageSteps(evidence, nodes, choices.lost()).steps());
       if (steps.isEmpty()) {

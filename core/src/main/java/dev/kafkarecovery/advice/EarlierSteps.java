@@ -23,7 +23,12 @@ final class EarlierSteps {
 
   static List<Step> of(Advice advice, Stage stage) {
     List<Step> earlier = new ArrayList<>();
+    boolean reached = false;
     for (Step step : advice.steps()) {
+      reached |= step.stage() == stage;
+      if (reached && advice.starting().isChoice(step)) {
+        continue;
+      }
       List<Stage> waitsFor =
           step.finding().map(finding -> finding.step().after()).orElse(List.of());
       boolean followsIt = waitsFor.stream().anyMatch(other -> other.compareTo(stage) >= 0);

@@ -34,7 +34,8 @@ public record OfflineGroup(
   /** Whether the advice is to wait, and a save and an election are offered beside it. */
   boolean offered() {
     return state == State.OPEN
-        && offlineCase.step() == OfflineCase.Recommendation.WAIT
+        && (offlineCase.step() == OfflineCase.Recommendation.WAIT
+            || offlineCase.step() == OfflineCase.Recommendation.WAIT_FOR_MORE)
         && first().savableMeanwhile();
   }
 

@@ -3,15 +3,21 @@ package dev.kafkarecovery.advice;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.RecoveryDamage;
 import dev.kafkarecovery.plan.StartRisks;
+import dev.kafkarecovery.plan.UnverifiedLogs;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -41,6 +47,22 @@ record RestartVerdicts(Cluster cluster, BrokerDisks disks, Duration timeLimit) {
             .filter(Replica::onDisk)
             .count();
     StartVerdict verdict = StartRisks.of(broker, seen, cluster.topicPolicies());
-    return read == ids.size() ? verdict : verdict.with(unread.risks());
+    Optional<RecoveryDamage> damage =
+        read < ids.size()
+            ? Optional.empty()
+            : new BackgroundTask<>("disk", () -> disks.listing().damage(broker, verdict.offline()))
+                .get(timeLimit);
+    if (damage.filter(found -> found.unreadable().isEmpty()).isEmpty()) {
+      return verdict.with(unread.risks());
+    }
+    // A failed directory is a disk error, so its unverified segments are always in doubt.
+    List<PartitionState> inDoubt =
+        seen.partitions().stream()
+            .filter(partition -> damage.get().unverified().containsKey(partition.id()))
+            .toList();
+    return verdict.with(
+        UnverifiedLogs.risk(broker, inDoubt, verdict.unsaved(), damage.get().unverifiedBytes())
+            .stream()
+            .toList());
   }
 }

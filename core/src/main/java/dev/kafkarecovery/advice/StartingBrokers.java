@@ -1,6 +1,5 @@
 package dev.kafkarecovery.advice;
 
-import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -13,7 +12,6 @@ import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.Truncation;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -52,19 +50,20 @@ public final class StartingBrokers {
     return left.get().compareTo(MARGIN.plusSeconds(bytes / BYTES_PER_SECOND)) > 0;
   }
 
-  private boolean readWhileLoading(int node) {
+  boolean readWhileLoading(int node) {
     return evidence.loadsLogs(node) && evidence.start(node).logsCompared();
   }
 
-  /**
-   * Whether a step only awaits or replaces the spare replicas of such brokers, which a restore need
-   * not wait for.
-   */
-  boolean onlyRestoresReplicas(Step step) {
-    Collection<Integer> brokers = step.action() == Action.WAIT ? step.nodes() : step.movesFrom();
-    return step.stage() == Stage.OFFLINE_REPLICAS
-        && !brokers.isEmpty()
-        && brokers.stream().allMatch(this::readWhileLoading);
+  boolean anyReadWhileLoading() {
+    return evidence.nodes().keySet().stream().anyMatch(this::readWhileLoading);
+  }
+
+  /** Whether a step is the wait of offline partitions for such brokers, or the offer beside it. */
+  boolean isChoice(Step step) {
+    return step.insteadOfWaiting()
+        || (step.action() == Action.WAIT
+            && !step.groups().isEmpty()
+            && step.nodes().stream().allMatch(this::readWhileLoading));
   }
 
   /**

@@ -94,11 +94,25 @@ public record Step(
     return action == Action.ELECT && groups.get(0).offered();
   }
 
+  /**
+   * Whether it is a wait beside which a save and an election are offered for all its partitions.
+   */
+  public boolean hasOffer() {
+    return action == Action.WAIT
+        && !groups.isEmpty()
+        && groups.stream().allMatch(OfflineGroup::offered);
+  }
+
   /** The brokers whose offline replicas it replaces. */
   public Collection<Integer> movesFrom() {
-    return finding.flatMap(found -> found.step().repair()).orElse(null) instanceof MoveRequest move
-        ? move.lost()
-        : List.of();
+    return move().map(MoveRequest::lost).orElse(Set.of());
+  }
+
+  Optional<MoveRequest> move() {
+    return finding
+        .flatMap(found -> found.step().repair())
+        .filter(MoveRequest.class::isInstance)
+        .map(MoveRequest.class::cast);
   }
 
   public boolean movesReplicas() {

@@ -135,6 +135,7 @@ public record StartVerdict(
       return warnings();
     }
     return without(StartRisk.Kind.NOT_REPAIRED)
+        .without(StartRisk.Kind.OTHERS_ARE_NEWER)
         .with(List.of(StartRisk.of(StartRisk.Kind.COMPARED_WHILE_RUNNING, "")));
   }
 

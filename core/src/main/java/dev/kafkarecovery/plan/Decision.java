@@ -177,10 +177,11 @@ public record Decision(
    * alternative.
    */
   public boolean savableMeanwhile() {
-    return kind == Kind.AWAIT_BROKER
+    List<Integer> awaited = kind == Kind.AWAIT_BROKER ? brokers : better;
+    return !awaited.isEmpty()
         && leader.isPresent()
         && loss.lost().isPresent()
-        && partition.brokers(Replica::onDisk).containsAll(brokers);
+        && partition.brokers(Replica::onDisk).containsAll(awaited);
   }
 
   /** Whether one of {@code brokers} runs without the log directory of this partition. */

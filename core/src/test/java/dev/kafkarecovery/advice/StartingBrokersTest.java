@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Broker 3 is loading its logs, and its disk is read. */
 final class StartingBrokersTest {
   private static final Duration LONG = Duration.ofHours(2);
+  private static final int LOST = 5;
 
   private static Advice advise(Duration left, Partitions... partitions) {
     ClusterSnapshot snapshot = snapshot(partitions);
@@ -59,7 +60,7 @@ final class StartingBrokersTest {
                 Optional.of(verdict),
                 Optional.empty(),
                 Optional.empty()));
-    return Advised.advice(snapshot, Map.of(3, node), UnsavedRecords.NONE, Set.of());
+    return Advised.advice(snapshot, Map.of(3, node), UnsavedRecords.NONE, Set.of(LOST));
   }
 
   private static Partitions waiting(String topic, String onDisk) {
@@ -142,6 +143,23 @@ final class StartingBrokersTest {
     assertThat(verdicts.shown(harmful)).isEqualTo(harmful);
     ticker.advance(ComparedVerdicts.LIMIT.plusMillis(1));
     assertThat(verdicts.shown(unsaved)).isEqualTo(unsaved);
+  }
+
+  @Test
+  void an_election_that_gains_nothing_from_the_wait_comes_first_and_one_that_would_is_offered() {
+    List<Step> steps =
+        advise(
+                LONG,
+                waiting("more", "0:15"),
+                partition("elsewhere", 0).alive(1, "0:10").dead(LOST).isr(LOST),
+                partition("stale", 0).alive(1, "0:10").onDisk(3, "0:15").dead(LOST).isr(LOST))
+            .steps();
+
+    assertThat(steps).map(Step::action).startsWith(Action.ELECT, Action.WAIT, Action.ELECT);
+    assertThat(steps.get(0).partitions()).hasToString("[elsewhere-0]");
+    assertThat(steps.get(2).partitions())
+        .map(Object::toString)
+        .containsExactlyInAnyOrder("more-0", "stale-0");
   }
 
   @Test

@@ -105,6 +105,9 @@ public final class RecoveryRun {
     lost = request.lostBrokers();
     targets = request.target().map(TargetOptions::targets).orElse(Targets.ALL_OFFLINE);
     wholeTopic = request.target().flatMap(TargetOptions::wholeTopic);
+    if (wholeTopic.filter(String::isBlank).isPresent()) {
+      throw new UsageException("--topic needs the name of a topic");
+    }
     if (wholeTopic.isPresent() && environment.released()) {
       throw new UsageException("--topic needs --partition");
     }

@@ -77,7 +77,14 @@ public final class VerdictText {
     List<String> lines = new ArrayList<>();
     for (int broker : brokers) {
       StartAdvice node = advice.nodes().get(broker);
-      if (node == null || !advice.start(broker).logsCompared()) {
+      List<String> restart =
+          advice
+              .findings()
+              .map(found -> RestartText.sentences(found, List.of(broker)))
+              .orElse(List.of());
+      if (!restart.isEmpty()) {
+        lines.addAll(restart);
+      } else if (node == null || !advice.start(broker).logsCompared()) {
         lines.add(
             "Broker %d was not verified: that needs the disk of a broker that does not serve."
                 .formatted(broker));

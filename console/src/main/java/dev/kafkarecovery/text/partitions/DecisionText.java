@@ -282,8 +282,11 @@ public final class DecisionText {
     }
     if (!decision.better().isEmpty()) {
       sentences.add(
-          "%s for %s, which may have more records than any electable replica."
-              .formatted(canReturn ? "Otherwise wait" : "Wait", Words.brokers(decision.better())));
+          "%s for %s, %s more records than any electable replica."
+              .formatted(
+                  canReturn ? "Otherwise wait" : "Wait",
+                  Words.brokers(decision.better()),
+                  decision.savableMeanwhile() ? "whose disk has" : "which may have"));
     }
     sentences.add(
         "Broker %d has the newest log of the electable replicas."

@@ -39,7 +39,7 @@ public final class ReplicaText {
       case NOT_REGISTERED -> "not registered";
       case NOT_LIVE -> "down or gone";
       case LOG_DIR_OFFLINE -> "disk offline";
-      case ON_DISK -> "stopped, on disk";
+      case ON_DISK -> "offline, on disk";
       case ON_DISK_DAMAGED -> "disk damaged";
     };
   }

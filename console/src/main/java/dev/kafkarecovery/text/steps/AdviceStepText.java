@@ -104,10 +104,7 @@ public record AdviceStepText(Advice advice, Step step) {
   public static Optional<String> undeclared(Advice advice) {
     Set<Integer> brokers = new TreeSet<>();
     for (Step step : advice.steps()) {
-      if (step.finding().flatMap(found -> found.step().repair()).orElse(null)
-          instanceof MoveRequest move) {
-        brokers.addAll(move.lost());
-      }
+      brokers.addAll(step.movesFrom());
     }
     brokers.retainAll(advice.nodes().keySet());
     brokers.removeAll(advice.lost());
@@ -157,7 +154,7 @@ public record AdviceStepText(Advice advice, Step step) {
       }
       String gain =
           advice.returnWhole(step) > 0 && step.action() != Action.KEEP_DOWN
-              ? ": it may avoid a loss"
+              ? (step.hasOffer() ? ": the records then stay in place" : ": it may avoid a loss")
               : "";
       notices.add(new Notice("First " + text.what() + gain, sentences, step.partitions()));
     }
@@ -494,7 +491,7 @@ public record AdviceStepText(Advice advice, Step step) {
           "if the logs of %s cannot be fixed, elect only %s"
               .formatted(brokers, Words.partitions(step.partitions()));
       case REPAIR -> "if %s cannot be repaired, elect %s".formatted(brokers, leaders);
-      case WAIT -> "if you cannot wait, save and elect " + leaders + " now";
+      case WAIT, WAIT_FOR_MORE -> "if you cannot wait, save and elect " + leaders + " now";
       default -> "elect " + leaders;
     };
   }

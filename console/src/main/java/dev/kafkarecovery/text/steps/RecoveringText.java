@@ -27,6 +27,11 @@ public record RecoveringText(Advice advice) {
     if (step.action() == Action.WAIT && step.partitionCount() > 0) {
       sentences.addAll(whileWaiting(step.nodes()));
     }
+    boolean mayBeLoading =
+        step.action() == Action.READ_DISK && !advice.recovery().keySet().containsAll(step.nodes());
+    if (mayBeLoading && step.partitionCount() > 0 && anyWithoutDisk(step.nodes())) {
+      sentences.add("With --broker-shell, you need not wait for a log recovery.");
+    }
     if (step.action() == Action.SAVE && anyLeavesTime(step.nodes())) {
       sentences.add(
           "Its log recovery leaves time for that. Stop the broker if the save fails, or would end later.");
@@ -52,25 +57,40 @@ public record RecoveringText(Advice advice) {
 
   private List<String> whileWaiting(List<Integer> nodes) {
     List<String> sentences = new ArrayList<>();
-    boolean shownIntact = true;
-    boolean anyWithoutDisk = false;
+    boolean allCompared = true;
+    boolean anyUnverified = false;
     for (int node : nodes) {
       BrokerStart start = advice.start(node);
-      shownIntact &=
-          start.logsCompared()
-              && !start.verdict().orElseThrow().has(StartRisk.Kind.SEGMENTS_NOT_VERIFIED);
-      anyWithoutDisk |= advice.nodes().containsKey(node) && !advice.hasDiskSource(node);
+      allCompared &= start.logsCompared();
+      anyUnverified |=
+          start
+              .verdict()
+              .filter(verdict -> verdict.has(StartRisk.Kind.SEGMENTS_NOT_VERIFIED))
+              .isPresent();
     }
-    if (!shownIntact) {
+    if (!allCompared || anyUnverified) {
       sentences.add(
-          "Stop a broker that restarted by itself after a power cut or a disk change: others may truncate to it.");
+          allCompared
+              ? "Its logs were compared, but not verified. Only after a power cut or a disk error, stop it and verify: others would truncate to a damaged log."
+              : "Stop a broker that restarted by itself after a power cut or a disk change: others may truncate to it.");
       sentences.add(VoterText.beforeStop(advice, nodes));
     }
-    if (anyWithoutDisk) {
+    if (anyWithoutDisk(nodes)) {
       sentences.add(
           "With --broker-shell, its logs can be compared and saved now, so that you need not wait.");
     }
     return sentences;
+  }
+
+  private boolean anyWithoutDisk(List<Integer> nodes) {
+    return nodes.stream()
+        .anyMatch(node -> advice.nodes().containsKey(node) && !advice.hasDiskSource(node));
+  }
+
+  /** Returns the title of the offer in a console whose elections save nothing. */
+  public static String withoutSave(Step offer) {
+    return "if you cannot wait, elect %s without a save"
+        .formatted(Words.count(offer.partitionCount(), "leader"));
   }
 
   private static List<String> cost(List<TopicPartition> partitions) {

@@ -12,7 +12,6 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartRisk;
-import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.StartAdvice;
@@ -348,29 +347,38 @@ public record StepCommands(Advice advice, Step step, String connection) {
           "To elect only where nothing is lost, with exit status 1 for the rest",
           change(ALL + limit));
     }
-    if (step.partitionCount() > ELECTIONS_NAMED) {
+    Map<String, List<Decision>> topics = byTopic();
+    if (topics.size() > ELECTIONS_NAMED) {
       return run(
           "To elect only these, in the console", Verb.CONSOLE.command() + lostOption(List.of()));
     }
     List<Instruction> lines = new ArrayList<>();
-    for (TopicPartition id : step.partitions()) {
-      lines.add(
-          line(
-              "Run",
-              change(
-                  "--topic=%s --partition %d".formatted(Words.shell(id.topic()), id.partition())
-                      + limit)));
-    }
+    topics.forEach((topic, decisions) -> lines.add(line("Run", change(only(topic, decisions)))));
     return lines;
   }
 
-  private List<Instruction> electionsByTopic() {
-    Map<String, List<Decision>> offered = new TreeMap<>();
+  private Map<String, List<Decision>> byTopic() {
+    Map<String, List<Decision>> topics = new TreeMap<>();
     for (OfflineGroup group : step.groups()) {
       for (Decision decision : group.decisions()) {
-        offered.computeIfAbsent(decision.id().topic(), any -> new ArrayList<>()).add(decision);
+        topics.computeIfAbsent(decision.id().topic(), any -> new ArrayList<>()).add(decision);
       }
     }
+    return topics;
+  }
+
+  private static String only(String topic, List<Decision> decisions) {
+    String numbers =
+        decisions.stream()
+            .map(decision -> decision.id().partition())
+            .sorted()
+            .map(String::valueOf)
+            .collect(Collectors.joining(","));
+    return "--topic=%s --partition %s".formatted(Words.shell(topic), numbers);
+  }
+
+  private List<Instruction> electionsByTopic() {
+    Map<String, List<Decision>> offered = byTopic();
     Set<String> mixed = advice.topicsWithOtherSteps(step);
     List<Instruction> lines = new ArrayList<>();
     if (offered.size() > 1 && mixed.isEmpty()) {
@@ -394,16 +402,10 @@ public record StepCommands(Advice advice, Step step, String connection) {
 
   private Instruction election(String topic, List<Decision> decisions, boolean onlyThese) {
     DataLoss loss = DataLoss.sum(decisions.stream().map(Decision::loss).toList());
-    String numbers =
-        decisions.stream()
-            .map(decision -> decision.id().partition())
-            .sorted()
-            .map(String::valueOf)
-            .collect(Collectors.joining(","));
     return line(
         "For %s%s, which truncates %s"
             .formatted(onlyThese ? "a part of " : "", topic, LossText.loss(loss)),
-        change("--topic=" + Words.shell(topic) + (onlyThese ? " --partition " + numbers : "")));
+        change(onlyThese ? only(topic, decisions) : "--topic=" + Words.shell(topic)));
   }
 
   /** A check would lack the lost brokers of a run that could not journal them. */

@@ -14,6 +14,7 @@ import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.partitions.CostText;
 import dev.kafkarecovery.text.partitions.DecisionText;
 import dev.kafkarecovery.text.steps.AdviceStepText;
+import dev.kafkarecovery.text.steps.RecoveringText;
 import dev.kafkarecovery.tui.presenter.CheckPresenter;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.presenter.StepRow;
@@ -165,7 +166,9 @@ final class StepList {
               StepRow.of(
                   key,
                   StepRow.State.OPEN,
-                  text.what(),
+                  unsaved && step.insteadOfWaiting()
+                      ? RecoveringText.withoutSave(step)
+                      : text.what(),
                   cost,
                   step.action() == Action.READ_SOURCES ? text.failures() : examples(step)),
               Optional.of(step),

@@ -3,6 +3,7 @@ package dev.kafkarecovery.node.disk;
 import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -111,5 +112,15 @@ public final class DiskListing {
 
   Stream<DirectoryLogs> disks() {
     return byBroker.values().stream().flatMap(reader -> reader.stopped().disks().stream());
+  }
+
+  /**
+   * Returns what a start would cut of these logs of a broker, as far as a budget allows. Blocks.
+   */
+  public RecoveryDamage damage(int broker, Collection<TopicPartition> partitions) {
+    DiskReader reader = byBroker.get(broker);
+    return reader == null
+        ? RecoveryDamage.NONE
+        : RecoveryDamage.of(reader.stopped().current(partitions));
   }
 }
