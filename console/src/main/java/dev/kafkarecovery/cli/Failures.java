@@ -41,6 +41,9 @@ final class Failures {
       }
     }
     String message = oneLine(mistake);
+    if (message.contains("expected only one match")) {
+      return new UsageException("an option was given twice, or with one that excludes it");
+    }
     for (String argument : arguments) {
       String name = argument.split("=", 2)[0];
       if (HostOptions.COMMAND_OPTIONS.contains(name)) {

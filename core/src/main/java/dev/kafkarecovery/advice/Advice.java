@@ -13,6 +13,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.RecordsAtRisk;
 import dev.kafkarecovery.journal.SalvageLedger;
@@ -314,9 +315,7 @@ public final class Advice {
 
   /** Whether groups would skip records if this step let producers resume before their rewind. */
   public boolean overtakesRewind(Step step) {
-    boolean letsProducersResume =
-        step.action().starts() || step.action() == Action.FIX || step.action() == Action.WAIT;
-    return letsProducersResume
+    return step.bringsBack()
         && step.stage().compareTo(Stage.REWINDS) < 0
         && steps.stream().anyMatch(later -> later.stage() == Stage.REWINDS);
   }
@@ -373,19 +372,36 @@ public final class Advice {
     return step.returnWhole(flawed);
   }
 
-  /** The risk of unverified segments for the nodes that a step starts or repairs, by node. */
+  /**
+   * The risk of unverified segments for the nodes that a step starts, repairs or awaits, by node.
+   */
   public Map<Integer, StartRisk> unverified(Step step) {
     Map<Integer, StartRisk> risks = new TreeMap<>();
-    for (StartAdvice node : nodes.values()) {
-      if (step.nodes().contains(node.node())
-          && (step.action().starts() || step.action() == Action.FIX)) {
-        node.outcome()
-            .risk(StartRisk.Kind.SEGMENTS_NOT_VERIFIED)
-            .or(() -> node.outcome().risk(StartRisk.Kind.DISK_ERROR_UNKNOWN))
-            .ifPresent(risk -> risks.put(node.node(), risk));
-      }
+    for (int id : step.nodes()) {
+      verdictAfter(step, id)
+          .flatMap(
+              verdict ->
+                  verdict
+                      .risk(StartRisk.Kind.SEGMENTS_NOT_VERIFIED)
+                      .or(() -> verdict.risk(StartRisk.Kind.DISK_ERROR_UNKNOWN)))
+          .ifPresent(risk -> risks.put(id, risk));
     }
     return risks;
+  }
+
+  /** The verdict on a node's return, if this step leads to that. */
+  private Optional<StartVerdict> verdictAfter(Step step, int node) {
+    if (step.action() == Action.REPAIR_DIRS) {
+      return restart(node);
+    }
+    return step.bringsBack()
+        ? Optional.ofNullable(nodes.get(node)).map(StartAdvice::outcome)
+        : Optional.empty();
+  }
+
+  /** The verdict on the restart of a live broker; empty unless it has a failed log directory. */
+  public Optional<StartVerdict> restart(int broker) {
+    return findings().map(found -> found.offline().restarts().get(broker));
   }
 
   /**

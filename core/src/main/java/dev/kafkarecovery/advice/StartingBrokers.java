@@ -37,7 +37,7 @@ public final class StartingBrokers {
   /** Whether a save removes all harm of this start, and the gauge shows ample time for it. */
   public boolean leavesTimeToSave(StartAdvice node) {
     Optional<Duration> left = BrokerRecovery.timeLeft(List.of(node.node()), evidence.nodes());
-    if (left.isEmpty() || node.step() != StartAdvice.Need.SAVE || !readWhileLoading(node.node())) {
+    if (left.isEmpty() || !onlyNeedsSave(node)) {
       return false;
     }
     long bytes = 0;
@@ -48,6 +48,11 @@ public final class StartingBrokers {
       bytes += tail.bytes().getAsLong();
     }
     return left.get().compareTo(MARGIN.plusSeconds(bytes / BYTES_PER_SECOND)) > 0;
+  }
+
+  /** Whether a broker loads its logs, and a save would remove all harm of its start. */
+  public boolean onlyNeedsSave(StartAdvice node) {
+    return node.step() == StartAdvice.Need.SAVE && readWhileLoading(node.node());
   }
 
   boolean readWhileLoading(int node) {

@@ -103,6 +103,11 @@ public record Step(
         && groups.stream().allMatch(OfflineGroup::offered);
   }
 
+  /** Whether its nodes serve in the end. */
+  boolean bringsBack() {
+    return action.starts() || action == Action.FIX || action == Action.WAIT;
+  }
+
   /** The brokers whose offline replicas it replaces. */
   public Collection<Integer> movesFrom() {
     return move().map(MoveRequest::lost).orElse(Set.of());

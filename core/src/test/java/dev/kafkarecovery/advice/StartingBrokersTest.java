@@ -19,6 +19,7 @@ import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.plan.UnsavedRecords;
+import dev.kafkarecovery.plan.UnverifiedLogs;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -41,7 +42,10 @@ final class StartingBrokersTest {
     StartVerdict verdict =
         StartRisks.of(3, snapshot, Map.of())
             .whileRunning()
-            .with(List.of(StartRisk.of(StartRisk.Kind.RUNNING, "")));
+            .with(
+                List.of(
+                    StartRisk.of(StartRisk.Kind.RUNNING, ""),
+                    UnverifiedLogs.notVerified(List.of(), List.of(), 1L << 30)));
     BrokerRecovery node =
         new BrokerRecovery(
             3,
@@ -160,6 +164,14 @@ final class StartingBrokersTest {
     assertThat(steps.get(2).partitions())
         .map(Object::toString)
         .containsExactlyInAnyOrder("more-0", "stale-0");
+  }
+
+  @Test
+  void the_wait_offers_the_verification_that_a_start_would() {
+    Advice advice = advise(LONG, waiting("more", "0:15"));
+
+    assertThat(advice.steps().get(0).action()).isEqualTo(Action.WAIT);
+    assertThat(advice.unverified(advice.steps().get(0))).containsOnlyKeys(3);
   }
 
   @Test

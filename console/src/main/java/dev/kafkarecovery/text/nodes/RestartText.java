@@ -46,6 +46,8 @@ public final class RestartText {
   }
 
   private static String reason(List<StartRisk> worstFirst) {
-    return StartRiskText.reason(worstFirst.get(0), /* noBlindStart= */ true);
+    return worstFirst.get(0).kind() == StartRisk.Kind.SEGMENTS_NOT_VERIFIED
+        ? "its segments were not verified, and Kafka deletes all records after a damaged batch."
+        : StartRiskText.reason(worstFirst.get(0), /* noBlindStart= */ true);
   }
 }

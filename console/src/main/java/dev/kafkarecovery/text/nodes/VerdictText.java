@@ -277,7 +277,7 @@ public final class VerdictText {
       reasons.add(
           verdict.kind() == StartVerdict.Kind.SAVE_FIRST
                   && verdict.has(StartRisk.Kind.COMPARED_WHILE_RUNNING)
-              ? "stop it now, and its automatic restarts too, unless the next step is the save."
+              ? "that can happen as soon as it has loaded its logs."
               : "stop it now, and its automatic restarts too.");
     }
     if (subject.rehearsed() && !subject.hasRemedy()) {

@@ -269,7 +269,9 @@ public final class DecisionText {
     }
     if (decision.leader().isPresent()) {
       sentences.add(
-          "Data loss if broker %d is elected now: %s."
+          (decision.savableMeanwhile()
+                  ? "Electing broker %d now truncates %s."
+                  : "Data loss if broker %d is elected now: %s.")
               .formatted(decision.leader().getAsInt(), LossText.loss(decision.loss())));
     }
   }

@@ -236,9 +236,14 @@ public record AdviceStepText(Advice advice, Step step) {
           .ifPresent(
               bytes ->
                   sentences.add(
-                      "%s, verify first (%s)."
-                          .formatted(when, StartRiskText.costOfVerifying(bytes))));
-      if (!risk.brokers().isEmpty()) {
+                      "%s, verify first (%s)%s."
+                          .formatted(
+                              when,
+                              StartRiskText.costOfVerifying(bytes),
+                              step.action() == Action.WAIT
+                                  ? ", and stop it if it would serve sooner"
+                                  : "")));
+      if (!risk.brokers().isEmpty() && step.action() != Action.WAIT) {
         sentences.add(
             "If you do not, keep %s down until you have checked again."
                 .formatted(Words.brokers(risk.brokers())));
@@ -299,7 +304,10 @@ public record AdviceStepText(Advice advice, Step step) {
       case FIX -> "fix " + brokers;
       case FIX_LOG -> "keep %s down and fix %s logs".formatted(brokers, its());
       case SUPPLY_DIRS -> "add the other log directories of " + brokers;
-      case REPAIR_DIRS -> "make the logs of " + brokers + " readable";
+      case REPAIR_DIRS ->
+          step.nodes().stream().allMatch(node -> advice.restart(node).isPresent())
+              ? "bring back the failed log directory of " + brokers
+              : "make the logs of " + brokers + " readable";
       case AWAIT_VERDICT -> "wait for the verdict on " + brokers;
       case READ_DISK ->
           advice.unsaved().doubted().keySet().containsAll(step.nodes())
@@ -379,7 +387,7 @@ public record AdviceStepText(Advice advice, Step step) {
       case KEEP_DOWN -> "a start would lose records, or harm the quorum";
       case RECREATE -> "their records are lost, unless they are saved from a disk";
       case AWAIT_LEADER -> "they cannot lead now";
-      case FINDING -> FindingText.problem(step.finding().orElseThrow());
+      case FINDING -> FindingText.problem(step.finding().orElseThrow()) + ofOtherBrokersToo();
       case RESTORE_ORDER -> "an earlier run has changed it. Wait if that run is still going on";
       case RESUME_OPERATOR -> "it is still paused";
       case END_HOLD -> "Kubernetes does not start a held pod";
@@ -417,6 +425,11 @@ public record AdviceStepText(Advice advice, Step step) {
     if (advice.onlyElectedUnread(step.nodes())) {
       return "it may truncate unsaved records";
     }
+    if (step.nodes().stream()
+        .map(id -> Objects.requireNonNull(advice.nodes().get(id)))
+        .allMatch(advice.starting()::onlyNeedsSave)) {
+      return "it may truncate unsaved records, and its gauge does not show ample time to save them first";
+    }
     boolean onlyStuck =
         step.nodes().stream()
             .map(id -> Objects.requireNonNull(advice.nodes().get(id)))
@@ -438,6 +451,16 @@ public record AdviceStepText(Advice advice, Step step) {
             + (next.action() == FindingAction.MOVE
                 ? " off " + ReplicaFindingText.givenUp(next, advice.findings().orElseThrow())
                 : "");
+  }
+
+  /** The finding of a move also counts the replicas of the brokers that it does not give up. */
+  private String ofOtherBrokersToo() {
+    if (step.movesFrom().isEmpty()) {
+      return "";
+    }
+    Set<Integer> others = new TreeSet<>(advice.findings().orElseThrow().health().downBrokers());
+    others.removeAll(step.movesFrom());
+    return others.isEmpty() ? "" : ", counting " + Words.brokers(others);
   }
 
   /** What the return of its nodes brings. */

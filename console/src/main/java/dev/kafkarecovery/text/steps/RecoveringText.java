@@ -3,8 +3,6 @@ package dev.kafkarecovery.text.steps;
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
-import dev.kafkarecovery.cluster.BrokerStart;
-import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.PlannedElection;
@@ -28,7 +26,10 @@ public record RecoveringText(Advice advice) {
       sentences.addAll(whileWaiting(step.nodes()));
     }
     boolean mayBeLoading =
-        step.action() == Action.READ_DISK && !advice.recovery().keySet().containsAll(step.nodes());
+        step.action() == Action.READ_DISK
+            && step.nodes().stream()
+                .anyMatch(
+                    node -> advice.start(node).faults().isEmpty() && advice.pod(node).isEmpty());
     if (mayBeLoading && step.partitionCount() > 0 && anyWithoutDisk(step.nodes())) {
       sentences.add("With --broker-shell, you need not wait for a log recovery.");
     }
@@ -57,22 +58,9 @@ public record RecoveringText(Advice advice) {
 
   private List<String> whileWaiting(List<Integer> nodes) {
     List<String> sentences = new ArrayList<>();
-    boolean allCompared = true;
-    boolean anyUnverified = false;
-    for (int node : nodes) {
-      BrokerStart start = advice.start(node);
-      allCompared &= start.logsCompared();
-      anyUnverified |=
-          start
-              .verdict()
-              .filter(verdict -> verdict.has(StartRisk.Kind.SEGMENTS_NOT_VERIFIED))
-              .isPresent();
-    }
-    if (!allCompared || anyUnverified) {
+    if (!nodes.stream().allMatch(node -> advice.start(node).logsCompared())) {
       sentences.add(
-          allCompared
-              ? "Its logs were compared, but not verified. Only after a power cut or a disk error, stop it and verify: others would truncate to a damaged log."
-              : "Stop a broker that restarted by itself after a power cut or a disk change: others may truncate to it.");
+          "Stop a broker that restarted by itself after a power cut, a disk error or a disk change: others may truncate to it.");
       sentences.add(VoterText.beforeStop(advice, nodes));
     }
     if (anyWithoutDisk(nodes)) {

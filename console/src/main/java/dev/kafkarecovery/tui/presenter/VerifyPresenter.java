@@ -67,7 +67,7 @@ public final class VerifyPresenter {
                         KEY,
                         StepRow.State.RUNNING,
                         title(run.broker()),
-                        "keep it down meanwhile",
+                        "it must not serve these logs meanwhile",
                         List.of())
                     .reviewedBy(this::ask))
         .toList();
@@ -99,7 +99,7 @@ public final class VerifyPresenter {
         .ifPresent(
             offer -> {
               String question =
-                  "%s? That is %s. It has to stay down meanwhile."
+                  "%s? That is %s. It must not serve these logs meanwhile."
                       .formatted(
                           title(offer.getKey()),
                           StartRiskText.costOfVerifying(offer.getValue().bytes().orElseThrow()));

@@ -60,6 +60,9 @@ final class StepKeys {
     if (step.insteadOfWaiting()) {
       return " For one topic, group the table with v, and select it with space.";
     }
+    if (step.action() == Action.WAIT && advice.steps().stream().anyMatch(Step::insteadOfWaiting)) {
+      return " If you cannot wait, see the steps below.";
+    }
     if (advice.needsReaders(step)) {
       return " R adds one.";
     }
