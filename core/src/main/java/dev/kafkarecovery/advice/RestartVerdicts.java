@@ -50,7 +50,8 @@ record RestartVerdicts(Cluster cluster, BrokerDisks disks, Duration timeLimit) {
     Optional<RecoveryDamage> damage =
         read < ids.size()
             ? Optional.empty()
-            : new BackgroundTask<>("disk", () -> disks.listing().damage(broker, verdict.offline()))
+            : new BackgroundTask<>(
+                    "disk", () -> disks.verification().damage(broker, verdict.offline()))
                 .get(timeLimit);
     if (damage.filter(found -> found.unreadable().isEmpty()).isEmpty()) {
       return verdict.with(unread.risks());

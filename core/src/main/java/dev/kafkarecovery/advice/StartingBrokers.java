@@ -3,7 +3,6 @@ package dev.kafkarecovery.advice;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionState;
-import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.Decision;
@@ -104,7 +103,10 @@ public final class StartingBrokers {
 
   private boolean leavesUnsaved(
       PlannedElection election, PartitionState partition, int broker, boolean saves) {
-    if (partition.replica(broker).filter(Replica::onDisk).isEmpty()) {
+    if (partition
+        .replica(broker)
+        .filter(replica -> replica.onDisk() && !replica.inUse())
+        .isEmpty()) {
       return election.loss().unreadBrokers().contains(broker);
     }
     return !saves

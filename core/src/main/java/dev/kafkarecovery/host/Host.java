@@ -68,6 +68,14 @@ public interface Host {
   boolean locked(Path file) throws IOException;
 
   /**
+   * When the process that has locked this file was started: the epoch if that is hidden, and empty
+   * if no lock is listed.
+   */
+  default Optional<Instant> lockedSince(Path file) throws IOException {
+    return Optional.empty();
+  }
+
+  /**
    * Whether {@link #locked} is known to see every process that could lock this file, also those in
    * containers.
    */

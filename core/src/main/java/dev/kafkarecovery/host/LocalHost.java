@@ -1,6 +1,7 @@
 package dev.kafkarecovery.host;
 
 import dev.kafkarecovery.common.Activity;
+import dev.kafkarecovery.common.DebugLog;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.Reader;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /** This machine. */
@@ -101,15 +103,36 @@ final class LocalHost implements Host {
 
   @Override
   public boolean locked(Path file) throws IOException {
+    return holder(file).isPresent();
+  }
+
+  @Override
+  public Optional<Instant> lockedSince(Path file) throws IOException {
+    OptionalLong pid = holder(file);
+    if (pid.isEmpty()) {
+      return Optional.empty();
+    }
+    StringBuilder text = new StringBuilder();
+    try {
+      for (String name : LockTable.startFiles(pid.getAsLong())) {
+        text.append(String.join("\n", Files.readAllLines(Path.of(name)))).append('\n');
+      }
+    } catch (IOException e) {
+      DebugLog.failure("reading when a broker was started", e);
+    }
+    return Optional.of(LockTable.started(text.toString(), now()));
+  }
+
+  private static OptionalLong holder(Path file) throws IOException {
     try {
       Map<String, Object> id = Files.readAttributes(file, "unix:dev,ino");
-      return LockTable.lists(
+      return LockTable.holder(
           String.join("\n", Files.readAllLines(Path.of(LockTable.FILE))),
           number(id, "dev").longValue(),
           number(id, "ino").longValue());
     } catch (NoSuchFileException | AccessDeniedException e) {
       // Only Linux lists its locks. Elsewhere the cluster and the broker's log tell that it runs.
-      return false;
+      return OptionalLong.empty();
     }
   }
 

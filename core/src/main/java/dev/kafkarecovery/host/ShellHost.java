@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
@@ -241,17 +242,32 @@ public final class ShellHost implements Host, AutoCloseable {
 
   @Override
   public boolean locked(Path file) throws IOException {
-    if (kafkaRuns.getAsBoolean()) {
-      return true;
+    return kafkaRuns.getAsBoolean() || holder(file).isPresent();
+  }
+
+  @Override
+  public Optional<Instant> lockedSince(Path file) throws IOException {
+    OptionalLong pid = holder(file);
+    if (pid.isEmpty()) {
+      return Optional.empty();
     }
+    String[] reply =
+        run("date +%s; cat " + String.join(" ", LockTable.startFiles(pid.getAsLong())), 0)
+            .text()
+            .split("\n", 2);
+    return Optional.of(
+        LockTable.started(reply[reply.length - 1], Instant.ofEpochSecond(numbers(reply[0], 1)[0])));
+  }
+
+  private OptionalLong holder(Path file) throws IOException {
     Shell.Reply reply =
         run("stat -L -c '%%d %%i' %s && cat %s".formatted(quote(file), LockTable.FILE), 0);
     if (reply.status() != 0) {
-      return false;
+      return OptionalLong.empty();
     }
     String text = reply.text();
     long[] id = numbers(text.lines().findFirst().orElse(""), 2);
-    return LockTable.lists(text, id[0], id[1]);
+    return LockTable.holder(text, id[0], id[1]);
   }
 
   @Override

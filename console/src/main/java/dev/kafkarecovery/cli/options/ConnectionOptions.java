@@ -361,7 +361,7 @@ public final class ConnectionOptions {
         disks.trustTopicIds(partitions -> topicIds(environment, partitions));
       }
 
-      disks.verifyInFull(verified);
+      disks.verification().verifyInFull(verified);
       disks.cacheIn(
           Environment.folder(environment.variables(), "XDG_CACHE_HOME", ".cache")
               .resolve("segments"));

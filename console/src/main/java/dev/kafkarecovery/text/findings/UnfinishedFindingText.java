@@ -70,7 +70,7 @@ public final class UnfinishedFindingText {
   private static Description unsaved(Finding<LogTail> finding, Findings all) {
     List<String> lines = new ArrayList<>();
     for (LogTail tail : finding.evidence()) {
-      boolean stopped = !all.health().liveBrokers().contains(tail.broker());
+      boolean stopped = !all.health().hasLoaded(tail.broker(), tail.id());
       lines.add(
           tail.subject()
               + (stopped || !all.health().hasWorkingLeader(tail.id())

@@ -39,7 +39,7 @@ final class UnknownLossText {
           "what only %s had before an election, since no log was read before it could truncate. A copy of the disk from before the start would settle that."
               .formatted(brokers);
       case LOG_DAMAGED ->
-          "what only %s had, since a log is damaged or gone, lacks committed records, or may be an old copy. An intact, current copy would settle that."
+          "what only %s had, since a log is damaged or gone, lacks committed records, was still being written, or may be an old copy. An intact, current copy would settle that."
               .formatted(brokers);
       case LEADER_NOT_ASKED ->
           "which records the leaders have. A check asks them, once they serve.";

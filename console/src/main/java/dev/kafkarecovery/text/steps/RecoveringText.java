@@ -112,7 +112,7 @@ public record RecoveringText(Advice advice) {
                 notices.add(
                     new Notice(
                         "Broker %d has to be stopped after this election".formatted(broker),
-                        "Broker %d is starting, and will truncate any records of %s that the new leader lacks. This election does not save them, so you have to stop that broker before it serves. Its log recovery then begins again."
+                        "Broker %d runs, and will truncate any records of %s that the new leader lacks. This election may not save them all, so you have to stop that broker before it rejoins. A log recovery then begins again."
                             .formatted(broker, Words.few(topics(ids))),
                         ids)));
     List<TopicPartition> saved =

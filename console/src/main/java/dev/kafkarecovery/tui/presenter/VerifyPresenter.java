@@ -116,7 +116,10 @@ public final class VerifyPresenter {
     console
         .jobs()
         .start(
-            () -> disks.verify(broker, partitions, () -> stop.get() || operations.stopped()),
+            () ->
+                disks
+                    .verification()
+                    .verify(broker, partitions, () -> stop.get() || operations.stopped()),
             found -> {
               String result =
                   found.map(VerifyPresenter::result).orElse("its disk is no longer open");

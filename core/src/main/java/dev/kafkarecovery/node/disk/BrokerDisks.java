@@ -38,7 +38,6 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -68,7 +67,7 @@ public final class BrokerDisks {
   private final LastUses lastUses;
   private volatile String clusterId = "";
   private final SegmentCaches caches = new SegmentCaches();
-  private final Set<Integer> verifiedInFull = ConcurrentHashMap.newKeySet();
+  private final DiskVerification verification = new DiskVerification(byBroker);
   private final WaitLimits waits = new WaitLimits();
   private final FailedDirectories failed = new FailedDirectories();
 
@@ -190,7 +189,7 @@ public final class BrokerDisks {
     peers.remove(disk.node());
     layouts.saw(disk.node(), disk.layout());
     if (disk.verifiedInFull()) {
-      verifiedInFull.add(disk.node());
+      verification.verifyInFull(List.of(disk.node()));
     }
   }
 
@@ -233,25 +232,8 @@ public final class BrokerDisks {
     return caches;
   }
 
-  /** From now on, a verdict on one of these brokers verifies all that its start would recover. */
-  public void verifyInFull(Collection<Integer> brokers) {
-    verifiedInFull.addAll(brokers);
-  }
-
-  boolean verifiesInFull(int broker) {
-    return verifiedInFull.contains(broker);
-  }
-
-  /**
-   * Verifies what a broker's start would recover of these partitions, for its next verdict. Blocks.
-   *
-   * @return empty if its disk is not open
-   * @throws java.util.concurrent.CancellationException once it is told to stop
-   */
-  public Optional<RecoveryDamage> verify(
-      int broker, Collection<TopicPartition> partitions, BooleanSupplier stop) {
-    return Optional.ofNullable(byBroker.get(broker))
-        .map(reader -> RecoveryDamage.inFull(broker, reader.stopped().current(partitions), stop));
+  public DiskVerification verification() {
+    return verification;
   }
 
   public FailedDirectories failed() {
@@ -578,7 +560,7 @@ public final class BrokerDisks {
       List<MissingEvidence> gaps,
       DiskWait wait)
       throws InterruptedException {
-    return new SnapshotLogs(byBroker.values(), peers, verifiedInFull, lastUses, waits, failed)
+    return new SnapshotLogs(byBroker.values(), peers, verification, lastUses, waits, failed)
         .addTo(partitions, live, hints, gaps, wait);
   }
 

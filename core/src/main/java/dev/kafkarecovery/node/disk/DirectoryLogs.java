@@ -144,13 +144,15 @@ record DirectoryLogs(
   }
 
   /**
-   * Whether its broker seemed to lead or follow from it when it was opened. One that loads its logs
-   * writes no high watermarks.
+   * Whether its broker seems to lead or follow from it. One that loads its logs writes no high
+   * watermarks.
    */
   boolean mayServe() {
-    return (running || !closedCleanly)
-        && new ServingSigns(directory).recent(servedAtSecond)
-        && (running || lockHidden());
+    ServingSigns signs = new ServingSigns(directory);
+    if (running) {
+      return signs.byHolder().orElseGet(() -> signs.recent(servedAtSecond));
+    }
+    return !closedCleanly && signs.recent(servedAtSecond) && lockHidden();
   }
 
   /** Whether a process in another container, or on another machine, could hold its lock unseen. */
@@ -163,7 +165,7 @@ record DirectoryLogs(
   boolean usedSince() {
     ServingSigns signs = new ServingSigns(directory);
     if (mayServe()) {
-      var unused = signs.await(servedAtSecond);
+      var unused = signs.serves(servedAtSecond);
       return true;
     }
     return signs.changedFrom(servedAtSecond);

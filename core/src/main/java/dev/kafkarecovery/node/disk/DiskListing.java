@@ -3,7 +3,6 @@ package dev.kafkarecovery.node.disk;
 import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +34,12 @@ public final class DiskListing {
         disk.logs().forEach((id, logs) -> folders.merge(id, (long) logs.size(), Long::sum));
         hasMetadata |= disk.contents() != DirectoryLogs.Contents.PARTITIONS;
       }
-      contents.put(reader.broker(), new DiskContents(folders, hasMetadata));
+      contents.put(
+          reader.broker(),
+          new DiskContents(
+              folders,
+              hasMetadata,
+              reader.stopped().disks().stream().anyMatch(DirectoryLogs::running)));
     }
     return contents;
   }
@@ -112,15 +116,5 @@ public final class DiskListing {
 
   Stream<DirectoryLogs> disks() {
     return byBroker.values().stream().flatMap(reader -> reader.stopped().disks().stream());
-  }
-
-  /**
-   * Returns what a start would cut of these logs of a broker, as far as a budget allows. Blocks.
-   */
-  public RecoveryDamage damage(int broker, Collection<TopicPartition> partitions) {
-    DiskReader reader = byBroker.get(broker);
-    return reader == null
-        ? RecoveryDamage.NONE
-        : RecoveryDamage.of(reader.stopped().current(partitions));
   }
 }

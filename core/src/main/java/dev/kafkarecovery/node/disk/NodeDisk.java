@@ -102,7 +102,7 @@ public record NodeDisk(
         directories,
         running,
         unreadable,
-        known.verifiesInFull(node),
+        known.verification().verifiesInFull(node),
         known.lastUses());
   }
 
@@ -215,7 +215,7 @@ public record NodeDisk(
         .anyMatch(
             disk ->
                 new ServingSigns(new DiskFile(host, disk.directory().path()))
-                    .await(disk.servedAtSecond()));
+                    .serves(disk.servedAtSecond()));
   }
 
   public DiskCheck check() {

@@ -2,8 +2,11 @@ package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.common.Backoff;
 import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.host.Host;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
 
 /**
  * Tells from a log directory whether its broker leads or follows, which a fenced one can do too.
@@ -13,6 +16,35 @@ import java.time.Duration;
 record ServingSigns(DiskFile directory) {
   private static final Duration QUIET = Duration.ofSeconds(10);
   private static final Backoff AGAIN = new Backoff(250, 500);
+
+  /**
+   * Whether the process that holds the lock has written the high watermarks, and so may take writes
+   * even after a long stall. Empty if no lock is seen, so that only their age can tell.
+   */
+  Optional<Boolean> byHolder() {
+    try {
+      Host host = directory.host();
+      Optional<Instant> started = host.lockedSince(directory.path().resolve(KafkaFiles.LOCK));
+      if (started.isEmpty()) {
+        return Optional.empty();
+      }
+      // A start creates a missing file empty, and both times are rounded.
+      return Optional.of(
+          host.stat(directory.path().resolve(KafkaFiles.HIGH_WATERMARKS))
+              .filter(
+                  file ->
+                      file.size() > 0
+                          && file.modified().getEpochSecond() > started.get().getEpochSecond() + 1)
+              .isPresent());
+    } catch (IOException e) {
+      return Optional.of(true);
+    }
+  }
+
+  /** Whether its broker leads or follows. May wait for a few seconds. */
+  boolean serves(long written) {
+    return byHolder().orElseGet(() -> await(written));
+  }
 
   /**
    * Whether high watermarks of this time are too new to show that the broker has stopped serving.
@@ -35,7 +67,7 @@ record ServingSigns(DiskFile directory) {
    * Waits until newer high watermarks appear or are overdue, and returns whether they have
    * appeared.
    */
-  boolean await(long written) {
+  private boolean await(long written) {
     try {
       Deadline.after(QUIET).poll(AGAIN, () -> !recent(written) || changedFrom(written));
     } catch (InterruptedException e) {

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 record SnapshotLogs(
     Collection<DiskReader> readers,
     Set<Integer> peers,
-    Set<Integer> verifiedInFull,
+    DiskVerification verification,
     LastUses lastUses,
     WaitLimits waits,
     FailedDirectories failed) {
@@ -53,7 +53,7 @@ record SnapshotLogs(
         }
         scans.put(
             reader,
-            reader.startScan(wanted, hints, wait, verifiedInFull.contains(reader.broker())));
+            reader.startScan(wanted, hints, wait, verification.verifiesInFull(reader.broker())));
       }
     }
     for (Map.Entry<DiskReader, DiskReader.Scan> scan : scans.entrySet()) {

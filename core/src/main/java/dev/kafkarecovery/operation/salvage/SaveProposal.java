@@ -126,6 +126,9 @@ public record SaveProposal(
     if (uncertain) {
       return Volume.UNVERIFIED;
     }
+    if (disk.locked()) {
+      return Volume.RUNNING;
+    }
     boolean votes =
         snapshot.controllers().filter(quorum -> quorum.voters().containsKey(broker)).isPresent();
     return votes ? Volume.VOTER : Volume.RELEASABLE;

@@ -112,7 +112,7 @@ final class LargeDiskTest {
   private NodeDisk disk() throws IOException {
     BrokerDisks disks = BrokerDisks.none();
     disks.cacheIn(folder.resolve("cache"));
-    disks.verifyInFull(verified);
+    disks.verification().verifyInFull(verified);
     NodeLayout layout = NodeLayout.of(BrokerSite.named(shell, List.of(directory)), 3, List.of());
     return NodeDisk.read(booted(shell), 3, layout, Optional.empty(), disks);
   }

@@ -12,6 +12,7 @@ import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.host.Host;
 import dev.kafkarecovery.host.PerBroker;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ final class MovingFilesTest {
   void start() throws IOException {
     disk = new DiskFolder(folder.resolve("disk"), 3, "cluster");
     log = disk.log(OFFLINE).fill(0, 50);
-    served(Duration.ofHours(1));
+    served(Duration.ofHours(-1));
     lock =
         FileChannel.open(
             disk.directory.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -71,10 +72,12 @@ final class MovingFilesTest {
     shells.close();
   }
 
-  private void served(Duration ago) throws IOException {
+  /** This JVM holds the lock, and stands for the broker. */
+  private void served(Duration afterStart) throws IOException {
+    Instant started = Instant.ofEpochMilli(ManagementFactory.getRuntimeMXBean().getStartTime());
     Path file =
         Files.writeString(disk.directory.resolve(KafkaFiles.HIGH_WATERMARKS), "0\n1\npay 0 10\n");
-    Files.setLastModifiedTime(file, FileTime.from(Instant.now().minus(ago)));
+    Files.setLastModifiedTime(file, FileTime.from(started.plus(afterStart)));
   }
 
   /** Lists the directory, and reads no log yet. */
@@ -181,13 +184,13 @@ final class MovingFilesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false, 60, 0", "true, 60, 0", "true, 0, 1"})
-  void a_log_is_read_again_if_its_broker_has_led_and_is_in_doubt_while_it_does(
-      boolean remote, int secondsAgo, int flaws) throws Exception {
+  @CsvSource({"false, -60, 0", "true, -60, 0", "false, 3, 1", "true, 3, 1", "true, 86400, 1"})
+  void a_log_is_read_again_if_its_broker_has_led_and_is_in_doubt_while_that_process_runs(
+      boolean remote, int secondsAfterStart, int flaws) throws Exception {
     open(remote);
     assertThat(end(read())).isEqualTo(50);
     log.fill(2, 60);
-    served(Duration.ofSeconds(secondsAgo));
+    served(Duration.ofSeconds(secondsAfterStart));
 
     Replica replica = read();
 
