@@ -241,7 +241,7 @@ public record AdviceStepText(Advice advice, Step step) {
                               when,
                               StartRiskText.costOfVerifying(bytes),
                               step.action() == Action.WAIT
-                                  ? ", and stop it if it would serve sooner"
+                                  ? ". Stop the broker if its recovery would end before that"
                                   : "")));
       if (!risk.brokers().isEmpty() && step.action() != Action.WAIT) {
         sentences.add(

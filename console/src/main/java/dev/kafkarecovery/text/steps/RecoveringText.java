@@ -25,14 +25,7 @@ public record RecoveringText(Advice advice) {
     if (step.action() == Action.WAIT && step.partitionCount() > 0) {
       sentences.addAll(whileWaiting(step.nodes()));
     }
-    boolean mayBeLoading =
-        step.action() == Action.READ_DISK
-            && step.nodes().stream()
-                .anyMatch(
-                    node -> advice.start(node).faults().isEmpty() && advice.pod(node).isEmpty());
-    if (mayBeLoading && step.partitionCount() > 0 && anyWithoutDisk(step.nodes())) {
-      sentences.add("With --broker-shell, you need not wait for a log recovery.");
-    }
+
     if (step.action() == Action.SAVE && anyLeavesTime(step.nodes())) {
       sentences.add(
           "Its log recovery leaves time for that. Stop the broker if the save fails, or would end later.");
@@ -68,6 +61,13 @@ public record RecoveringText(Advice advice) {
           "With --broker-shell, its logs can be compared and saved now, so that you need not wait.");
     }
     return sentences;
+  }
+
+  /** Whether any broker of this step may be loading its logs, unseen for want of a source. */
+  boolean mayLoadUnseen(Step step) {
+    return anyWithoutDisk(step.nodes())
+        && step.nodes().stream()
+            .anyMatch(node -> advice.start(node).faults().isEmpty() && advice.pod(node).isEmpty());
   }
 
   private boolean anyWithoutDisk(List<Integer> nodes) {

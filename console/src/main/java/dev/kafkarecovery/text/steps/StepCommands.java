@@ -279,6 +279,11 @@ public record StepCommands(Advice advice, Step step, String connection) {
     }
     List<Instruction> lines = new ArrayList<>(List.of(withDisks(checkAgain())));
     if (advice.returnWhole(step) > 0) {
+      if (new RecoveringText(advice).mayLoadUnseen(step)) {
+        lines.add(
+            Instruction.remark(
+                "A shell also shows a log recovery, and lets you save and elect while that goes on."));
+      }
       lines.add(Instruction.remark(StartRiskText.WITHOUT_DISKS));
     }
     if (advice.unsaved().doubted().keySet().containsAll(step.nodes())) {
