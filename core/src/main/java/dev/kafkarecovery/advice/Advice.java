@@ -9,6 +9,7 @@ import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.NodePod;
@@ -23,6 +24,7 @@ import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.operation.UnsavedCheck;
 import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.ElectionCost;
+import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import java.nio.file.Path;
@@ -267,6 +269,25 @@ public final class Advice {
 
   public List<Step> before(ElectionProposal elections) {
     return EarlierSteps.of(this, elections);
+  }
+
+  /**
+   * The partitions that these elections may truncate while a part of {@code __consumer_offsets}
+   * stays offline. Its groups cannot be rewound, and resume as soon as it has a leader.
+   */
+  public List<TopicPartition> beyondRewind(ElectionProposal proposal) {
+    Set<TopicPartition> waiting = new HashSet<>();
+    partitions.decisions().keySet().stream()
+        .filter(id -> id.topic().equals(ClusterHealth.OFFSETS))
+        .forEach(waiting::add);
+    List<TopicPartition> truncated = new ArrayList<>();
+    for (PlannedElection election : proposal.plan().elections()) {
+      waiting.remove(election.id());
+      if (!election.losesNothing() && !election.id().internal()) {
+        truncated.add(election.id());
+      }
+    }
+    return waiting.isEmpty() ? List.of() : truncated;
   }
 
   /** Whether this move is a step, and nothing belongs before it or could hide a rewind. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LastSeenLogs;
 import dev.kafkarecovery.cluster.Observed;
@@ -172,6 +173,18 @@ final class StartingBrokersTest {
 
     assertThat(advice.steps().get(0).action()).isEqualTo(Action.WAIT);
     assertThat(advice.unverified(advice.steps().get(0))).containsOnlyKeys(3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, []", "false, [more-0]"})
+  void consumers_have_to_stop_if_their_offsets_stay_offline(boolean electedToo, String endangered) {
+    Partitions offsets =
+        electedToo
+            ? waiting(ClusterHealth.OFFSETS, "0:15")
+            : partition(ClusterHealth.OFFSETS, 0).onDisk(3, "0:15").isr(3);
+    Advice advice = advise(LONG, waiting("same", "0:10"), waiting("more", "0:15"), offsets);
+
+    assertThat(advice.beyondRewind(Advised.proposal(advice))).hasToString(endangered);
   }
 
   @Test

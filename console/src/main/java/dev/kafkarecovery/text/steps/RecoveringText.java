@@ -115,6 +115,15 @@ public record RecoveringText(Advice advice) {
                         "Broker %d runs, and will truncate any records of %s that the new leader lacks. This election may not save them all, so you have to stop that broker before it rejoins. A log recovery then begins again."
                             .formatted(broker, Words.few(topics(ids))),
                         ids)));
+    List<TopicPartition> beyondRewind = advice.beyondRewind(proposal);
+    if (!beyondRewind.isEmpty()) {
+      notices.add(
+          new Notice(
+              "First stop the consumers: their offsets stay offline",
+              "Stop the consumers of %s until __consumer_offsets has leaders and you have checked again. A group that resumes earlier can skip new records, and no check may show that."
+                  .formatted(Words.few(topics(beyondRewind))),
+              beyondRewind));
+    }
     List<TopicPartition> saved =
         proposal.plan().elections().stream()
             .map(PlannedElection::id)
