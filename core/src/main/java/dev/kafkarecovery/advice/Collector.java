@@ -18,7 +18,6 @@ import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.common.Ticker;
 import dev.kafkarecovery.host.kubernetes.Pods;
 import dev.kafkarecovery.journal.Declarations;
 import dev.kafkarecovery.journal.IncidentEvent;
@@ -32,6 +31,7 @@ import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.progress.RecoveryWatch;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.RememberedDisks;
+import dev.kafkarecovery.operation.RestartVerdicts;
 import dev.kafkarecovery.operation.SalvageTarget;
 import dev.kafkarecovery.operation.UnsavedCheck;
 import dev.kafkarecovery.plan.UnsavedRecords;
@@ -96,7 +96,7 @@ public final class Collector {
   private volatile Map<Integer, BrokerRecovery> nodes = Map.of();
   private volatile Observed<JournalState> journals = notRead();
 
-  private final ComparedVerdicts compared = new ComparedVerdicts(Ticker.SYSTEM);
+  private final ComparedVerdicts compared = new ComparedVerdicts();
 
   private volatile Observed<Findings> findings = notRead();
   private volatile Map<Integer, StartVerdict> restarts = Map.of();
@@ -120,7 +120,8 @@ public final class Collector {
 
   public Evidence evidence() {
     List<NodePod> pods = disks.pods().map(Pods::all).orElse(List.of());
-    Map<Integer, BrokerRecovery> latest = compared.shown(nodes);
+    Map<Integer, BrokerRecovery> latest =
+        context == null ? nodes : compared.shown(nodes, context().cluster().ticker());
     Observed<Findings> found = findings;
     SourceList sources = new SourceList(disks, named);
     cluster.asOptional().ifPresent(sources::addCluster);

@@ -18,13 +18,8 @@ final class ComparedVerdicts {
   /** A journal that hangs must not delay a stop for longer. */
   static final Duration LIMIT = Duration.ofSeconds(5);
 
-  private final Ticker ticker;
   private Map<Integer, BrokerRecovery> compared = Map.of();
   private Optional<Deadline> due = Optional.empty();
-
-  ComparedVerdicts(Ticker ticker) {
-    this.ticker = ticker;
-  }
 
   /** Takes the readings that the journals were compared with. */
   synchronized void take(Map<Integer, BrokerRecovery> nodes) {
@@ -35,7 +30,8 @@ final class ComparedVerdicts {
   /**
    * Returns the latest readings, with the earlier verdicts in place of those that are held back.
    */
-  synchronized Map<Integer, BrokerRecovery> shown(Map<Integer, BrokerRecovery> latest) {
+  synchronized Map<Integer, BrokerRecovery> shown(
+      Map<Integer, BrokerRecovery> latest, Ticker ticker) {
     Map<Integer, BrokerRecovery> shown = new TreeMap<>(latest);
     for (BrokerRecovery node : latest.values()) {
       BrokerRecovery earlier = compared.get(node.broker());

@@ -98,6 +98,11 @@ public interface Cluster extends AutoCloseable {
   /** The reads and changes that follow the elections. Does not block. */
   ClusterRepairs repairs();
 
+  /** The leaders and replicas of one topic; none if it is unknown. */
+  default ClusterHealth topic(String name, Duration timeLimit) throws InterruptedException {
+    return repairs().assignments(Set.of(name), timeLimit);
+  }
+
   /** The clock that times the waits for this cluster. */
   default Ticker ticker() {
     return Ticker.SYSTEM;

@@ -137,17 +137,17 @@ final class StartingBrokersTest {
   @Test
   void new_unsaved_records_wait_for_the_journals_only_briefly_and_other_harm_not_at_all() {
     FakeTicker ticker = new FakeTicker();
-    ComparedVerdicts verdicts = new ComparedVerdicts(ticker);
+    ComparedVerdicts verdicts = new ComparedVerdicts();
     Map<Integer, BrokerRecovery> before = advise(LONG, waiting("pay", "0:15")).recovery();
     Partitions led = partition("pay", 0).alive(1, "0:10 2:20").killed(3, "0:15").leader(1).isr(1);
     Map<Integer, BrokerRecovery> unsaved = advise(LONG, led).recovery();
     Map<Integer, BrokerRecovery> harmful = advise(LONG, led, waiting("short", "0:5")).recovery();
     verdicts.take(before);
 
-    assertThat(verdicts.shown(unsaved)).isEqualTo(before);
-    assertThat(verdicts.shown(harmful)).isEqualTo(harmful);
+    assertThat(verdicts.shown(unsaved, ticker)).isEqualTo(before);
+    assertThat(verdicts.shown(harmful, ticker)).isEqualTo(harmful);
     ticker.advance(ComparedVerdicts.LIMIT.plusMillis(1));
-    assertThat(verdicts.shown(unsaved)).isEqualTo(unsaved);
+    assertThat(verdicts.shown(unsaved, ticker)).isEqualTo(unsaved);
   }
 
   @Test

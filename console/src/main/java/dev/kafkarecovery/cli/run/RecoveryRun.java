@@ -116,7 +116,7 @@ public final class RecoveryRun {
   /** Returns a topic's offline partitions, or all of them if each has a leader. */
   private static Targets ofTopic(String topic, Cluster cluster, Duration limit)
       throws InterruptedException {
-    ClusterHealth known = cluster.repairs().assignments(Set.of(topic), limit);
+    ClusterHealth known = cluster.topic(topic, limit);
     List<TopicPartition> offline =
         known.where(PartitionHealth::offline).stream().map(PartitionHealth::id).toList();
     return ofTopic(

@@ -1,4 +1,4 @@
-package dev.kafkarecovery.advice;
+package dev.kafkarecovery.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

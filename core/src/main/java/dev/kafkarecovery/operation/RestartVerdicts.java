@@ -1,4 +1,4 @@
-package dev.kafkarecovery.advice;
+package dev.kafkarecovery.operation;
 
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -22,10 +22,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /** Judges the restart that a live broker needs before it uses a failed log directory again. */
-record RestartVerdicts(Cluster cluster, BrokerDisks disks, Duration timeLimit) {
+public record RestartVerdicts(Cluster cluster, BrokerDisks disks, Duration timeLimit) {
 
   /** Reads the failed directories, and returns a verdict for each of their brokers. */
-  Map<Integer, StartVerdict> read(ClusterHealth health) throws InterruptedException {
+  public Map<Integer, StartVerdict> read(ClusterHealth health) throws InterruptedException {
     disks.failed().take(health);
     Map<Integer, StartVerdict> verdicts = new TreeMap<>();
     for (var failed : health.inFailedDirectories().entrySet()) {
