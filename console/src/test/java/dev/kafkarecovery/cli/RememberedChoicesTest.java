@@ -264,6 +264,7 @@ final class RememberedChoicesTest {
       value = {
         "wide | [wide-1, wide-2, wide-3]",
         "wide --partition 1,3 | [wide-1, wide-3]",
+        "wide --partition , | []",
         "wid | []"
       })
   void a_topic_stands_for_its_offline_partitions_or_the_listed_ones(String topic, String elected) {

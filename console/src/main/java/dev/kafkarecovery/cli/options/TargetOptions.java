@@ -38,7 +38,9 @@ public final class TargetOptions {
 
     @Option(
         names = "--partition",
-        split = ",",
+        // A lone comma must not give an empty list, which stands for the whole topic.
+        split = "(?<=\\d),(?=\\d)",
+        splitSynopsisLabel = ",",
         paramLabel = "<n>",
         description = "Only these partitions of it.")
     private List<Integer> partitions = new ArrayList<>();
