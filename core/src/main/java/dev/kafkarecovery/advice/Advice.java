@@ -24,6 +24,7 @@ import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.operation.UnsavedCheck;
 import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.ElectionCost;
+import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
@@ -302,7 +303,9 @@ public final class Advice {
   /** Whether a command for all offline partitions would elect none that has a better step. */
   public boolean mayElectAll() {
     for (OfflineGroup group : partitions.groups()) {
-      if (group.first().leader().isPresent() && !PartitionSteps.isElected(group.offlineCase())) {
+      boolean elected =
+          PartitionSteps.isElected(group.offlineCase()) && !restartHarms(group.offlineCase());
+      if (group.first().leader().isPresent() && !elected) {
         return false;
       }
     }
@@ -422,7 +425,23 @@ public final class Advice {
 
   /** The verdict on the restart of a live broker; empty unless it has a failed log directory. */
   public Optional<StartVerdict> restart(int broker) {
-    return findings().map(found -> found.offline().restarts().get(broker));
+    return Optional.ofNullable(evidence.restarts().get(broker));
+  }
+
+  /** Whether a step brings back the failed log directories of brokers that run. */
+  public boolean needsRestart(Step step) {
+    return step.action() == Action.REPAIR_DIRS
+        && evidence.restarts().keySet().containsAll(step.nodes());
+  }
+
+  /**
+   * Whether the restart of a broker that these partitions depend on would make other replicas
+   * truncate.
+   */
+  public boolean restartHarms(OfflineCase offlineCase) {
+    return offlineCase.actOn().stream()
+        .flatMap(broker -> restart(broker).stream())
+        .anyMatch(verdict -> verdict.has(StartRisk.Kind.TRUNCATES_OTHERS));
   }
 
   /**

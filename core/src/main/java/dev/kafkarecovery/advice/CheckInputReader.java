@@ -104,7 +104,12 @@ final class CheckInputReader {
     restarts.replaceAll((broker, verdict) -> unsaved.apply(broker, verdict).withLost(lost));
     OfflineBrokers offline =
         new OfflineBrokers(
-            failedDirs(health), restarts, unsaved, stopped, lost, minIsrOfOffline(health, stopped));
+            restarts.isEmpty() ? Map.of() : failedDirs(health),
+            restarts,
+            unsaved,
+            stopped,
+            lost,
+            minIsrOfOffline(health, stopped));
     return new CheckInput(
         health,
         incident,
@@ -174,9 +179,7 @@ final class CheckInputReader {
   private Map<Integer, List<String>> failedDirs(ClusterHealth health) throws InterruptedException {
 
     Map<Integer, List<String>> failed = new TreeMap<>();
-    if (health.inFailedDirectories().isEmpty()) {
-      return failed;
-    }
+
     Map<Integer, DiskUsage> disks =
         context.cluster().repairs().disks(health, Set.of(), context.settings().checkTimeout());
     for (Map.Entry<Integer, DiskUsage> broker : disks.entrySet()) {

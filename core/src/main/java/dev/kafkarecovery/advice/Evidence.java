@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.SalvageLedger;
@@ -50,6 +51,11 @@ public record Evidence(
 
   Optional<SalvageLedger> salvage() {
     return journals.asOptional().flatMap(JournalState::history).map(IncidentHistory::salvage);
+  }
+
+  /** The verdict on the restart of each live broker that has a failed log directory. */
+  Map<Integer, StartVerdict> restarts() {
+    return findings.asOptional().map(found -> found.offline().restarts()).orElse(Map.of());
   }
 
   BrokerStart start(int node) {

@@ -42,6 +42,10 @@ public record Step(
         finding.kind().stage(), Action.FINDING, List.of(), List.of(), Optional.of(finding));
   }
 
+  Step at(Stage other) {
+    return new Step(other, action, nodes, groups, finding);
+  }
+
   /** That of its first group. */
   public Optional<OfflineCase> offlineCase() {
     return groups.stream().findFirst().map(OfflineGroup::offlineCase);
@@ -103,9 +107,18 @@ public record Step(
         && groups.stream().allMatch(OfflineGroup::offered);
   }
 
+  /** Whether it is an election of partitions that the repair of a disk might bring back. */
+  boolean insteadOfRepair() {
+    return action == Action.ELECT
+        && offlineCase().orElseThrow().step() == OfflineCase.Recommendation.REPAIR;
+  }
+
   /** Whether its nodes serve in the end. */
   boolean bringsBack() {
-    return action.starts() || action == Action.FIX || action == Action.WAIT;
+    return action.starts()
+        || action == Action.FIX
+        || action == Action.REPAIR_DIRS
+        || action == Action.WAIT;
   }
 
   /** The brokers whose offline replicas it replaces. */

@@ -25,7 +25,7 @@ record StepsDuringRecovery(StartingBrokers starting) {
         step.move().filter(MoveRequest::lowerReplicationFactor).isPresent()
             && starting.anyReadWhileLoading();
     return step.stage() == Stage.OFFLINE_REPLICAS && (theirOwn || lacksTargets)
-        ? new Step(Stage.SETTINGS, step.action(), step.nodes(), step.groups(), step.finding())
+        ? step.at(Stage.SETTINGS)
         : step;
   }
 

@@ -10,6 +10,8 @@ import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.BackgroundTask;
+import dev.kafkarecovery.common.DebugLog;
+import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.RecoveryDamage;
 import dev.kafkarecovery.plan.StartRisks;
@@ -26,9 +28,10 @@ public record RestartVerdicts(Cluster cluster, BrokerDisks disks, Duration timeL
 
   /** Reads the failed directories, and returns a verdict for each of their brokers. */
   public Map<Integer, StartVerdict> read(ClusterHealth health) throws InterruptedException {
-    disks.failed().take(health);
+    Map<Integer, Set<TopicPartition>> replicas = health.inFailedDirectories();
+    disks.failed().take(replicas);
     Map<Integer, StartVerdict> verdicts = new TreeMap<>();
-    for (var failed : health.inFailedDirectories().entrySet()) {
+    for (var failed : replicas.entrySet()) {
       verdicts.put(failed.getKey(), read(failed.getKey(), failed.getValue()));
     }
     return verdicts;
@@ -48,11 +51,7 @@ public record RestartVerdicts(Cluster cluster, BrokerDisks disks, Duration timeL
             .count();
     StartVerdict verdict = StartRisks.of(broker, seen, cluster.topicPolicies());
     Optional<RecoveryDamage> damage =
-        read < ids.size()
-            ? Optional.empty()
-            : new BackgroundTask<>(
-                    "disk", () -> disks.verification().damage(broker, verdict.offline()))
-                .get(timeLimit);
+        read < ids.size() ? Optional.empty() : damage(broker, verdict.offline());
     if (damage.filter(found -> found.unreadable().isEmpty()).isEmpty()) {
       return verdict.with(unread.risks());
     }
@@ -65,5 +64,17 @@ public record RestartVerdicts(Cluster cluster, BrokerDisks disks, Duration timeL
         UnverifiedLogs.risk(broker, inDoubt, verdict.unsaved(), damage.get().unverifiedBytes())
             .stream()
             .toList());
+  }
+
+  /** Empty if the disk or its shell does not answer. */
+  private Optional<RecoveryDamage> damage(int broker, Set<TopicPartition> ids)
+      throws InterruptedException {
+    try {
+      return new BackgroundTask<>("disk", () -> disks.verification().damage(broker, ids))
+          .get(timeLimit);
+    } catch (HostException e) {
+      DebugLog.failure("verifying a failed log directory", e);
+      return Optional.empty();
+    }
   }
 }

@@ -1,8 +1,12 @@
 package dev.kafkarecovery.text.nodes;
 
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.text.Words;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -10,6 +14,17 @@ import java.util.List;
 /** Says whether a live broker may be restarted with its failed log directory. */
 public final class RestartText {
   private RestartText() {}
+
+  /** Returns the step for these brokers, which includes the restart once each verdict allows it. */
+  public static String step(Advice advice, List<Integer> brokers) {
+    boolean allowed =
+        brokers.stream().allMatch(broker -> advice.restart(broker).orElseThrow().startable());
+    if (!allowed) {
+      return "bring back the failed log directory of " + Words.brokers(brokers);
+    }
+    return "restart %s%s once the failed log directory works"
+        .formatted(Words.brokers(brokers), brokers.size() > 1 ? ", one at a time," : "");
+  }
 
   /** Returns a sentence for each of these brokers that has such a directory. */
   public static List<String> sentences(Findings findings, Collection<Integer> brokers) {
@@ -20,7 +35,9 @@ public final class RestartText {
         .forEach(
             (broker, verdict) -> {
               if (brokers.contains(broker)) {
-                sentences.add(sentence(broker, verdict));
+                sentences.add(
+                    sentence(broker, verdict)
+                        + (verdict.startable() ? aloneInSync(findings, broker) : damage(verdict)));
               }
             });
     return sentences;
@@ -49,5 +66,28 @@ public final class RestartText {
     return worstFirst.get(0).kind() == StartRisk.Kind.SEGMENTS_NOT_VERIFIED
         ? "its segments were not verified, and Kafka deletes all records after a damaged batch."
         : StartRiskText.reason(worstFirst.get(0), /* noBlindStart= */ true);
+  }
+
+  private static String damage(StartVerdict verdict) {
+    return verdict
+        .risk(StartRisk.Kind.UNUSUAL_LOG)
+        .map(
+            risk ->
+                " Found in %s: %s.".formatted(Words.partitions(risk.partitions()), risk.detail()))
+        .orElse("");
+  }
+
+  private static String aloneInSync(Findings findings, int broker) {
+    List<TopicPartition> alone =
+        findings
+            .health()
+            .where(partition -> !partition.offline() && partition.isr().equals(List.of(broker)))
+            .stream()
+            .map(PartitionHealth::id)
+            .toList();
+    return alone.isEmpty()
+        ? ""
+        : " First let another replica of %s catch up if you can: only this broker is in sync there."
+            .formatted(Words.partitions(alone));
   }
 }

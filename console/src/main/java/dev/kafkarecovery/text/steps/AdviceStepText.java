@@ -9,7 +9,7 @@ import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.Stage;
-import dev.kafkarecovery.check.replicas.MoveRequest;
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartRisk;
@@ -203,12 +203,7 @@ public record AdviceStepText(Advice advice, Step step) {
     sentences.addAll(new RecoveringText(advice).caveats(step));
     advice
         .findings()
-        .ifPresent(
-            found ->
-                sentences.addAll(
-                    RestartText.sentences(
-                        found,
-                        step.action() == Action.REPAIR_DIRS ? step.nodes() : step.movesFrom())));
+        .ifPresent(found -> sentences.addAll(RestartText.sentences(found, restarted())));
     if (advice.overtakesRewind(step)) {
       sentences.add(
           "First stop the groups that need a rewind, or they skip records once producers resume.");
@@ -265,6 +260,16 @@ public record AdviceStepText(Advice advice, Step step) {
     return String.join(" ", sentences);
   }
 
+  /**
+   * The brokers on whose restart this step gives the verdict. A move leaves that to the restart's
+   * own step.
+   */
+  private List<Integer> restarted() {
+    List<Integer> brokers = new ArrayList<>(step.movesFrom());
+    brokers.removeAll(advice.nodesTo(Action.REPAIR_DIRS));
+    return step.action() == Action.REPAIR_DIRS ? step.nodes() : brokers;
+  }
+
   public String what() {
     boolean endsQuorum = step.action().stops() && advice.quorumNeeds(step.nodes());
     return (endsQuorum ? "at the cost of the quorum, " : "") + action();
@@ -305,8 +310,8 @@ public record AdviceStepText(Advice advice, Step step) {
       case FIX_LOG -> "keep %s down and fix %s logs".formatted(brokers, its());
       case SUPPLY_DIRS -> "add the other log directories of " + brokers;
       case REPAIR_DIRS ->
-          step.nodes().stream().allMatch(node -> advice.restart(node).isPresent())
-              ? "bring back the failed log directory of " + brokers
+          advice.needsRestart(step)
+              ? RestartText.step(advice, step.nodes())
               : "make the logs of " + brokers + " readable";
       case AWAIT_VERDICT -> "wait for the verdict on " + brokers;
       case READ_DISK ->
@@ -377,7 +382,9 @@ public record AdviceStepText(Advice advice, Step step) {
           WAIT ->
           gain();
       case FIX_LOG, SUPPLY_DIRS, REPAIR_DIRS ->
-          "that may reduce the loss in " + Words.count(step.partitionCount(), "partition");
+          step.groups().isEmpty()
+              ? "its replicas then need no move"
+              : "that may reduce the loss in " + Words.count(step.partitionCount(), "partition");
       case AWAIT_ANSWER ->
           "if not, check that %s, runs, and that --bootstrap-server reaches a broker that runs, with any login in --command-config"
               .formatted(CONTROLLERS);
@@ -441,9 +448,7 @@ public record AdviceStepText(Advice advice, Step step) {
 
   private String repair(FindingStep next) {
     String label = new FindingStepText(next, advice.findings().orElseThrow()).label();
-    boolean mayReturn =
-        next.repair().orElse(null) instanceof MoveRequest move
-            && !advice.lost().containsAll(move.lost());
+    boolean mayReturn = !advice.lost().containsAll(step.movesFrom());
     return mayReturn
         ? "only if %s will not come back, %s"
             .formatted(ReplicaFindingText.givenUp(next, advice.findings().orElseThrow()), label)
@@ -458,7 +463,12 @@ public record AdviceStepText(Advice advice, Step step) {
     if (step.movesFrom().isEmpty()) {
       return "";
     }
-    Set<Integer> others = new TreeSet<>(advice.findings().orElseThrow().health().downBrokers());
+    Set<Integer> others = new TreeSet<>();
+    for (Object counted : step.finding().orElseThrow().evidence()) {
+      if (counted instanceof ReplicaCheck.Affected affected) {
+        others.addAll(affected.partition().down());
+      }
+    }
     others.removeAll(step.movesFrom());
     return others.isEmpty() ? "" : ", counting " + Words.brokers(others);
   }
@@ -506,6 +516,10 @@ public record AdviceStepText(Advice advice, Step step) {
   private String election(String leaders) {
     OfflineCase offlineCase = step.offlineCase().orElseThrow();
     String brokers = Words.brokers(offlineCase.actOn());
+    if (advice.restartHarms(offlineCase)) {
+      return "elect only %s, before any restart of %s"
+          .formatted(Words.partitions(step.partitions()), brokers);
+    }
     return switch (offlineCase.step()) {
       case KEEP_DOWN_AND_ELECT -> "keep %s down, and elect %s".formatted(brokers, leaders);
       case KEEP_DOWN ->

@@ -154,10 +154,7 @@ public record StepCommands(Advice advice, Step step, String connection) {
       case SETTLE_VERDICT -> settle();
       case START_AT_RISK, START_UNCOMPARED, CHECK_PROCESS, KEEP_DOWN -> byVerdict();
       case INSPECT, FIX_LOG -> reasons();
-      case REPAIR_DIRS ->
-          advice.nodes().keySet().containsAll(step.nodes()) && !hasDisks()
-              ? List.of(withDisks(checkAgain()))
-              : reasons();
+      case REPAIR_DIRS -> repairDirectories();
       case COPY_SEGMENTS ->
           List.of(
               line("To list them", Verb.SEGMENTS.command()),
@@ -196,6 +193,15 @@ public record StepCommands(Advice advice, Step step, String connection) {
     return run(
         "To declare it, and see the cost and the steps after it, with LOST set to the lost IDs",
         partitions(List.of()) + separator + "\"${LOST:?}\"");
+  }
+
+  private List<Instruction> repairDirectories() {
+    if (advice.needsRestart(step)) {
+      return run("Afterwards", checkAgain());
+    }
+    return advice.nodes().keySet().containsAll(step.nodes()) && !hasDisks()
+        ? List.of(withDisks(checkAgain()))
+        : reasons();
   }
 
   private List<Instruction> reasons() {

@@ -215,7 +215,8 @@ final class MainScreen extends Screen {
     } else if (step != null && step.action() == Action.RECREATE) {
       session.elections().reviewEmptyReplicas(step.partitions());
     } else {
-      Optional<Key> key = item.step().flatMap(StepKeys::of).map(Key::of);
+      Optional<Key> key =
+          item.step().flatMap(taken -> StepKeys.of(state.advice(), taken)).map(Key::of);
       // The keys for partitions then act on those of the step.
       if (!cursor.on(Cursor.Pane.STEPS)) {
         cursor.toCurrentStep();

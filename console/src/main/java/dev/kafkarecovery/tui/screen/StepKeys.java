@@ -11,7 +11,7 @@ final class StepKeys {
   private StepKeys() {}
 
   /** The key that {@code c} stands for; empty if it shows the step's details. */
-  static Optional<Character> of(Step step) {
+  static Optional<Character> of(Advice advice, Step step) {
     return switch (step.action()) {
       case ADD_READER -> Optional.of('R');
       case KEEP_ALL_DOWN, RESTORE_CONTROLLER, START_CONTROLLERS -> Optional.of('Q');
@@ -28,12 +28,12 @@ final class StepKeys {
           SAVE_LATER,
           FIX,
           FIX_LOG,
-          REPAIR_DIRS,
           SETTLE_VERDICT,
           CHECK_PROCESS,
           KEEP_DOWN,
           READ_DISK ->
           Optional.of('f');
+      case REPAIR_DIRS -> advice.needsRestart(step) ? Optional.empty() : Optional.of('f');
       case SUPPLY_DIRS -> Optional.of('r');
       case CHECK, SEARCH_ELECTIONS -> Optional.of('p');
       case AWAIT_ANSWER -> Optional.of('d');

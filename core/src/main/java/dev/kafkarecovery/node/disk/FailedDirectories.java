@@ -1,6 +1,5 @@
 package dev.kafkarecovery.node.disk;
 
-import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -19,10 +18,10 @@ public final class FailedDirectories {
 
   FailedDirectories() {}
 
-  /** Takes the state of all partitions. */
-  public synchronized void take(ClusterHealth health) {
+  /** Takes all such replicas of the cluster, by broker. */
+  public synchronized void take(Map<Integer, Set<TopicPartition>> all) {
     replicas.clear();
-    replicas.putAll(health.inFailedDirectories());
+    all.forEach((broker, ids) -> replicas.put(broker, new HashSet<>(ids)));
   }
 
   /** Takes the metadata of some partitions. */

@@ -67,7 +67,9 @@ public final class DiskComparison {
 
   /** Lets the next snapshot open the failed log directories of live brokers too. */
   public void findFailedDirectories(BrokerDisks disks) throws InterruptedException {
-    disks.failed().take(context.cluster().repairs().assignments(READ_TIMEOUT));
+    disks
+        .failed()
+        .take(context.cluster().repairs().assignments(READ_TIMEOUT).inFailedDirectories());
   }
 
   /**
