@@ -26,7 +26,8 @@ final class EarlierSteps {
     boolean reached = false;
     for (Step step : advice.steps()) {
       reached |= step.stage() == stage;
-      if (reached && advice.starting().isChoice(step)) {
+      boolean deferred = reached && step.finding().isEmpty();
+      if (deferred) {
         continue;
       }
       List<Stage> waitsFor =

@@ -14,6 +14,9 @@ record StepsDuringRecovery(StartingBrokers starting) {
   private static final Set<Stage> URGENT =
       EnumSet.of(Stage.REWINDS, Stage.TRANSACTIONS, Stage.REPLACED_KEYS, Stage.RESTORE);
 
+  /** The steps that give up records. They stay behind the wait. */
+  private static final Set<Action> LAST_RESORTS = EnumSet.of(Action.DECLARE_LOST, Action.RECREATE);
+
   /**
    * Returns the step, at a stage after the restore if it only concerns spare replicas that depend
    * on such a recovery.
@@ -42,6 +45,11 @@ record StepsDuringRecovery(StartingBrokers starting) {
         end = i + 1;
       }
     }
-    sorted.subList(0, end).sort(Comparator.comparing(starting::isChoice));
+    List<Step> ahead = sorted.subList(0, end);
+    if (ahead.stream().anyMatch(starting::isChoice)) {
+      ahead.sort(
+          Comparator.comparing(
+              step -> starting.isChoice(step) || LAST_RESORTS.contains(step.action())));
+    }
   }
 }

@@ -53,7 +53,7 @@ public record SeenLogs(
 
   /** Whether a partition that is offline at this epoch is in this outage. */
   boolean spans(int epoch) {
-    return epoch >= firstEpoch() && epoch <= leaderEpoch + 1;
+    return epoch >= firstEpoch() && !PartitionState.hadLeaderBetween(leaderEpoch, epoch);
   }
 
   private int firstEpoch() {
