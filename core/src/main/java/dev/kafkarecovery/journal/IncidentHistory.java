@@ -541,6 +541,10 @@ public final class IncidentHistory {
     return declarations;
   }
 
+  public Optional<Outage> lastOutage(TopicPartition id) {
+    return Optional.ofNullable(outages.get(id)).map(all -> all.get(all.size() - 1).outage());
+  }
+
   /** The last outage of each partition. */
   public Map<TopicPartition, Outage> outages() {
     Map<TopicPartition, Outage> latest = new HashMap<>();

@@ -3,6 +3,7 @@ package dev.kafkarecovery.text.steps;
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.PlannedElection;
@@ -32,6 +33,11 @@ public record RecoveringText(Advice advice) {
     }
     if (step.insteadOfWaiting()) {
       sentences.addAll(cost(step.partitions()));
+      if (advice.partitions().decisions().keySet().stream()
+          .anyMatch(id -> id.topic().equals(ClusterHealth.OFFSETS))) {
+        sentences.add(
+            "If __consumer_offsets is left waiting, first stop the consumers of the topics that you elect.");
+      }
     }
     if (step.action() == Action.ELECT) {
       List<TopicPartition> blocked = advice.starting().stillBelowMinIsr(step);

@@ -7,6 +7,8 @@ import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.IncidentHistory;
+import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.RepairEvent.CommitSeen;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
@@ -14,13 +16,16 @@ import dev.kafkarecovery.journal.repairs.RepairHistory.Election;
 import dev.kafkarecovery.journal.repairs.RepairResult;
 import dev.kafkarecovery.journal.repairs.Rewind;
 import dev.kafkarecovery.plan.Divergence;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Finds the commits that belong to a history that the leader lacks (docs/reference/repairs.md,
@@ -31,6 +36,9 @@ import java.util.TreeSet;
  * longer suspect, and, through {@link CheckedGroups}, the groups whose later commits are valid.
  */
 public final class CommitAudit {
+  /** The elections of one run get their leaders within this time. */
+  private static final Duration TOGETHER = Duration.ofSeconds(30);
+
   private final RepairHistory history;
   private final List<Rewind> rewinds = new ArrayList<>();
   private final List<Rewind> oldEpochs = new ArrayList<>();
@@ -77,7 +85,8 @@ public final class CommitAudit {
       ClusterHealth health,
       ConsumerGroups groups,
       Map<TopicPartition, LeaderLog> logs,
-      RepairHistory history) {
+      IncidentHistory incident) {
+    RepairHistory history = incident.repairs();
     CommitAudit audit = new CommitAudit(history);
     Set<String> incomplete = new TreeSet<>(groups.unchecked().keySet());
     for (Group group : groups.groups()) {
@@ -90,6 +99,8 @@ public final class CommitAudit {
       if (!complete) {
         incomplete.add(group.name());
       }
+      Optional<Outage> commitsOffline =
+          coordinator.flatMap(stored -> incident.lastOutage(stored.id()));
       for (PartitionHealth partition : served(group, health)) {
         LeaderLog log = logs.get(partition.id());
         if (log == null) {
@@ -97,7 +108,7 @@ public final class CommitAudit {
         } else {
           CommitComparison comparison =
               new CommitComparison(group, partition, log, history, health.cluster().takenAt());
-          audit.add(group, partition, comparison.verdict(), latestShown, complete);
+          audit.add(group, partition, comparison.verdict(), latestShown, complete, commitsOffline);
         }
       }
     }
@@ -130,7 +141,8 @@ public final class CommitAudit {
       PartitionHealth partition,
       CommitComparison.Verdict verdict,
       boolean latestShown,
-      boolean complete) {
+      boolean complete,
+      Optional<Outage> commitsOffline) {
     Optional<CommitSeen> earlier = history.seen(group.name(), partition.id());
     verdict.oldEpoch().ifPresent(oldEpochs::add);
     if (verdict.rewind().isPresent()) {
@@ -140,6 +152,7 @@ public final class CommitAudit {
       closeSuspect(earlier.get(), group.commit(partition.id()), partition);
     } else if (earlier.isEmpty() && complete) {
       reportRunningConsumers(group, partition);
+      commitsOffline.ifPresent(outage -> reportResumedUnchecked(group, partition, outage));
     }
   }
 
@@ -171,20 +184,64 @@ public final class CommitAudit {
     if (!group.active() || commit.epoch().isPresent()) {
       return;
     }
-    long from = Long.MAX_VALUE;
-    for (Election election : history.elections(partition)) {
-      boolean truncated =
-          election.divergence().branches().stream().anyMatch(Divergence.Branch::current);
-      if (truncated && !election.examined(group.name())) {
-        from = Math.min(from, election.divergence().lowest());
-      }
+    OptionalLong from = truncatedUnchecked(group, partition, election -> true);
+    if (from.isPresent()) {
+      reportMovedOn(
+          group,
+          partition,
+          "through the election without leader epochs, and may skip offsets from "
+              + from.getAsLong());
     }
-    if (from != Long.MAX_VALUE) {
-      report(
-          Rewind.planned(group.name(), partition.id(), commit.offset(), commit.offset())
-              .overtaken(
-                  "through the election without leader epochs, and may skip offsets from " + from));
+  }
+
+  /**
+   * A group whose commits stayed offline after an election can replace them before any check has
+   * seen them.
+   */
+  private void reportResumedUnchecked(
+      Group group, PartitionHealth partition, Outage commitsOffline) {
+    GroupCommit commit = group.commit(partition.id());
+    OptionalLong from =
+        truncatedUnchecked(
+            group,
+            partition,
+            election ->
+                commit.epoch().orElse(Divergence.NO_EPOCH) > election.divergence().epoch()
+                    && outlasts(commitsOffline, election));
+    if (from.isPresent() && commit.offset() > from.getAsLong()) {
+      reportMovedOn(
+          group,
+          partition,
+          "before its earlier commit could be checked. If that had no leader epoch, it may have skipped offsets from "
+              + from.getAsLong());
     }
+  }
+
+  private static boolean outlasts(Outage outage, Election election) {
+    Duration margin = outage.state() == Outage.State.ELECTED ? TOGETHER : Duration.ZERO;
+    return outage
+        .backOnlineAt()
+        .filter(back -> back.isBefore(election.at().plus(margin)))
+        .isEmpty();
+  }
+
+  /**
+   * The first offset that the wanted elections have truncated, of those that no check has compared
+   * with this group.
+   */
+  private OptionalLong truncatedUnchecked(
+      Group group, PartitionHealth partition, Predicate<Election> wanted) {
+    return history.elections(partition).stream()
+        .filter(election -> !election.examined(group.name()) && wanted.test(election))
+        .map(Election::divergence)
+        .filter(divergence -> divergence.branches().stream().anyMatch(Divergence.Branch::current))
+        .mapToLong(Divergence::lowest)
+        .min();
+  }
+
+  private void reportMovedOn(Group group, PartitionHealth partition, String how) {
+    long offset = group.commit(partition.id()).offset();
+    report(Rewind.planned(group.name(), partition.id(), offset, offset).overtaken(how));
   }
 
   private void report(RepairResult result) {

@@ -130,7 +130,7 @@ public final class GroupCheck implements Check {
                 health,
                 CommitAudit.lookups(health, groups, evidence.history()),
                 context.settings().checkTimeout());
-    CommitAudit audit = CommitAudit.of(health, groups, logs, evidence.history());
+    CommitAudit audit = CommitAudit.of(health, groups, logs, evidence.incident());
     LostCommitSearch search = new LostCommitSearch(evidence);
     groups.unknown().forEach(found::unknown);
     found.unknown("Committed offsets could not be compared with the logs of", audit.unread());

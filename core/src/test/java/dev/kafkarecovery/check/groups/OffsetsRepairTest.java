@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.kafkarecovery.check.RepairRig;
 import dev.kafkarecovery.cluster.AffectedClients;
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.journal.repairs.Rewind;
@@ -324,5 +325,25 @@ final class OffsetsRepairTest {
     assertThat(List.of(ORDERS, later))
         .extracting(id -> history.elections(id).get(0).examined().size())
         .containsExactly(1, 1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 1", "false, 0"})
+  void a_group_is_named_if_it_resumed_unchecked_because_its_commits_stayed_offline(
+      boolean stayed, int named) throws InterruptedException {
+    rig.cluster.put(
+        stayed
+            ? partition(ClusterHealth.OFFSETS, 0).dead(5).isr(5)
+            : partition(ClusterHealth.OFFSETS, 0).alive(1, "0:1").dead(3).isr(3));
+    rig.check();
+    rig.elect();
+    timePasses();
+    if (stayed) {
+      rig.cluster.put(partition(ClusterHealth.OFFSETS, 0).alive(5, "0:1").isr(5));
+      rig.cluster.lead(new TopicPartition(ClusterHealth.OFFSETS, 0), OptionalInt.of(5));
+    }
+    rig.kafka.committed("g", ORDERS, 180, OptionalInt.of(rig.cluster.state(ORDERS).leaderEpoch()));
+
+    assertThat(rig.check().evidence(GroupCheck.MOVED_ON)).hasSize(named);
   }
 }
