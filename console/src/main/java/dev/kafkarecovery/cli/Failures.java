@@ -15,9 +15,13 @@ import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.text.Sanitizer;
 import dev.kafkarecovery.text.Verb;
 import java.io.UncheckedIOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import picocli.CommandLine.MaxValuesExceededException;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -40,10 +44,10 @@ final class Failures {
         return new UsageException(unquoted.get());
       }
     }
-    String message = oneLine(mistake);
-    if (message.contains("expected only one match")) {
-      return new UsageException("an option was given twice, or with one that excludes it");
+    if (mistake instanceof MaxValuesExceededException) {
+      return new UsageException(repeated(mistake.getCommandLine().getCommandSpec(), arguments));
     }
+    String message = oneLine(mistake);
     for (String argument : arguments) {
       String name = argument.split("=", 2)[0];
       if (HostOptions.COMMAND_OPTIONS.contains(name)) {
@@ -51,6 +55,21 @@ final class Failures {
       }
     }
     return new UsageException(message);
+  }
+
+  /** Words a group of options that was given more than once. */
+  private static String repeated(CommandSpec command, String[] arguments) {
+    Set<OptionSpec> given = new HashSet<>();
+    for (String argument : arguments) {
+      OptionSpec option = command.optionsMap().get(argument.split("=", 2)[0]);
+      if (option != null
+          && option.group() != null
+          && !option.isMultiValue()
+          && !given.add(option)) {
+        return option.longestName() + " can be given only once";
+      }
+    }
+    return "an option was given with one that excludes it";
   }
 
   static String explained(

@@ -110,7 +110,7 @@ final class RecordTotalsTest {
     String report = incident.report();
     assertThat(firstFact(report, "pay")).contains("890 at risk");
     assertThat(report)
-        .contains("40 only on a stopped broker's disk, 850 may still be in remote storage");
+        .contains("40 only on an offline replica's disk, 850 may still be in remote storage");
     assertThat(report).contains("pay-0 10-859");
 
     rig.cluster.put(pay().alive(1, "0:10").alive(3, "0:10").leader(1).isr(1, 3));

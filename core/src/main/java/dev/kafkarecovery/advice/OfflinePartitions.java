@@ -2,6 +2,7 @@ package dev.kafkarecovery.advice;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.RecordsAtRisk;
 import dev.kafkarecovery.journal.SalvageLedger;
@@ -156,7 +157,7 @@ public final class OfflinePartitions {
     for (OfflineGroup group : groups) {
       if (group.first().leader().isEmpty()) {
         for (Decision one : group.decisions()) {
-          sum = sum.plus(withoutCandidate(one, ledger));
+          sum = sum.plus(withoutCandidate(one, group.offlineCase(), ledger));
         }
       } else if (ledger.isEmpty()
           || group.decisions().stream().noneMatch(one -> ledger.get().hasPast(one.id()))) {
@@ -170,15 +171,30 @@ public final class OfflinePartitions {
     return sum;
   }
 
-  /** Without a candidate, only a recreation tells what the next leader will have. */
-  private RecordsAtRisk withoutCandidate(Decision decision, Optional<SalvageLedger> ledger) {
-    if (!decision.allLost()) {
-      return RecordsAtRisk.of(DataLoss.UNKNOWN);
+  /**
+   * Without a candidate, the next leader is known only for a recreation, or if one log that was
+   * read is awaited.
+   */
+  private RecordsAtRisk withoutCandidate(
+      Decision decision, OfflineCase offlineCase, Optional<SalvageLedger> ledger) {
+    if (decision.allLost()) {
+      return ifLedBy(decision.partition().withEmptyReplica(ANY_NEW_BROKER), ANY_NEW_BROKER, ledger);
     }
-    PartitionState recreated = decision.partition().withEmptyReplica(ANY_NEW_BROKER);
-    DataLoss loss = DataLoss.of(recreated, ANY_NEW_BROKER, choices.lost());
+    boolean allRead = decision.partition().replicas().stream().allMatch(Replica::onDisk);
+    boolean oneReadLog =
+        allRead
+            && offlineCase.evidence() == OfflineCase.Evidence.READ
+            && decision.brokers().size() == 1;
+    return oneReadLog
+        ? ifLedBy(decision.partition(), decision.brokers().get(0), ledger)
+        : RecordsAtRisk.of(DataLoss.UNKNOWN);
+  }
+
+  private RecordsAtRisk ifLedBy(
+      PartitionState partition, int leader, Optional<SalvageLedger> ledger) {
+    DataLoss loss = DataLoss.of(partition, leader, choices.lost());
     return ledger.isPresent()
-        ? ledger.get().ifElected(recreated, ANY_NEW_BROKER, loss)
+        ? ledger.get().ifElected(partition, leader, loss)
         : RecordsAtRisk.of(loss);
   }
 

@@ -85,12 +85,15 @@ public record StartVerdict(
         .toList();
   }
 
-  /** The replicas of brokers that were declared lost need not be read. */
+  /** Brokers that were declared lost are neither read nor started first. */
   public StartVerdict withLost(Set<Integer> lost) {
-    Set<StartRisk.Kind> unread =
-        Set.of(StartRisk.Kind.REPLICAS_UNREAD, StartRisk.Kind.HOLE_BESIDE_UNREAD);
+    Set<StartRisk.Kind> aboutPeers =
+        Set.of(
+            StartRisk.Kind.REPLICAS_UNREAD,
+            StartRisk.Kind.HOLE_BESIDE_UNREAD,
+            StartRisk.Kind.OTHERS_ARE_NEWER);
     List<StartRisk> left = new ArrayList<>(risks);
-    left.removeIf(risk -> unread.contains(risk.kind()) && lost.containsAll(risk.brokers()));
+    left.removeIf(risk -> aboutPeers.contains(risk.kind()) && lost.containsAll(risk.brokers()));
     return new StartVerdict(left, unsaved, offline, live);
   }
 

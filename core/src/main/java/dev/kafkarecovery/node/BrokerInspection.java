@@ -203,7 +203,11 @@ final class BrokerInspection implements AutoCloseable {
     }
     // Its lock may be invisible from here.
     if (!loading && !starting && !read.running()) {
-      return inspection.diagnose(read, log);
+      Diagnosis stopped = inspection.diagnose(read, log);
+      boolean seenToEnd = lockVisible || pod().isPresent() || !stopped.faults().isEmpty();
+      boolean anyOffline =
+          stopped.verdict().filter(verdict -> !verdict.offline().isEmpty()).isPresent();
+      return anyOffline && !seenToEnd && read.lockHidden() ? stopped.withHiddenLock() : stopped;
     }
     return failsAgain
         ? inspection.diagnoseCrashLoop(read, log)

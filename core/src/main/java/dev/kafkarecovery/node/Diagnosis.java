@@ -99,6 +99,14 @@ public record Diagnosis(
         remedy.map(known -> known.withAfter(known.after().without(settled))));
   }
 
+  /** Adds that only the age of its files shows the node to be stopped. */
+  Diagnosis withHiddenLock() {
+    List<String> allNotes = new ArrayList<>(notes);
+    allNotes.add(
+        "Make sure that its process has ended: its lock cannot be seen from here, and a stalled broker can take writes later.");
+    return new Diagnosis(logged, faults, allNotes, verdict, remedy);
+  }
+
   Diagnosis with(StartVerdict warnings) {
     return new Diagnosis(
         logged, faults, notes, verdict.map(verdict -> warnings.with(verdict.risks())), remedy);

@@ -198,11 +198,15 @@ public record OfflineCase(
             .anyMatch(
                 replica ->
                     replica.lastSeen().isPresent() && decision.better().contains(replica.broker()));
-    return naming(
-        better,
-        decision,
+    boolean read = better.stream().allMatch(broker -> decision.partition().log(broker).isPresent());
+    return new OfflineCase(
+        decision.kind(),
         seen ? Cause.SEEN_WITH_MORE : Cause.STARTING_WITH_MORE,
-        Recommendation.WAIT_FOR_MORE);
+        better,
+        read && !seen ? Evidence.READ : Evidence.NOT_NEEDED,
+        Recommendation.WAIT_FOR_MORE,
+        better,
+        List.of());
   }
 
   private static OfflineCase newest(Decision decision) {

@@ -3,6 +3,11 @@ package dev.kafkarecovery.advice;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.FindingAction;
+import dev.kafkarecovery.check.FindingStep;
+import dev.kafkarecovery.check.RepairRig;
+import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
@@ -17,12 +22,15 @@ import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeTicker;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.fake.Snapshots;
+import dev.kafkarecovery.journal.RecordsAtRisk;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.plan.UnverifiedLogs;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +38,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -196,6 +205,52 @@ final class StartingBrokersTest {
         seen.withLastSeen(snapshot(waiting("cut", "0:10")), news -> {}).partitions().get(0);
 
     assertThat(DataLoss.of(now, 1, Set.of()).unreadBrokers()).containsExactly(3);
+  }
+
+  @Test
+  void the_risk_of_a_partition_without_a_live_replica_is_known_once_all_its_logs_are_read() {
+    Partitions read = partition("stale", 0).onDisk(3, "0:10").onDisk(LOST, "0:15").isr(LOST);
+    Partitions unread = partition("stale", 0).onDisk(3, "0:10").dead(LOST).isr(LOST);
+
+    assertThat(advise(LONG, read).atRisk())
+        .returns(5L, RecordsAtRisk::unsaved)
+        .returns(false, RecordsAtRisk::unknown);
+    assertThat(advise(LONG, unread).atRisk().unknown()).isTrue();
+  }
+
+  @Test
+  void a_restore_overtakes_the_wait_and_a_last_resort_does_not() {
+    Advice advice =
+        advise(LONG, waiting("more", "0:15"), partition("gone", 0).dead(LOST).isr(LOST));
+    List<Step> steps = new ArrayList<>(advice.steps());
+    steps.removeIf(step -> step.action() == Action.CHECK);
+    steps.add(
+        Step.of(
+            new Finding<>(
+                UnfinishedCheck.NOT_RESTORED,
+                List.of(),
+                FindingStep.manual(FindingAction.RESTORE_RECORDS))));
+
+    new StepsDuringRecovery(advice.starting()).deferWait(steps);
+
+    assertThat(steps)
+        .map(Step::action)
+        .containsExactly(Action.FINDING, Action.WAIT, Action.ELECT, Action.RECREATE);
+  }
+
+  @Test
+  void the_offer_names_the_partitions_that_still_lack_replicas_for_acks_all(@TempDir Path folder)
+      throws InterruptedException {
+    Partitions[] partitions = {waiting("two", "0:15"), waiting("three", "0:15").alive(2, "0:10")};
+    RepairRig rig = new RepairRig(folder);
+    rig.cluster.put(partitions);
+    Collector collector = Advised.collector(rig.context());
+    collector.takeNodes(advise(LONG, partitions).recovery());
+    collector.readAll(null, Collector.Scope.ONCE);
+    Advice advice = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(Set.of()));
+    Step offer = advice.steps().stream().filter(Step::insteadOfWaiting).findFirst().orElseThrow();
+
+    assertThat(advice.starting().stillBelowMinIsr(offer)).hasToString("[two-0]");
   }
 
   private static ClusterSnapshot snapshot(Partitions... partitions) {

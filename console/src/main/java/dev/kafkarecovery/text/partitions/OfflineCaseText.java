@@ -26,7 +26,13 @@ public final class OfflineCaseText {
           case DIVERGED -> "%s and the live replicas have different records".formatted(brokers);
           case SEEN_WITH_MORE -> brokers + " had newer records when last seen";
           case STARTING_WITH_MORE ->
-              "%s %s starting and may have newer records".formatted(brokers, are);
+              "%s %s starting %s newer records"
+                  .formatted(
+                      brokers,
+                      are,
+                      offlineCase.evidence() == OfflineCase.Evidence.READ
+                          ? "with"
+                          : "and may have");
           case LIVE_HAVE_ALL -> "Live replicas have all records";
           case RECORDS_LOST -> brokers + " lost records";
           case UNREADABLE -> brokers + " cannot be read";
@@ -46,6 +52,7 @@ public final class OfflineCaseText {
       case READ ->
           offlineCase.cause() == OfflineCase.Cause.NEWER_ON_DISK
                   || offlineCase.cause() == OfflineCase.Cause.DIVERGED
+                  || offlineCase.cause() == OfflineCase.Cause.STARTING_WITH_MORE
               ? cause
               : cause + ", log read";
       case DAMAGED -> cause + ", log damaged";

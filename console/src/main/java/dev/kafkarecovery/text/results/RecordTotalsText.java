@@ -181,7 +181,7 @@ public record RecordTotalsText(RecordTotals net) {
     String upTo = net.upperBound() ? "up to " : "";
     if (net.atRisk() > 0) {
       Map<String, Long> places = new LinkedHashMap<>();
-      places.put("only on a stopped broker's disk", net.count(RecordTotals.Term.ON_DISKS));
+      places.put("only on an offline replica's disk", net.count(RecordTotals.Term.ON_DISKS));
       places.put("may still be in remote storage", net.count(RecordTotals.Term.IN_REMOTE_STORAGE));
       parts.add(
           new Part(

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.tui.presenter;
 
 import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.DiskContents;
@@ -190,7 +191,12 @@ public final class SavePresenter {
 
   /** Whether disks or remote segments may hold records that a restore should include. */
   public boolean open() {
-    return !rows().isEmpty();
+    Advice advice = console.state().advice();
+    // A disk with a verdict needs a save only if a step says so: the rest is of offline partitions.
+    boolean settled =
+        advice.nodesTo(Action.SAVE).isEmpty()
+            && withDisks.stream().allMatch(id -> advice.start(id).logsCompared());
+    return !segments.rows().isEmpty() || (!settled && !diskRows().isEmpty());
   }
 
   public List<StepRow> rows() {

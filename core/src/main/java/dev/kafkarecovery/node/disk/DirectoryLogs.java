@@ -152,13 +152,13 @@ record DirectoryLogs(
     if (running) {
       return signs.byHolder().orElseGet(() -> signs.recent(servedAtSecond));
     }
-    return !closedCleanly && signs.recent(servedAtSecond) && lockHidden();
+    return signs.recent(servedAtSecond) && lockHidden();
   }
 
   /** Whether a process in another container, or on another machine, could hold its lock unseen. */
-  private boolean lockHidden() {
+  boolean lockHidden() {
     DiskFile lock = directory.resolve(KafkaFiles.LOCK);
-    return lock.exists() && !lock.host().seesAllLocks(lock.path());
+    return !closedCleanly && lock.exists() && !lock.host().seesAllLocks(lock.path());
   }
 
   /** Whether its logs may have been written since it was opened. May wait for a few seconds. */

@@ -45,6 +45,10 @@ final class DiskReader {
   private static final int FAULTS_SHOWN = 5;
 
   private static final Duration FRESH = Duration.ofSeconds(10);
+  private static final Observed<ReplicaLog> STILL_IN_USE =
+      Observed.unknown(
+          Reason.NOT_LIVE,
+          "but its process still uses this log: stop it, unless it is about to rejoin");
 
   /** The reading of some partitions' logs. */
   record Scan(
@@ -72,6 +76,12 @@ final class DiskReader {
 
   /** Why the ends of the logs could not be read again, the last time that this was tried. */
   private volatile Optional<String> notReadAgain = Optional.empty();
+
+  /**
+   * Why the broker could not be shown to have left its logs alone, the last time that this was
+   * tried.
+   */
+  private volatile Optional<String> notConfirmed = Optional.empty();
 
   /** The directories may be old copies, so their logs cannot show that nothing is lost. */
   private volatile boolean unconfirmed;
@@ -189,7 +199,8 @@ final class DiskReader {
    */
   private void confirm(List<PartitionState> partitions, DiskHints hints) {
     List<DirectoryLogs> disks = owned ? stopped.holding(partitions) : List.of();
-    boolean due = serving || disks.stream().anyMatch(DirectoryLogs::running);
+    boolean due =
+        serving || notConfirmed.isPresent() || disks.stream().anyMatch(DirectoryLogs::running);
     for (PartitionState partition : partitions) {
       due |= !Objects.equals(confirmedIn.get(partition.id()), partition.leaderEpoch());
     }
@@ -205,9 +216,11 @@ final class DiskReader {
         stopped.scan(partitions, hints);
       }
       partitions.forEach(partition -> confirmedIn.put(partition.id(), partition.leaderEpoch()));
+      notConfirmed = Optional.empty();
 
     } catch (HostException e) {
       DebugLog.failure("confirming that a broker has not served", e);
+      notConfirmed = Optional.of(String.valueOf(e.getMessage()));
     }
   }
 
@@ -248,8 +261,11 @@ final class DiskReader {
       missing.add(missing(Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse("")));
       result = Optional.empty();
     }
-    notReadAgain.ifPresent(
-        why -> missing.add(missing("an earlier reading stands, since a new one failed: " + why)));
+    notReadAgain
+        .or(() -> notConfirmed)
+        .ifPresent(
+            why ->
+                missing.add(missing("an earlier reading stands, since a new one failed: " + why)));
     missing.addAll(summarize(MissingEvidence.Kind.LOG_DIRS, stopped.damage()));
     missing.addAll(summarize(MissingEvidence.Kind.LOG_FILE, stopped.ignored()));
     return result;
@@ -308,7 +324,7 @@ final class DiskReader {
     }
     if (serving && !partition.offline()) {
       // It may follow the leader, whose log was read earlier.
-      return replica;
+      return replica.log().isUnknown(Reason.NOT_LIVE) ? replica.withLog(STILL_IN_USE) : replica;
     }
     int confirmed = confirmedIn.getOrDefault(partition.id(), partition.leaderEpoch());
     boolean mayHaveLed =

@@ -218,6 +218,16 @@ public record NodeDisk(
                     .serves(disk.servedAtSecond()));
   }
 
+  /**
+   * Whether a process in another container, or on another machine, could hold one of its locks
+   * unseen.
+   */
+  public boolean lockHidden() {
+    return stopped().disks().stream()
+        .filter(disk -> !disk.logs().isEmpty())
+        .anyMatch(DirectoryLogs::lockHidden);
+  }
+
   public DiskCheck check() {
     List<Map<TopicPartition, NavigableMap<Long, Long>>> unflushed = new ArrayList<>();
     List<Instant> lastServed = new ArrayList<>();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.LogChunk;
+import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -33,7 +34,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -50,6 +54,7 @@ final class MovingFilesTest {
 
   @TempDir private Path folder;
   private final BrokerShells shells = new BrokerShells();
+  private final List<MissingEvidence> gaps = new ArrayList<>();
   private DiskFolder disk;
   private DiskFolder.Log log;
   private FileChannel lock;
@@ -97,7 +102,7 @@ final class MovingFilesTest {
 
   private Replica read() throws InterruptedException {
     return disks
-        .addLogs(List.of(OFFLINE), Set.of(1), DiskHints.NONE, new ArrayList<>(), DiskWait.of(LIMIT))
+        .addLogs(List.of(OFFLINE), Set.of(1), DiskHints.NONE, gaps, DiskWait.of(LIMIT))
         .get(0)
         .replica(3)
         .orElseThrow();
@@ -216,5 +221,44 @@ final class MovingFilesTest {
         assertThat(segment.find(offset).batch().baseOffset()).isEqualTo(offset);
       }
     }
+  }
+
+  @Test
+  void a_reading_that_cannot_be_confirmed_is_named() throws Exception {
+    open(/* remote= */ true);
+    read();
+    shells.close();
+
+    assertThat(end(read())).isEqualTo(50);
+    assertThat(gaps).map(MissingEvidence::kind).containsExactly(MissingEvidence.Kind.LOG_DIRS);
+  }
+
+  /** A file system without a block device, like a network mount. */
+  static final class InMemory implements TempDirFactory {
+    @Override
+    public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext test)
+        throws IOException {
+      return Files.createTempDirectory(Path.of("/dev/shm"), "disk");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 0, true", "true, 60, false", "false, 0, false"})
+  void only_the_age_of_the_high_watermarks_tells_where_a_lock_cannot_be_seen(
+      boolean hasLockFile, int age, boolean mayServe, @TempDir(factory = InMemory.class) Path mount)
+      throws IOException {
+    Path directory = new DiskFolder(mount, 3, "cluster").directory;
+    Files.setLastModifiedTime(
+        Files.writeString(directory.resolve(KafkaFiles.HIGH_WATERMARKS), "0\n0\n"),
+        FileTime.from(Instant.now().minusSeconds(age)));
+    if (hasLockFile) {
+      Files.createFile(directory.resolve(KafkaFiles.LOCK));
+    }
+
+    DirectoryLogs logs =
+        DirectoryLogs.openLocal(directory, Optional.empty(), BrokerDisks.none().caches());
+
+    assertThat(logs.lockHidden()).isEqualTo(hasLockFile);
+    assertThat(logs.mayServe()).isEqualTo(mayServe);
   }
 }
