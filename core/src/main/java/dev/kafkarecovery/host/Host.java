@@ -71,17 +71,13 @@ public interface Host {
    * When the process that has locked this file was started: the epoch if that is hidden, and empty
    * if no lock is listed.
    */
-  default Optional<Instant> lockedSince(Path file) throws IOException {
-    return Optional.empty();
-  }
+  Optional<Instant> lockedSince(Path file) throws IOException;
 
   /**
    * Whether {@link #locked} is known to see every process that could lock this file, also those in
    * containers.
    */
-  default boolean seesAllLocks(Path file) {
-    return false;
-  }
+  boolean seesAllLocks(Path file);
 
   /** Empty if there is no such directory. */
   Optional<Location> locate(Path directory) throws IOException;

@@ -162,6 +162,16 @@ final class ShellTree implements Host {
   }
 
   @Override
+  public Optional<Instant> lockedSince(Path file) throws IOException {
+    return host.lockedSince(file);
+  }
+
+  @Override
+  public boolean seesAllLocks(Path file) {
+    return host.seesAllLocks(file);
+  }
+
+  @Override
   public Optional<Location> locate(Path directory) throws IOException {
     return host.locate(directory);
   }

@@ -243,6 +243,16 @@ final class RehearsedHost implements Host, FileOperation.Visitor<Boolean> {
   }
 
   @Override
+  public Optional<Instant> lockedSince(Path file) throws IOException {
+    return real.lockedSince(file);
+  }
+
+  @Override
+  public boolean seesAllLocks(Path file) {
+    return real.seesAllLocks(file);
+  }
+
+  @Override
   public Optional<Location> locate(Path directory) throws IOException {
     return real.locate(directory);
   }
