@@ -172,8 +172,8 @@ public final class OfflinePartitions {
   }
 
   /**
-   * Without a candidate, the next leader is known only for a recreation, or if one log that was
-   * read is awaited.
+   * Without a candidate, the next leader is known only for a recreation, or if the one awaited
+   * broker is starting.
    */
   private RecordsAtRisk withoutCandidate(
       Decision decision, OfflineCase offlineCase, Optional<SalvageLedger> ledger) {
@@ -181,11 +181,9 @@ public final class OfflinePartitions {
       return ifLedBy(decision.partition().withEmptyReplica(ANY_NEW_BROKER), ANY_NEW_BROKER, ledger);
     }
     boolean allRead = decision.partition().replicas().stream().allMatch(Replica::onDisk);
-    boolean oneReadLog =
-        allRead
-            && offlineCase.evidence() == OfflineCase.Evidence.READ
-            && decision.brokers().size() == 1;
-    return oneReadLog
+    boolean oneStarts =
+        offlineCase.step() == OfflineCase.Recommendation.WAIT && decision.brokers().size() == 1;
+    return oneStarts && allRead && !offlineCase.logFaulty()
         ? ifLedBy(decision.partition(), decision.brokers().get(0), ledger)
         : RecordsAtRisk.of(DataLoss.UNKNOWN);
   }
