@@ -58,7 +58,7 @@ public final class GroupFindingText {
         new KindText<>(
             GroupCheck.MOVED_ON,
             "commit",
-            "of running consumers",
+            "that may be past unread records",
             "A group committed again before it was rewound, and may have skipped records. Tell its owners.",
             GroupFindingText::movedOn),
         new KindText<>(

@@ -19,13 +19,21 @@ public record AffectedGroups(
 
   void take(RepairEvent event) {
     if (event instanceof RepairEvent.CommitSeen seen) {
-      pastTruncation.computeIfAbsent(seen.id().topic(), any -> new TreeSet<>()).add(seen.group());
-      byPartition.computeIfAbsent(seen.id(), any -> new TreeSet<>()).add(seen.group());
+      addPastTruncation(seen.group(), seen.id());
+    } else if (event instanceof RepairEvent.Reported reported
+        && reported.result().movedOn()
+        && reported.result().what() instanceof RepairChange.Reset reset) {
+      addPastTruncation(reset.group(), reset.id());
     } else if (event instanceof RepairEvent.CommitsLost lost) {
       for (String topic : lost.topics()) {
         lostCommits.computeIfAbsent(topic, any -> new TreeSet<>()).add(lost.group());
       }
     }
+  }
+
+  private void addPastTruncation(String group, TopicPartition id) {
+    pastTruncation.computeIfAbsent(id.topic(), any -> new TreeSet<>()).add(group);
+    byPartition.computeIfAbsent(id, any -> new TreeSet<>()).add(group);
   }
 
   /** Those with a commit that belonged, or may have belonged, to truncated records. */

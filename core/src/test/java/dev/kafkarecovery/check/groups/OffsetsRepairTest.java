@@ -345,5 +345,6 @@ final class OffsetsRepairTest {
     rig.kafka.committed("g", ORDERS, 180, OptionalInt.of(rig.cluster.state(ORDERS).leaderEpoch()));
 
     assertThat(rig.check().evidence(GroupCheck.MOVED_ON)).hasSize(named);
+    assertThat(rig.check().history().affectedGroups().pastTruncation("orders")).hasSize(named);
   }
 }
