@@ -19,7 +19,7 @@ final class RestartSteps {
       Optional<StartRisk> harm = restart.getValue().risk(StartRisk.Kind.TRUNCATES_OTHERS);
       if (harm.isPresent()) {
         electFirst(restart.getKey(), Set.copyOf(harm.get().partitions()), steps);
-      } else if (restart.getValue().startable()) {
+      } else if (restart.getValue().without(StartRisk.Kind.INCOMPLETE_FOLLOWER).startable()) {
         addBeforeMove(restart.getKey(), steps);
       }
     }

@@ -44,14 +44,19 @@ public record RestartVerdicts(Cluster cluster, BrokerDisks disks, Duration timeL
     }
     ClusterSnapshot seen =
         cluster.snapshot(Targets.of(ids).with(Targets.Disks.VERIFIED), timeLimit);
-    long read =
-        seen.partitions().stream()
-            .flatMap(partition -> partition.replica(broker).stream())
-            .filter(Replica::onDisk)
-            .count();
+    long read = seen.partitions().stream().filter(partition -> wasRead(broker, partition)).count();
     StartVerdict verdict = StartRisks.of(broker, seen, cluster.topicPolicies());
     Optional<RecoveryDamage> damage =
         read < ids.size() ? Optional.empty() : damage(broker, verdict.offline());
+    Optional<StartRisk> toMoveOut = verdict.risk(StartRisk.Kind.INCOMPLETE_FOLLOWER);
+    if (toMoveOut.isPresent()) {
+      // Nothing else watches a live broker's directories, and the next verdict has to see those
+      // folders go.
+      var unused =
+          cluster.snapshot(
+              Targets.of(Set.copyOf(toMoveOut.get().partitions())).with(Targets.Disks.READ_AGAIN),
+              timeLimit);
+    }
     if (damage.filter(found -> found.unreadable().isEmpty()).isEmpty()) {
       return verdict.with(unread.risks());
     }
@@ -64,6 +69,12 @@ public record RestartVerdicts(Cluster cluster, BrokerDisks disks, Duration timeL
         UnverifiedLogs.risk(broker, inDoubt, verdict.unsaved(), damage.get().unverifiedBytes())
             .stream()
             .toList());
+  }
+
+  /** A follower whose folder was moved out has nothing to truncate, and copies the leader's log. */
+  private boolean wasRead(int broker, PartitionState partition) {
+    return partition.replica(broker).filter(Replica::onDisk).isPresent()
+        || (!partition.offline() && disks.listing().removed(broker, partition.id()));
   }
 
   /** Empty if the disk or its shell does not answer. */

@@ -18,6 +18,7 @@ import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.DiskFolder;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -61,6 +62,20 @@ final class RestartVerdictsTest {
     assertThat(advice.steps()).map(Step::action).startsWith(Action.ELECT, Action.REPAIR_DIRS);
     assertThat(advice.steps().get(0).partitions()).hasToString("[short-0]");
     assertThat(advice.mayElectAll()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, SAFE", "false, UNKNOWN"})
+  void a_folder_that_was_moved_out_is_harmless_only_for_a_follower(
+      boolean led, StartVerdict.Kind kind) throws Exception {
+    Files.writeString(
+        Files.createDirectory(folder.resolve("disk")).resolve("recovery-point-offset-checkpoint"),
+        "0\n1\npay 0 0\n");
+    Partitions pay = failed("pay", null);
+
+    assertThat(advise(led ? pay.leader(1).isr(1) : pay.isr(3)).restart(3))
+        .map(StartVerdict::kind)
+        .contains(kind);
   }
 
   private static Partitions failed(String topic, String log) {

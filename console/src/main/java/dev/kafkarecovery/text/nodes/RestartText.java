@@ -10,6 +10,7 @@ import dev.kafkarecovery.text.Words;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /** Says whether a live broker may be restarted with its failed log directory. */
 public final class RestartText {
@@ -19,6 +20,14 @@ public final class RestartText {
   public static String step(Advice advice, List<Integer> brokers) {
     boolean allowed =
         brokers.stream().allMatch(broker -> advice.restart(broker).orElseThrow().startable());
+    StartVerdict first = advice.restart(brokers.get(0)).orElseThrow();
+    Optional<StartRisk> incomplete = first.risk(StartRisk.Kind.INCOMPLETE_FOLLOWER);
+    if (incomplete.isPresent() && first.unsaved().isEmpty()) {
+      return "move %s out of the failed log directory of %s"
+          .formatted(
+              Words.partitions(incomplete.get().partitions()),
+              Words.brokers(brokers.subList(0, 1)));
+    }
     if (!allowed) {
       return "bring back the failed log directory of " + Words.brokers(brokers);
     }

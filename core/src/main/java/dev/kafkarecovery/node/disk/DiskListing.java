@@ -100,6 +100,25 @@ public final class DiskListing {
         .min();
   }
 
+  /**
+   * Whether a log is gone from the directory whose checkpoints name it, and so is on no unread
+   * volume.
+   */
+  public boolean removed(int broker, TopicPartition id) {
+    boolean named = false;
+    for (DirectoryLogs disk : disks().filter(one -> one.broker() == broker).toList()) {
+      if (disk.logs().containsKey(id)) {
+        return false;
+      }
+      // Kafka leaves the old high watermarks in a directory whose last log has moved to another.
+      named |=
+          disk.checkpoints().recoveryPoints().offset(id).isPresent()
+              || (!disk.logs().isEmpty()
+                  && disk.checkpoints().highWatermarks().offset(id).isPresent());
+    }
+    return named;
+  }
+
   /** All partitions that have a log on one of them. */
   public Set<TopicPartition> partitions() {
     return disks().flatMap(disk -> disk.logs().keySet().stream()).collect(Collectors.toSet());
