@@ -33,7 +33,8 @@ final class EarlierSteps {
       List<Stage> waitsFor =
           step.finding().map(finding -> finding.step().after()).orElse(List.of());
       boolean followsIt = waitsFor.stream().anyMatch(other -> other.compareTo(stage) >= 0);
-      if (step.stage().compareTo(stage) < 0 && !followsIt && step.action() != Action.DECLARE_LOST) {
+      boolean onlyAlternative = step.action() == Action.DECLARE_LOST || step.insteadOfWaiting();
+      if (step.stage().compareTo(stage) < 0 && !followsIt && !onlyAlternative) {
         earlier.add(step);
       }
     }

@@ -253,6 +253,14 @@ final class StartingBrokersTest {
     assertThat(advice.starting().stillBelowMinIsr(offer)).hasToString("[two-0]");
   }
 
+  @Test
+  void a_review_asks_for_the_wait_and_not_for_the_offer() {
+    assertThat(advise(LONG, waiting("more", "0:15")).beforeRestore())
+        .map(Step::action)
+        .contains(Action.WAIT)
+        .doesNotContain(Action.ELECT);
+  }
+
   private static ClusterSnapshot snapshot(Partitions... partitions) {
     List<Broker> brokers =
         List.of(
