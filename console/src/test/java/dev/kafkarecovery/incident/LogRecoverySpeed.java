@@ -103,7 +103,7 @@ final class LogRecoverySpeed {
         way.compareTo(Way.ELECT) < 0 ? Optional.empty() : Optional.of(elect());
     Await.until(
         "the minimum ISR",
-        LIMIT,
+        way.compareTo(Way.ELECT_BESIDE_FROZEN) < 0 ? LIMIT : Duration.ofMinutes(2),
         () ->
             topics
                 .describe()

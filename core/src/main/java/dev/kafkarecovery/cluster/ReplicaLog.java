@@ -106,6 +106,18 @@ public record ReplicaLog(
         sparse);
   }
 
+  /** The same log without its records before this offset. */
+  public ReplicaLog startingAt(long offset) {
+    return new ReplicaLog(
+        offset,
+        endOffset,
+        epochs,
+        Math.max(offset, highWatermark),
+        lastTimestampMs,
+        localStartOffset,
+        sparse);
+  }
+
   /** The same log, whose records before this offset are only in tiered storage. */
   public ReplicaLog offloadedBefore(long offset) {
     long localStart = Math.min(offset, endOffset);

@@ -3,10 +3,13 @@ package dev.kafkarecovery.kafka;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.plan.Expiry;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -75,9 +78,14 @@ final class TopicSettings {
     return Map.copyOf(known);
   }
 
-  /** Marks the logs of a topic that is compacted, or may be. To be called after {@link #tiered}. */
-  PartitionState describe(PartitionState partition) {
-    TopicPolicy retention = known.get(partition.id().topic());
+  /**
+   * Applies retention to the disks, and marks the logs of a topic that is compacted, or may be. To
+   * be called after {@link #tiered}.
+   */
+  PartitionState describe(PartitionState read) {
+    TopicPolicy retention = known.get(read.id().topic());
+    PartitionState partition =
+        new Expiry(Optional.ofNullable(retention), Instant.now()).applyToDisks(read);
     return retention != null && !retention.compacted()
         ? partition
         : partition.mapReplicas(

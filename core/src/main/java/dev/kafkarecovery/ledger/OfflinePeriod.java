@@ -6,8 +6,10 @@ import dev.kafkarecovery.cluster.OffsetSet;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -255,11 +257,22 @@ final class OfflinePeriod {
    */
   long deletedBefore() {
     List<LogReading> logs = logs();
+    // During the outage, each reading of a disk leaves out what has expired by then.
+    Map<Integer, Long> expired = new HashMap<>();
+    for (LogReading log : logs) {
+      if (log.is(LogReading.Mark.ON_DISK)) {
+        expired.merge(log.broker(), log.start(), Math::max);
+      }
+    }
     logs.addAll(readAfterwards);
     Set<Integer> inSync = inSync();
     logs.removeIf(log -> !inSync.contains(log.broker()));
     return logs.stream()
-        .mapToLong(log -> log.flawed().isEmpty() && !damaged(log) ? log.start() : 0)
+        .mapToLong(
+            log ->
+                log.flawed().isEmpty() && !damaged(log)
+                    ? Math.max(log.start(), expired.getOrDefault(log.broker(), 0L))
+                    : 0)
         .min()
         .orElse(0);
   }

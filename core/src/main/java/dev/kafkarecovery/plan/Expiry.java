@@ -1,6 +1,9 @@
 package dev.kafkarecovery.plan;
 
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,11 +15,45 @@ import java.util.OptionalLong;
  *
  * @param retention empty if the topic's settings are unknown
  */
-record Expiry(Optional<TopicPolicy> retention, Instant now) {
+public record Expiry(Optional<TopicPolicy> retention, Instant now) {
   static final Expiry UNKNOWN = new Expiry(Optional.empty(), Instant.EPOCH);
 
   /** By how much the brokers' clocks may be ahead. */
   private static final Duration SKEW = Duration.ofMinutes(15);
+
+  /**
+   * Leaves out of an offline partition's disks what retention has deleted from a live replica.
+   * Retention goes on during an outage, and no election loses those records.
+   */
+  public PartitionState applyToDisks(PartitionState partition) {
+    boolean applies =
+        partition.offline()
+            && retention.filter(topic -> !topic.tiered()).isPresent()
+            && partition.replicas().stream()
+                .anyMatch(replica -> deletedTimestamp(replica).isPresent());
+    return applies
+        ? partition.mapReplicas(replica -> withoutExpired(partition, replica))
+        : partition;
+  }
+
+  private Replica withoutExpired(PartitionState partition, Replica disk) {
+    long newest = deletedTimestamp(disk).orElse(-1);
+    if (!disk.onDisk() || disk.damaged() || !disk.flaws().isEmpty() || newest < 0) {
+      return disk;
+    }
+    ReplicaLog log = disk.log().asOptional().orElseThrow();
+    long start = log.startOffset();
+    for (Replica live : partition.replicas()) {
+      ReplicaLog later = live.log().asOptional().orElse(null);
+      if (live.online()
+          && later != null
+          && (byAge(newest) || bySize(live))
+          && later.startOffset() < ReplicaDifferences.sharedEnd(later, log)) {
+        start = Math.max(start, later.startOffset());
+      }
+    }
+    return start == log.startOffset() ? disk : disk.withLog(Observed.known(log.startingAt(start)));
+  }
 
   /** Whether a log that ends before the later one begins would be deleted by now. */
   boolean proven(Replica older, Replica later) {

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -51,6 +52,7 @@ final class LogFlawCollector {
   private final Map<Long, Runnable> unchecked = new ConcurrentHashMap<>();
   private final NavigableMap<Long, Long> timestamps = new ConcurrentSkipListMap<>();
   private volatile Optional<LogFlaw> missingStart = Optional.empty();
+  private volatile NavigableMap<Long, DiskFile> present = new TreeMap<>();
   private volatile boolean shutDown;
   private volatile boolean merelyKilled;
 
@@ -90,6 +92,32 @@ final class LogFlawCollector {
   /** Keeps the time of a batch that was read. */
   void sample(BatchHeader batch) {
     timestamps.merge(batch.baseOffset(), batch.maxTimestamp(), Math::max);
+  }
+
+  /**
+   * Returns the reading of the last batch before an offset; empty if that is not inside a segment,
+   * or was read.
+   */
+  Optional<Runnable> sampleBefore(long offset) {
+    Map.Entry<Long, DiskFile> holder = present.floorEntry(offset);
+    if (holder == null || holder.getKey() == offset || timestamps.containsKey(offset - 1)) {
+      return Optional.empty();
+    }
+    return Optional.of(() -> sampleAt(holder.getKey(), holder.getValue(), offset - 1));
+  }
+
+  private void sampleAt(long base, DiskFile file, long offset) {
+    try (Segment segment = Segment.forEnds(base, file)) {
+      long[] sample = cache.get(SegmentCache.Fact.TIMESTAMP_AT, file).orElse(null);
+      if (sample == null || sample[0] != offset) {
+        Segment.ValidBatch found = segment.find(offset);
+        sample = new long[] {offset, found == null ? -1 : found.batch().maxTimestamp()};
+        cache.put(SegmentCache.Fact.TIMESTAMP_AT, file, sample);
+      }
+      timestamps.merge(offset, sample[1], Math::max);
+    } catch (IOException | UncheckedIOException | KafkaException e) {
+      failed(base, e);
+    }
   }
 
   /** The newest time of the flushed segments, and of the batches read, between two offsets. */
@@ -152,6 +180,7 @@ final class LogFlawCollector {
   /** Checks what the listing and the checkpoints show. */
   void check(ReplicaLog log, SegmentFiles segments, Checkpoint epochs) throws IOException {
     merelyKilled = !closedCleanly() && !mayLackWrites(segments.present().lastEntry().getValue());
+    present = segments.present();
     checkFiles(log, segments);
     if (epochs.offsets().isEmpty() && !log.epochs().isEmpty()) {
       checkWithoutEpochs(log, segments);

@@ -40,6 +40,7 @@ final class SegmentCache {
     LOG_END,
     INDEX_ENTRIES,
     NEWEST_TIMESTAMP,
+    TIMESTAMP_AT,
     DAMAGE_MET,
     VERIFIED
   }

@@ -102,12 +102,9 @@ record StoppedBroker(List<DirectoryLogs> disks) {
         flaws.stream().filter(LogFlaw::seen).count()
             > (folder.storage().notLoadable().isPresent() ? 1 : 0);
     boolean intact = folder.damage().isEmpty() && !(mayLackRecords && partition.offline());
-    long liveStart = 0;
-    for (int broker : partition.brokers(Replica::online)) {
-      liveStart =
-          Math.max(liveStart, partition.log(broker).map(ReplicaLog::startOffset).orElse(0L));
-    }
-    OptionalLong deleted = folder.plain().newestTimestamp(known.value().startOffset(), liveStart);
+
+    OptionalLong deleted =
+        folder.plain().newestTimestamp(known.value().startOffset(), liveStart(partition));
     Replica described =
         replica
             .withLog(intact ? Replica.State.ON_DISK : Replica.State.ON_DISK_DAMAGED, log)
@@ -238,9 +235,37 @@ record StoppedBroker(List<DirectoryLogs> disks) {
           .computeIfAbsent(log.folder().host(), host -> new ArrayList<>())
           .addAll(log.plain().uncheckedSegments());
     }
+    for (PartitionState partition : partitions) {
+      for (DiskLog log : partition.offline() ? folders(partition.id()) : List.<DiskLog>of()) {
+        ageOfDeleted(log, partition)
+            .ifPresent(
+                segments.computeIfAbsent(log.folder().host(), host -> new ArrayList<>())::add);
+      }
+    }
     run(segments, "segments");
     logs.stream().map(DiskLog::cache).distinct().forEach(SegmentCache::write);
     return logs;
+  }
+
+  /**
+   * Replicas roll their segments at different offsets, so a live log can begin inside one of the
+   * disk's.
+   */
+  private static Optional<Runnable> ageOfDeleted(DiskLog folder, PartitionState partition) {
+    long start = liveStart(partition);
+    return folder
+        .log(partition.topicId())
+        .asOptional()
+        .filter(log -> log.startOffset() < start && start < log.endOffset())
+        .flatMap(log -> folder.plain().sampleBefore(start));
+  }
+
+  private static long liveStart(PartitionState partition) {
+    long start = 0;
+    for (int broker : partition.brokers(Replica::online)) {
+      start = Math.max(start, partition.log(broker).map(ReplicaLog::startOffset).orElse(0L));
+    }
+    return start;
   }
 
   private static void run(Map<Host, List<Runnable>> byHost, String unit) {
