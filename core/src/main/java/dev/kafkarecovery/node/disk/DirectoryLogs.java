@@ -171,6 +171,14 @@ record DirectoryLogs(
     return signs.changedFrom(servedAtSecond);
   }
 
+  /** Whether its checkpoints show that a partition's log belongs in it. */
+  boolean checkpointed(TopicPartition id) {
+    // Kafka stops rewriting the high watermarks of a directory that was drained.
+    return logs.isEmpty()
+        ? checkpoints.recoveryPoints().offset(id).isPresent()
+        : checkpoints.list(id);
+  }
+
   static long servedAtSecond(DiskFile directory) {
     try {
       return directory.resolve(KafkaFiles.HIGH_WATERMARKS).stat().modified().getEpochSecond();

@@ -110,11 +110,7 @@ public final class DiskListing {
       if (disk.logs().containsKey(id)) {
         return false;
       }
-      // Kafka leaves the old high watermarks in a directory whose last log has moved to another.
-      named |=
-          disk.checkpoints().recoveryPoints().offset(id).isPresent()
-              || (!disk.logs().isEmpty()
-                  && disk.checkpoints().highWatermarks().offset(id).isPresent());
+      named |= disk.checkpointed(id);
     }
     return named;
   }

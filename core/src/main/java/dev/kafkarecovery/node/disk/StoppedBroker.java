@@ -143,10 +143,7 @@ record StoppedBroker(List<DirectoryLogs> disks) {
   /** A log without a folder is gone, or it is in a directory that was not supplied. */
   private Observed<ReplicaLog> absent(TopicPartition id, DiskHints hints) {
     for (DirectoryLogs disk : disks) {
-      // Kafka stops rewriting the high watermarks of a directory that was drained.
-      if (disk.logs().isEmpty()
-          ? disk.checkpoints().recoveryPoints().offset(id).isPresent()
-          : disk.checkpoints().list(id)) {
+      if (disk.checkpointed(id)) {
         return Observed.unknown(
             Reason.NO_REPLICA, "its partition directory was deleted from " + disk.directory());
       }
