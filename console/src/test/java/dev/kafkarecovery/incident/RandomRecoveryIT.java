@@ -157,7 +157,12 @@ final class RandomRecoveryIT {
 
       System.out.printf(
           "seed %d: %s during the %s, status %d, then %s: %s%n",
-          seed, fate, moment, run.status(), recovery.steps(), recovery.sum().text());
+          seed,
+          fate,
+          moment,
+          run.status(),
+          recovery.steps(),
+          recovery.reported().map(NetSum::text).orElse("no sum"));
       List<Integer> all = IntStream.range(0, written).boxed().toList();
       Committed.read(lab, partitions)
           .forEach(
@@ -170,7 +175,10 @@ final class RandomRecoveryIT {
           .isNotEmpty()
           .map(RandomRecoveryIT::number)
           .allMatch(n -> n < ABORTED);
-      assertThat(recovery.sum().lost().orElse(0)).isZero();
+      // A broker that finishes before the first reading ends leaves no incident to sum up.
+      if (recovery.reported().isPresent() || Files.exists(state.resolve("saved"))) {
+        assertThat(recovery.sum().lost().orElse(0)).isZero();
+      }
     }
     lab.admin().deleteTopics(List.of(topic)).all().get();
   }

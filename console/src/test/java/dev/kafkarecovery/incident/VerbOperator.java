@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -44,9 +45,13 @@ final class VerbOperator {
    * A finished recovery.
    *
    * @param steps the action of each step that was no wait, or the code of its finding
-   * @param sum the sum of the last check
+   * @param reported the sum of the last check; empty if no run has seen the incident
    */
-  record Recovery(List<String> steps, NetSum sum) {}
+  record Recovery(List<String> steps, Optional<NetSum> reported) {
+    NetSum sum() {
+      return reported.orElseThrow(() -> new AssertionError("The last check has no sum."));
+    }
+  }
 
   /** Runs a check and takes none of its steps. */
   Tool.Run check(String options) throws Exception {
@@ -97,8 +102,7 @@ final class VerbOperator {
     }
     JsonNode last = new ObjectMapper().readTree(run.out());
     System.out.println("Sum: " + last.path("netResult"));
-    return new Recovery(
-        taken.names(), NetSum.in(last).orElseThrow(() -> new AssertionError("No sum in " + last)));
+    return new Recovery(taken.names(), NetSum.in(last));
   }
 
   private JsonNode next(Tool.Run run) throws IOException {
