@@ -364,21 +364,27 @@ final class UnknownLossTest extends RestoreFixture {
     assertThat(sum("save @saved --log-dirs @disk").at("/counted/saved").asInt()).isEqualTo(2);
   }
 
-  @Test
-  void what_expires_during_the_outage_is_not_lost() {
+  @ParameterizedTest
+  @CsvSource({"4, 0", "0, 4"})
+  void what_expires_during_the_outage_is_not_lost_unless_retention_is_raised(
+      int lastStart, int atRisk) {
     incident.holds(3, plain(0, 10, "a b"));
     rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:12").isr(3));
     sum("check");
-    rig.cluster.put(
-        pay()
-            .alive(1, 4, "0:10")
-            .replica(3, Replica.State.ON_DISK, Observed.known(Partitions.log(4, "0:12")))
-            .isr(3));
+    for (int start : List.of(4, lastStart)) {
+      rig.cluster.put(
+          pay()
+              .alive(1, 4, "0:10")
+              .replica(3, Replica.State.ON_DISK, Observed.known(Partitions.log(start, "0:12")))
+              .isr(3));
+      sum("check");
+    }
 
     JsonNode counted =
         sum("elect --all-offline-partitions --yes --salvage-dir @saved").get("counted");
 
     assertThat(counted.get("saved").asInt()).isEqualTo(2);
-    assertThat(counted.get("lost").asInt(-1) + counted.get("atRisk").asInt(-1)).isZero();
+    assertThat(counted.get("lost").asInt(-1)).as("%s", counted).isZero();
+    assertThat(counted.get("atRisk").asInt(-1)).isEqualTo(atRisk);
   }
 }

@@ -2,6 +2,7 @@ package dev.kafkarecovery.advice;
 
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.journal.SalvageLedger;
@@ -32,8 +33,22 @@ final class PartitionSteps {
     }
     List<Step> steps = new ArrayList<>();
     for (List<OfflineGroup> alike : byCase.values()) {
+      Set<TopicPartition> harmed = harmedByRestart(alike.get(0).offlineCase(), evidence);
       if (alike.get(0).state() == OfflineGroup.State.ELECTING) {
         steps.add(Step.of(Stage.AFTER_ELECTIONS, Action.AWAIT_ELECTIONS, List.of(), alike));
+      } else if (!harmed.isEmpty()) {
+        // What a restart would harm is elected before it, and the other partitions wait for it.
+        addOnce(
+            Step.of(
+                Stage.AFTER_ELECTIONS,
+                Action.REPAIR_DIRS,
+                alike.get(0).offlineCase().actOn(),
+                alike),
+            steps);
+        List<OfflineGroup> parts = OfflineGroup.only(harmed, alike);
+        if (!parts.isEmpty()) {
+          election(parts).ifPresent(steps::add);
+        }
       } else {
         beforeElection(alike, nodes.keySet()).ifPresent(step -> addOnce(step, steps));
         election(alike).or(() -> electionForVerdict(alike, nodes)).ifPresent(steps::add);
@@ -48,6 +63,23 @@ final class PartitionSteps {
       steps.add(Step.of(Stage.REMOTE_SEGMENTS, Action.COPY_SEGMENTS, List.of(), remote));
     }
     return steps;
+  }
+
+  /**
+   * Returns the partitions whose replicas would truncate after the restart that this case needs.
+   */
+  private static Set<TopicPartition> harmedByRestart(OfflineCase offlineCase, Evidence evidence) {
+    Set<TopicPartition> harmed = new HashSet<>();
+    for (Map.Entry<Integer, StartVerdict> restart : evidence.restarts().entrySet()) {
+      if (offlineCase.step() == OfflineCase.Recommendation.REPAIR
+          && offlineCase.actOn().contains(restart.getKey())) {
+        restart
+            .getValue()
+            .risk(StartRisk.Kind.TRUNCATES_OTHERS)
+            .ifPresent(risk -> harmed.addAll(risk.partitions()));
+      }
+    }
+    return harmed;
   }
 
   /** Adds a step, or joins it with the one that asks for the same on the same brokers. */

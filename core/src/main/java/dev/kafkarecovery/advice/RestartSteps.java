@@ -3,43 +3,25 @@ package dev.kafkarecovery.advice;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
-import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 
-/** Fits the steps to the verdicts on the restarts that failed log directories need. */
+/** Offers the restart that a failed log directory needs before its replicas are moved. */
 final class RestartSteps {
   private RestartSteps() {}
 
-  static void apply(Evidence evidence, List<Step> steps) {
+  static void addTo(Evidence evidence, List<Step> steps) {
     for (Map.Entry<Integer, StartVerdict> restart : evidence.restarts().entrySet()) {
-      Optional<StartRisk> harm = restart.getValue().risk(StartRisk.Kind.TRUNCATES_OTHERS);
-      if (harm.isPresent()) {
-        electFirst(restart.getKey(), Set.copyOf(harm.get().partitions()), steps);
-      } else if (restart.getValue().without(StartRisk.Kind.INCOMPLETE_FOLLOWER).startable()) {
+      // These two risks have a remedy that the step names.
+      StartVerdict remedied =
+          restart
+              .getValue()
+              .without(StartRisk.Kind.INCOMPLETE_FOLLOWER)
+              .without(StartRisk.Kind.REPLACED_BY_STALE);
+      if (remedied.startable()) {
         addBeforeMove(restart.getKey(), steps);
-      }
-    }
-  }
-
-  /**
-   * The partitions that the restart would harm are elected before it, and the others wait for it.
-   */
-  private static void electFirst(int broker, Set<TopicPartition> endangered, List<Step> steps) {
-    for (Step step : List.copyOf(steps)) {
-      if (repairs(step, broker)) {
-        steps.remove(step);
-        steps.add(step.at(Stage.AFTER_ELECTIONS));
-      } else if (step.insteadOfRepair()
-          && step.offlineCase().orElseThrow().actOn().contains(broker)) {
-        steps.remove(step);
-        List<OfflineGroup> parts = OfflineGroup.only(endangered, step.groups());
-        if (!parts.isEmpty()) {
-          steps.add(Step.of(step.stage(), Action.ELECT, List.of(), parts));
-        }
       }
     }
   }

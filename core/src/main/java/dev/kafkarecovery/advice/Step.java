@@ -107,12 +107,6 @@ public record Step(
         && groups.stream().allMatch(OfflineGroup::offered);
   }
 
-  /** Whether it is an election of partitions that the repair of a disk might bring back. */
-  boolean insteadOfRepair() {
-    return action == Action.ELECT
-        && offlineCase().orElseThrow().step() == OfflineCase.Recommendation.REPAIR;
-  }
-
   /** Whether its nodes serve in the end. */
   boolean bringsBack() {
     return action.starts()

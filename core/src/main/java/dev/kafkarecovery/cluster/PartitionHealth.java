@@ -44,6 +44,11 @@ public record PartitionHealth(
     return service == Service.OFFLINE;
   }
 
+  /** Whether this broker leads it, and no other is in sync. */
+  public boolean ledAloneBy(int broker) {
+    return !offline() && isr.equals(List.of(broker));
+  }
+
   public boolean served() {
     return service != Service.OFFLINE && service != Service.UNKNOWN;
   }

@@ -35,6 +35,8 @@ public record StartRisk(
     STALE_LEADER(StartVerdict.Kind.KEEP_DOWN),
     /** Its return would make Kafka elect a live broker that lost its records. */
     ELECTS_EMPTY_BROKER(StartVerdict.Kind.KEEP_DOWN),
+    /** It alone is in sync, and Kafka may elect a stale replica while it restarts. */
+    REPLACED_BY_STALE(StartVerdict.Kind.KEEP_DOWN),
     /** It would remove its logs of offline partitions that were moved away from it. */
     REMOVES_FORMER_REPLICA(StartVerdict.Kind.KEEP_DOWN),
     /** It would remove logs of topics that the cluster may never have had. */

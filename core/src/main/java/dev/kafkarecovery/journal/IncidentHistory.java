@@ -541,8 +541,11 @@ public final class IncidentHistory {
     return declarations;
   }
 
-  public Optional<Outage> lastOutage(TopicPartition id) {
-    return Optional.ofNullable(outages.get(id)).map(all -> all.get(all.size() - 1).outage());
+  /**
+   * Whether a partition's last outage went on after the elections that were agreed to by this time.
+   */
+  public boolean leftOfflineAt(TopicPartition id, Instant time) {
+    return current(id).filter(outage -> outage.leftOfflineAt(time)).isPresent();
   }
 
   /** The last outage of each partition. */

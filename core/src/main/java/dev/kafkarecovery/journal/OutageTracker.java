@@ -79,6 +79,12 @@ final class OutageTracker {
     return decided.isEmpty() || decidedAt.isBefore(time) ? Optional.empty() : decided;
   }
 
+  /** Whether at this time it was neither over, nor about to be ended by an agreed election. */
+  boolean leftOfflineAt(Instant time) {
+    boolean agreed = state == State.ELECTED && !decidedAt.isAfter(time);
+    return !agreed && backOnlineAt.filter(back -> back.isBefore(time)).isEmpty();
+  }
+
   void decide(Decided decision, Instant at, String by) {
     if (state.open()) {
       decidedAt = at;

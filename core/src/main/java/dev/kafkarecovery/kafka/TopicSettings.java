@@ -22,10 +22,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 
-/** How topics remove records and elect leaders. Each topic is asked about until it is known. */
+/**
+ * How topics remove records and elect leaders. Operators change both during an incident, so answers
+ * are renewed.
+ */
 final class TopicSettings {
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
+  private static final Duration CURRENT_FOR = Duration.ofSeconds(30);
   private static final List<String> KEYS =
       List.of(
           TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG,
@@ -35,21 +39,28 @@ final class TopicSettings {
           TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG);
 
   private final BrokerClient brokers;
+  private final Duration currentFor;
+  private final Map<String, Deadline> renewals = new ConcurrentHashMap<>();
 
   private final Map<String, TopicPolicy> known = new ConcurrentHashMap<>();
 
   TopicSettings(BrokerClient brokers) {
+    this(brokers, CURRENT_FOR);
+  }
+
+  TopicSettings(BrokerClient brokers, Duration currentFor) {
     this.brokers = brokers;
+    this.currentFor = currentFor;
   }
 
   /** A topic is missing if its configuration cannot be read, as without DESCRIBE_CONFIGS. */
   Map<String, Boolean> tiered(List<PartitionState> partitions) throws InterruptedException {
-    Set<String> unclean = unclean();
+
     List<DescribeConfigsResource> topics =
         partitions.stream()
             .map(partition -> partition.id().topic())
             .distinct()
-            .filter(topic -> !known.containsKey(topic) || unclean.contains(topic))
+            .filter(this::due)
             .map(
                 topic ->
                     new DescribeConfigsResource()
@@ -58,6 +69,8 @@ final class TopicSettings {
                         .setConfigurationKeys(KEYS))
             .toList();
     if (!topics.isEmpty()) {
+      Deadline renewal = Deadline.after(currentFor);
+      topics.forEach(topic -> renewals.put(topic.resourceName(), renewal));
       Deadline deadline = Deadline.after(LIMIT);
       DescribeConfigsRequest.Builder request =
           new DescribeConfigsRequest.Builder(new DescribeConfigsRequestData().setResources(topics));
@@ -72,6 +85,12 @@ final class TopicSettings {
     Map<String, Boolean> tiered = new HashMap<>();
     known.forEach((topic, retention) -> tiered.put(topic, retention.tiered()));
     return tiered;
+  }
+
+  private boolean due(String topic) {
+    TopicPolicy policy = known.get(topic);
+    Deadline renewal = renewals.get(topic);
+    return policy == null || policy.uncleanElections() || renewal == null || renewal.passed();
   }
 
   Map<String, TopicPolicy> topicPolicies() {

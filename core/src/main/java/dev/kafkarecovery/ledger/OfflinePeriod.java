@@ -257,11 +257,11 @@ final class OfflinePeriod {
    */
   long deletedBefore() {
     List<LogReading> logs = logs();
-    // During the outage, each reading of a disk leaves out what has expired by then.
+    // The latest reading of a disk leaves out what had expired, by the retention then in force.
     Map<Integer, Long> expired = new HashMap<>();
     for (LogReading log : logs) {
       if (log.is(LogReading.Mark.ON_DISK)) {
-        expired.merge(log.broker(), log.start(), Math::max);
+        expired.put(log.broker(), log.start());
       }
     }
     logs.addAll(readAfterwards);

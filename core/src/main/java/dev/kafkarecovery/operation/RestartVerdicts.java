@@ -3,12 +3,14 @@ package dev.kafkarecovery.operation;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.HostException;
@@ -22,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Judges the restart that a live broker needs before it uses a failed log directory again. */
 public record RestartVerdicts(Cluster cluster, BrokerDisks disks, Duration timeLimit) {
@@ -32,9 +35,32 @@ public record RestartVerdicts(Cluster cluster, BrokerDisks disks, Duration timeL
     disks.failed().take(replicas);
     Map<Integer, StartVerdict> verdicts = new TreeMap<>();
     for (var failed : replicas.entrySet()) {
-      verdicts.put(failed.getKey(), read(failed.getKey(), failed.getValue()));
+      int broker = failed.getKey();
+      verdicts.put(broker, read(broker, failed.getValue()).with(risksOfStop(broker, health)));
     }
     return verdicts;
+  }
+
+  /** The restart also interrupts the partitions in the broker's other directories. */
+  private List<StartRisk> risksOfStop(int broker, ClusterHealth health)
+      throws InterruptedException {
+    Set<TopicPartition> alone = new TreeSet<>();
+    for (PartitionHealth partition : health.where(partition -> partition.ledAloneBy(broker))) {
+      if (partition.replicas().size() > 1) {
+        alone.add(partition.id());
+      }
+    }
+    if (!alone.isEmpty()) {
+      // The snapshot reads the settings of their topics.
+      var unused = cluster.snapshot(Targets.of(alone), timeLimit);
+      Map<String, TopicPolicy> policies = cluster.topicPolicies();
+      alone.removeIf(
+          id -> policies.containsKey(id.topic()) && !policies.get(id.topic()).uncleanElections());
+    }
+    return alone.isEmpty()
+        ? List.of()
+        : List.of(
+            new StartRisk(StartRisk.Kind.REPLACED_BY_STALE, List.copyOf(alone), List.of(), ""));
   }
 
   private StartVerdict read(int broker, Set<TopicPartition> ids) throws InterruptedException {

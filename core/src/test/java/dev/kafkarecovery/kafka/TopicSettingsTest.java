@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.fake.Partitions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -14,12 +15,17 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class TopicSettingsTest {
   @ParameterizedTest
-  @EnumSource(names = {"UNKNOWN_TOPIC_OR_PARTITION", "TOPIC_AUTHORIZATION_FAILED"})
-  void an_error_is_not_remembered_but_an_answer_is(Errors error) throws Exception {
+  @CsvSource({
+    "UNKNOWN_TOPIC_OR_PARTITION, PT1H, 2",
+    "TOPIC_AUTHORIZATION_FAILED, PT1H, 2",
+    "TOPIC_AUTHORIZATION_FAILED, PT0S, 3"
+  })
+  void an_error_is_not_remembered_and_an_answer_is_for_a_while(
+      Errors error, Duration currentFor, int asked) throws Exception {
     AtomicInteger requests = new AtomicInteger();
     FakeBroker broker =
         new FakeBroker()
@@ -33,13 +39,13 @@ final class TopicSettingsTest {
       Properties client = new Properties();
       client.setProperty("bootstrap.servers", "127.0.0.1:" + port.number());
       try (BrokerClient brokers = new BrokerClient(new ClientSettings(client))) {
-        TopicSettings settings = new TopicSettings(brokers);
+        TopicSettings settings = new TopicSettings(brokers, currentFor);
         assertThat(settings.tiered(partitions)).isEmpty();
         assertThat(settings.tiered(partitions)).containsEntry("orders", true);
         assertThat(settings.tiered(partitions)).containsEntry("orders", true);
       }
     }
-    assertThat(requests).hasValue(2);
+    assertThat(requests).hasValue(asked);
   }
 
   private static DescribeConfigsResponseData tiered(Errors error) {

@@ -14,12 +14,16 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Broker 3 is live, and the directory with its log has failed. */
 final class RestartVerdictsTest {
   @TempDir private Path folder;
+  private final Map<String, TopicPolicy> policies = new HashMap<>();
 
   @ParameterizedTest
   @CsvSource({
@@ -78,6 +83,22 @@ final class RestartVerdictsTest {
         .contains(kind);
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, KEEP_DOWN", "false, SAFE"})
+  void a_restart_waits_while_kafka_would_replace_the_only_replica_in_sync(
+      boolean unclean, StartVerdict.Kind kind) throws Exception {
+    policies.put(
+        "lagging",
+        new TopicPolicy(false, false, unclean, OptionalLong.empty(), OptionalLong.empty()));
+
+    Advice advice =
+        advise(
+            failed("pay", "0:10").leader(1).isr(1),
+            Partitions.partition("lagging", 0).alive(3, "0:9").alive(1, "0:5").leader(3).isr(3));
+
+    assertThat(advice.restart(3)).map(StartVerdict::kind).contains(kind);
+  }
+
   private static Partitions failed(String topic, String log) {
     return Partitions.partition(topic, 0)
         .alive(1, "0:10")
@@ -91,6 +112,7 @@ final class RestartVerdictsTest {
 
   private Advice advise(Partitions... partitions) throws Exception {
     RepairRig rig = new RepairRig(folder);
+    rig.cluster.policies.putAll(policies);
     rig.cluster
         .put(partitions)
         .put(Partitions.partition("other", 0).alive(3, "0:1").leader(3).isr(3));

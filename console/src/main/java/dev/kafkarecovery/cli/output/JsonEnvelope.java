@@ -214,7 +214,8 @@ public final class JsonEnvelope {
               known.lost().contains(node.node()),
               causes(known.start(node.node())),
               node.verdict().kind(),
-              VerdictText.sentence(node),
+              (known.lost().contains(node.node()) ? "It was declared lost. Should it return: " : "")
+                  + VerdictText.sentence(node),
               node.remedy().map(FindingsOutput.Script::of)));
     }
     if (known.recovery().containsKey(ServerLogSources.UNNAMED)

@@ -28,6 +28,9 @@ public final class RestartText {
               Words.partitions(incomplete.get().partitions()),
               Words.brokers(brokers.subList(0, 1)));
     }
+    if (!first.startable() && first.without(StartRisk.Kind.REPLACED_BY_STALE).startable()) {
+      return "rule out unclean elections before restarting " + Words.brokers(brokers.subList(0, 1));
+    }
     if (!allowed) {
       return "bring back the failed log directory of " + Words.brokers(brokers);
     }
@@ -88,10 +91,7 @@ public final class RestartText {
 
   private static String aloneInSync(Findings findings, int broker) {
     List<TopicPartition> alone =
-        findings
-            .health()
-            .where(partition -> !partition.offline() && partition.isr().equals(List.of(broker)))
-            .stream()
+        findings.health().where(partition -> partition.ledAloneBy(broker)).stream()
             .map(PartitionHealth::id)
             .toList();
     return alone.isEmpty()

@@ -8,7 +8,6 @@ import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentHistory;
-import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.RepairEvent.CommitSeen;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
@@ -16,7 +15,6 @@ import dev.kafkarecovery.journal.repairs.RepairHistory.Election;
 import dev.kafkarecovery.journal.repairs.RepairResult;
 import dev.kafkarecovery.journal.repairs.Rewind;
 import dev.kafkarecovery.plan.Divergence;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,8 +34,6 @@ import java.util.function.Predicate;
  * longer suspect, and, through {@link CheckedGroups}, the groups whose later commits are valid.
  */
 public final class CommitAudit {
-  /** The elections of one run get their leaders within this time. */
-  private static final Duration TOGETHER = Duration.ofSeconds(30);
 
   private final RepairHistory history;
   private final List<Rewind> rewinds = new ArrayList<>();
@@ -99,8 +95,10 @@ public final class CommitAudit {
       if (!complete) {
         incomplete.add(group.name());
       }
-      Optional<Outage> commitsOffline =
-          coordinator.flatMap(stored -> incident.lastOutage(stored.id()));
+      Predicate<Election> commitsOffline =
+          election ->
+              coordinator.isPresent()
+                  && incident.leftOfflineAt(coordinator.get().id(), election.at());
       for (PartitionHealth partition : served(group, health)) {
         LeaderLog log = logs.get(partition.id());
         if (log == null) {
@@ -142,7 +140,7 @@ public final class CommitAudit {
       CommitComparison.Verdict verdict,
       boolean latestShown,
       boolean complete,
-      Optional<Outage> commitsOffline) {
+      Predicate<Election> commitsOffline) {
     Optional<CommitSeen> earlier = history.seen(group.name(), partition.id());
     verdict.oldEpoch().ifPresent(oldEpochs::add);
     if (verdict.rewind().isPresent()) {
@@ -152,7 +150,7 @@ public final class CommitAudit {
       closeSuspect(earlier.get(), group.commit(partition.id()), partition);
     } else if (earlier.isEmpty() && complete) {
       reportRunningConsumers(group, partition);
-      commitsOffline.ifPresent(outage -> reportResumedUnchecked(group, partition, outage));
+      reportResumedUnchecked(group, partition, commitsOffline);
     }
   }
 
@@ -199,7 +197,7 @@ public final class CommitAudit {
    * seen them.
    */
   private void reportResumedUnchecked(
-      Group group, PartitionHealth partition, Outage commitsOffline) {
+      Group group, PartitionHealth partition, Predicate<Election> commitsOffline) {
     GroupCommit commit = group.commit(partition.id());
     OptionalLong from =
         truncatedUnchecked(
@@ -207,7 +205,7 @@ public final class CommitAudit {
             partition,
             election ->
                 commit.epoch().orElse(Divergence.NO_EPOCH) > election.divergence().epoch()
-                    && outlasts(commitsOffline, election));
+                    && commitsOffline.test(election));
     if (from.isPresent() && commit.offset() > from.getAsLong()) {
       reportMovedOn(
           group,
@@ -215,14 +213,6 @@ public final class CommitAudit {
           "before its earlier commit could be checked. If that had no leader epoch, it may have skipped offsets from "
               + from.getAsLong());
     }
-  }
-
-  private static boolean outlasts(Outage outage, Election election) {
-    Duration margin = outage.state() == Outage.State.ELECTED ? TOGETHER : Duration.ZERO;
-    return outage
-        .backOnlineAt()
-        .filter(back -> back.isBefore(election.at().plus(margin)))
-        .isEmpty();
   }
 
   /**

@@ -111,6 +111,11 @@ final class LogFlawCollector {
       long[] sample = cache.get(SegmentCache.Fact.TIMESTAMP_AT, file).orElse(null);
       if (sample == null || sample[0] != offset) {
         Segment.ValidBatch found = segment.find(offset);
+        if (segment.damaged()) {
+          damage(segment.firstDamage(), file + " is damaged");
+          return;
+        }
+        // Compaction can remove the end of a segment, whose last batch is sampled in any case.
         sample = new long[] {offset, found == null ? -1 : found.batch().maxTimestamp()};
         cache.put(SegmentCache.Fact.TIMESTAMP_AT, file, sample);
       }

@@ -103,8 +103,13 @@ record StoppedBroker(List<DirectoryLogs> disks) {
             > (folder.storage().notLoadable().isPresent() ? 1 : 0);
     boolean intact = folder.damage().isEmpty() && !(mayLackRecords && partition.offline());
 
+    // Until the last deleted batch is read, it may be as new as any of the log.
+    boolean unsampled = partition.offline() && ageOfDeleted(folder, partition).isPresent();
     OptionalLong deleted =
-        folder.plain().newestTimestamp(known.value().startOffset(), liveStart(partition));
+        folder
+            .plain()
+            .newestTimestamp(
+                known.value().startOffset(), unsampled ? Long.MAX_VALUE : liveStart(partition));
     Replica described =
         replica
             .withLog(intact ? Replica.State.ON_DISK : Replica.State.ON_DISK_DAMAGED, log)

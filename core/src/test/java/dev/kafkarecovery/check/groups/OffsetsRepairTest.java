@@ -347,4 +347,16 @@ final class OffsetsRepairTest {
     assertThat(rig.check().evidence(GroupCheck.MOVED_ON)).hasSize(named);
     assertThat(rig.check().history().affectedGroups().pastTruncation("orders")).hasSize(named);
   }
+
+  @Test
+  void a_group_is_named_if_its_commits_were_elected_in_a_later_run() throws InterruptedException {
+    rig.elect();
+    rig.now = rig.now.plusSeconds(10);
+    rig.cluster.put(partition(ClusterHealth.OFFSETS, 0).alive(1, "0:1").dead(3).isr(3));
+    rig.elect();
+    timePasses();
+    rig.kafka.committed("g", ORDERS, 180, OptionalInt.of(rig.cluster.state(ORDERS).leaderEpoch()));
+
+    assertThat(rig.check().evidence(GroupCheck.MOVED_ON)).hasSize(1);
+  }
 }
