@@ -3,10 +3,13 @@ package dev.kafkarecovery.advice;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.Expiry;
 import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.ReplicaDifferences;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.Truncation;
 import java.time.Duration;
@@ -94,7 +97,7 @@ public final class StartingBrokers {
     for (PlannedElection election : proposal.plan().elections()) {
       PartitionState partition =
           Objects.requireNonNull(proposal.decisions().get(election.id())).partition();
-      if (leavesUnsaved(election, partition, broker, proposal.salvageDirectory().isPresent())) {
+      if (leavesUnsaved(election, partition, broker, proposal)) {
         ids.add(election.id());
       }
     }
@@ -102,14 +105,21 @@ public final class StartingBrokers {
   }
 
   private boolean leavesUnsaved(
-      PlannedElection election, PartitionState partition, int broker, boolean saves) {
-    if (partition
-        .replica(broker)
-        .filter(replica -> replica.onDisk() && !replica.inUse())
-        .isEmpty()) {
+      PlannedElection election, PartitionState partition, int broker, ElectionProposal proposal) {
+    Optional<Replica> disk =
+        partition.replica(broker).filter(replica -> replica.onDisk() && !replica.inUse());
+    if (disk.isEmpty()) {
       return election.loss().unreadBrokers().contains(broker);
     }
-    return !saves
+    Expiry expiry =
+        new Expiry(
+            Optional.ofNullable(evidence.policies().get(partition.id().topic())),
+            proposal.snapshot().takenAt());
+    if (election.loss().older() > 0
+        && ReplicaDifferences.beforeTruncation(partition, election.leader(), disk.get(), expiry)) {
+      return true;
+    }
+    return proposal.salvageDirectory().isEmpty()
         && Truncation.offset(partition, election.leader(), broker).orElse(0)
             < partition.log(broker).orElseThrow().endOffset()
         && !savedEarlier(election, partition);

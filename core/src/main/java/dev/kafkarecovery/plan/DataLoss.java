@@ -249,7 +249,9 @@ public record DataLoss(
       newer += outside(counted, start, end);
       abandoned += outside(counted, Math.max(log.startOffset(), end), log.endOffset());
     }
-    if (leader.startOffset() >= Math.min(leader.endOffset(), agreed.getAsLong())) {
+    long currentEnd = Math.min(leader.endOffset(), agreed.getAsLong());
+    // Followers do not truncate what lies just before the elected log, so no election saves it.
+    if (leader.startOffset() > currentEnd || (inSync && leader.startOffset() == currentEnd)) {
       // It holds nothing that is current: all of that is lost, not just its beginning.
       newer += older;
       older = 0;

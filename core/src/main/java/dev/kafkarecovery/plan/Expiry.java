@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -42,13 +43,20 @@ public record Expiry(Optional<TopicPolicy> retention, Instant now) {
       return disk;
     }
     ReplicaLog log = disk.log().asOptional().orElseThrow();
+    List<Replica> live =
+        partition.replicas().stream()
+            .filter(replica -> replica.online() && replica.log().isKnown())
+            .toList();
+    boolean allEmpty = live.stream().allMatch(replica -> replica.latestLog().orElseThrow().empty());
     long start = log.startOffset();
-    for (Replica live : partition.replicas()) {
-      ReplicaLog later = live.log().asOptional().orElse(null);
-      if (live.online()
-          && later != null
-          && (byAge(newest) || bySize(live))
-          && later.startOffset() < ReplicaDifferences.sharedEnd(later, log)) {
+    for (Replica replica : live) {
+      ReplicaLog later = replica.latestLog().orElseThrow();
+      boolean expiredInPart =
+          (byAge(newest) || bySize(replica))
+              && later.startOffset() < ReplicaDifferences.sharedEnd(later, log);
+      // An empty log is elected only if no live replica has records.
+      boolean expiredWhole = allEmpty && byAge(newest) && later.startOffset() <= log.endOffset();
+      if (expiredInPart || expiredWhole) {
         start = Math.max(start, later.startOffset());
       }
     }
@@ -67,6 +75,15 @@ public record Expiry(Optional<TopicPolicy> retention, Instant now) {
             replica.log().asOptional().orElseThrow().lastTimestampMs().orElse(-1),
             deletedTimestamp(replica).orElse(-1));
     return retention.isPresent() && newest >= 0 && byAge(newest);
+  }
+
+  /**
+   * Whether the records that a log has before the start of a later one are past their retention
+   * time.
+   */
+  boolean tooOldBefore(Replica older, Replica later) {
+    long newest = later.online() ? deletedTimestamp(older).orElse(-1) : -1;
+    return tooOld(older) || (retention.isPresent() && newest >= 0 && byAge(newest));
   }
 
   /** Whether a disk has records that a live replica has deleted before their time. */

@@ -73,6 +73,18 @@ public record ReplicaDifferences(List<LogTail> tails, List<Integer> unread) {
   }
 
   /**
+   * Whether an elected log would lack records of a disk that lie before those which the election
+   * saves.
+   */
+  public static boolean beforeTruncation(
+      PartitionState partition, int leader, Replica disk, Expiry expiry) {
+    Optional<Replica> elected = partition.replica(leader);
+    return elected.isPresent()
+        && firstLacking(elected.get(), disk, expiry)
+            < Truncation.offset(partition, leader, disk.broker()).orElse(0);
+  }
+
+  /**
    * Returns the first offset of a stopped replica that its present leader lacks and has not purged.
    */
   static long firstLacking(PartitionState partition, Replica stopped, Expiry expiry) {
@@ -117,7 +129,7 @@ public record ReplicaDifferences(List<LogTail> tails, List<Integer> unread) {
     boolean itself = leader.broker() == replica.broker();
     boolean expired = log.endOffset() <= led.get().startOffset() && expiry.proven(replica, leader);
     long first = itself || expired ? log.endOffset() : sharedEnd(led.get(), log);
-    if (first < led.get().startOffset() && expiry.tooOld(replica)) {
+    if (first < led.get().startOffset() && expiry.tooOldBefore(replica, leader)) {
       // The leader has forgotten the epochs of the records that retention deleted.
       first = Math.min(led.get().startOffset(), log.endOffset());
     }

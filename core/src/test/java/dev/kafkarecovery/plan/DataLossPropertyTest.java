@@ -62,10 +62,10 @@ final class DataLossPropertyTest {
     Log elected = history.logs().get(leader);
     Set<Entry> gone = without(records(history.logs()), records(history.elect(leader)));
     Set<Entry> lost = both(gone, current);
-    boolean shares = !both(elected.records(), current).isEmpty();
+    boolean continues = both(elected.history(), current).size() >= elected.start();
     return new DataLoss(
         OptionalLong.of(lost.size()),
-        shares ? lost.stream().filter(one -> one.offset() < elected.start()).count() : 0,
+        continues ? lost.stream().filter(one -> one.offset() < elected.start()).count() : 0,
         without(gone, current).size(),
         without(elected.records(), current).size(),
         List.of(),
@@ -94,6 +94,15 @@ final class DataLossPropertyTest {
       DataLoss loss = DataLoss.of(partition, leader, Set.of());
       DataLoss truth = truth(history, leader);
       if (traceable) {
+        long truncated = 0;
+        for (int follower : brokers(history)) {
+          if (follower != leader) {
+            truncated += history.logs().get(follower).end() - history.truncation(leader, follower);
+          }
+        }
+        assertThat(loss.removed())
+            .as("what a review promises to save")
+            .isLessThanOrEqualTo(truncated);
         assertThat(loss).as("broker %d of %s", leader, partition).isEqualTo(truth);
       } else {
         assertThat(loss.lost().getAsLong())

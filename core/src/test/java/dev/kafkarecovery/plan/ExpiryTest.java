@@ -26,6 +26,8 @@ final class ExpiryTest {
   private static final TopicPolicy ONE_MINUTE =
       new TopicPolicy(false, false, false, OptionalLong.of(60_000), OptionalLong.empty());
 
+  @TempDir private Path folder;
+
   @ParameterizedTest
   @CsvSource({"61, 100", "59, 0"})
   void records_that_retention_took_from_a_live_replica_are_no_difference(
@@ -43,28 +45,59 @@ final class ExpiryTest {
     assertThat(tails).extracting(LogTail::from).containsExactly(from);
   }
 
-  /** The disk has one segment, whose record at offset n has the timestamp 1,000 + n. */
   @ParameterizedTest
-  @CsvSource({"61040, 0:100, 20", "61039, 0:100, 60", "61040, 0:40 2:100, 40"})
+  @CsvSource({
+    "61040, 40, 0:100, 20",
+    "61039, 40, 0:100, 60",
+    "61040, 40, 0:40 2:100, 40",
+    "61100, 100, '', 20",
+    "61099, 100, '', 120",
+    "61120, 120, '', 0"
+  })
   void an_election_does_not_lose_what_has_expired_inside_a_segment(
-      long now, String live, long lost, @TempDir Path folder) throws Exception {
-    PartitionState offline = partition("t", 0).alive(1, 40, live).dead(3).isr(3).build();
-    new DiskFolder(folder, 3, "cluster").log(offline).fill(0, 120);
+      long now, long start, String live, long lost) throws Exception {
+    PartitionState read = withDisk(partition("t", 0).alive(1, start, live).dead(3).isr(3).build());
+
+    assertThat(DataLoss.of(at(now).applyToDisks(read), 1, Set.of()).lost()).hasValue(lost);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"61100, 100", "61099, 0"})
+  void what_has_expired_needs_no_save_once_the_leader_has_forgotten_its_epoch(long now, long from)
+      throws Exception {
+    PartitionState read =
+        withDisk(partition("t", 0).alive(1, 100, "0:100 2:130").dead(3).leader(1).isr(1).build());
+
+    assertThat(ReplicaDifferences.firstLacking(read, read.replica(3).orElseThrow(), at(now)))
+        .isEqualTo(from);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"61100, false", "61099, true"})
+  void an_election_leaves_unsaved_what_was_deleted_before_its_time(long now, boolean unsaved)
+      throws Exception {
+    PartitionState read = withDisk(partition("t", 0).alive(1, 100, "").dead(3).isr(3).build());
+
+    assertThat(ReplicaDifferences.beforeTruncation(read, 1, read.replica(3).orElseThrow(), at(now)))
+        .isEqualTo(unsaved);
+  }
+
+  private static Expiry at(long now) {
+    return new Expiry(Optional.of(ONE_MINUTE), Instant.ofEpochMilli(now));
+  }
+
+  /** Broker 3's disk has one segment, whose record at offset n has the timestamp 1,000 + n. */
+  private PartitionState withDisk(PartitionState partition) throws Exception {
+    new DiskFolder(folder, 3, "cluster").log(partition).fill(0, 120);
     BrokerDisks disks = BrokerDisks.none();
     disks.add(folder.toString(), "cluster");
-    PartitionState read =
-        disks
-            .addLogs(
-                List.of(offline),
-                Set.of(1),
-                DiskHints.NONE,
-                new ArrayList<>(),
-                DiskWait.of(Duration.ofSeconds(30)))
-            .get(0);
-
-    PartitionState left =
-        new Expiry(Optional.of(ONE_MINUTE), Instant.ofEpochMilli(now)).applyToDisks(read);
-
-    assertThat(DataLoss.of(left, 1, Set.of()).lost()).hasValue(lost);
+    return disks
+        .addLogs(
+            List.of(partition),
+            Set.of(1),
+            DiskHints.NONE,
+            new ArrayList<>(),
+            DiskWait.of(Duration.ofSeconds(30)))
+        .get(0);
   }
 }

@@ -104,7 +104,7 @@ record StoppedBroker(List<DirectoryLogs> disks) {
     boolean intact = folder.damage().isEmpty() && !(mayLackRecords && partition.offline());
 
     // Until the last deleted batch is read, it may be as new as any of the log.
-    boolean unsampled = partition.offline() && ageOfDeleted(folder, partition).isPresent();
+    boolean unsampled = ageOfDeleted(folder, partition).isPresent();
     OptionalLong deleted =
         folder
             .plain()
@@ -238,7 +238,7 @@ record StoppedBroker(List<DirectoryLogs> disks) {
           .addAll(log.plain().uncheckedSegments());
     }
     for (PartitionState partition : partitions) {
-      for (DiskLog log : partition.offline() ? folders(partition.id()) : List.<DiskLog>of()) {
+      for (DiskLog log : folders(partition.id())) {
         ageOfDeleted(log, partition)
             .ifPresent(
                 segments.computeIfAbsent(log.folder().host(), host -> new ArrayList<>())::add);
