@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /**
@@ -25,6 +26,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class LogRecoverySpeed {
   private static final int RECOVERING = 3;
+  private static final String ALL_CORES = "0-" + (Runtime.getRuntime().availableProcessors() - 1);
   private static final Duration LIMIT = Duration.ofHours(1);
   private static final Pattern LOADED = Pattern.compile("Loaded \\d+ logs in (\\d+)ms");
 
@@ -34,8 +36,9 @@ final class LogRecoverySpeed {
    */
   private enum Way {
     WAIT,
-    /** The program has started before, so that its own start takes no processor from the broker. */
-    WAIT_WHILE_WATCHING,
+    /** The broker and our shell have one core, as on its own host, and all else has another. */
+    WAIT_APART,
+    ELECT_APART,
     ELECT,
     ELECT_BESIDE_FROZEN,
     ELECT_BESIDE_FROZEN_WITHOUT_INDEXES
@@ -86,13 +89,16 @@ final class LogRecoverySpeed {
     if (way == Way.ELECT_BESIDE_FROZEN_WITHOUT_INDEXES) {
       sh("find \"$0\" -name '*.index' -delete", disk);
     }
-    Optional<Tool.Running> watch =
-        way == Way.WAIT_WHILE_WATCHING ? Optional.of(watch()) : Optional.empty();
+
     sh(
         "sync && find \"$0\" -name '*.log' -exec dd if={} iflag=nocache count=0 status=none ';'",
         disk);
     int logged = log(0).length();
     lab.startBroker(RECOVERING);
+    boolean apart = way == Way.WAIT_APART || way == Way.ELECT_APART;
+    if (apart) {
+      pin("0", "1");
+    }
     Await.until("the recovery to begin", LIMIT, () -> log(logged).contains("Loading logs from"));
     long begun = System.nanoTime();
     long received = lab.line().bytesReceived();
@@ -100,7 +106,11 @@ final class LogRecoverySpeed {
       lab.suspendBroker(RECOVERING);
     }
     Optional<Tool.Running> election =
-        way.compareTo(Way.ELECT) < 0 ? Optional.empty() : Optional.of(elect());
+        way.compareTo(Way.ELECT_APART) < 0 ? Optional.empty() : Optional.of(elect(apart));
+    if (apart) {
+      Await.until("the recovery to end", LIMIT, () -> LOADED.matcher(log(logged)).find());
+    }
+    long receivedMeanwhile = lab.line().bytesReceived();
     Await.until(
         "the minimum ISR",
         way.compareTo(Way.ELECT_BESIDE_FROZEN) < 0 ? LIMIT : Duration.ofMinutes(2),
@@ -115,8 +125,10 @@ final class LogRecoverySpeed {
     new Writer(lab.bootstrapServers())
         .write(partitions.stream().collect(Collectors.toMap(id -> id, id -> 1)));
     double seconds = (System.nanoTime() - begun) / 1e9;
-    double megabytes = (lab.line().bytesReceived() - received) / 1e6;
-    watch.ifPresent(running -> running.process().destroy());
+    double megabytes = ((apart ? receivedMeanwhile : lab.line().bytesReceived()) - received) / 1e6;
+    if (apart) {
+      pin(ALL_CORES, ALL_CORES);
+    }
     lab.resumeBroker(RECOVERING);
     String elected = election.isEmpty() ? "" : summary(election.get().await());
     Await.until("the recovery to end", LIMIT, () -> LOADED.matcher(log(logged)).find());
@@ -127,20 +139,21 @@ final class LogRecoverySpeed {
         .formatted(seconds, recoveryMs / 1e3, megabytes, elected);
   }
 
-  private Tool.Running watch() throws IOException {
-    Tool.Running watch =
-        Tool.start(
-            Files.createTempDirectory(work, "state"),
-            program,
-            "brokers",
-            "--watch",
-            "--bootstrap-server=" + lab.bootstrapServers(),
-            "--broker-shell=" + lab.line().access().brokerShell());
-    Await.until("its first report", LIMIT, () -> !Tool.text(watch.out()).isBlank());
-    return watch;
+  /** A process or thread may end meanwhile, so failures are ignored. */
+  private void pin(String brokerCores, String otherCores) throws IOException, InterruptedException {
+    long broker = lab.pid(RECOVERING).orElseThrow();
+    ProcessHandle self = ProcessHandle.current();
+    for (ProcessHandle process : Stream.concat(Stream.of(self), self.descendants()).toList()) {
+      String cores = process.pid() == broker ? brokerCores : otherCores;
+      new ProcessBuilder("taskset", "-apc", cores, String.valueOf(process.pid()))
+          .redirectErrorStream(true)
+          .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+          .start()
+          .waitFor();
+    }
   }
 
-  private Tool.Running elect() throws IOException {
+  private Tool.Running elect(boolean apart) throws IOException {
     Path state = Files.createTempDirectory(work, "state");
     return Tool.start(
         state,
@@ -150,7 +163,7 @@ final class LogRecoverySpeed {
         "--yes",
         "--salvage-dir=" + state.resolve("saved"),
         "--bootstrap-server=" + lab.bootstrapServers(),
-        "--broker-shell=" + lab.line().access().brokerShell());
+        "--broker-shell=" + lab.line().access().brokerShell() + (apart ? " taskset -c 0" : ""));
   }
 
   private static String summary(Tool.Run run) {
