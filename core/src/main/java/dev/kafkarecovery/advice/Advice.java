@@ -439,9 +439,7 @@ public final class Advice {
    * truncate.
    */
   public boolean restartHarms(OfflineCase offlineCase) {
-    return offlineCase.actOn().stream()
-        .flatMap(broker -> restart(broker).stream())
-        .anyMatch(verdict -> verdict.has(StartRisk.Kind.TRUNCATES_OTHERS));
+    return !PartitionSteps.harmedByRestart(offlineCase, evidence).isEmpty();
   }
 
   /**

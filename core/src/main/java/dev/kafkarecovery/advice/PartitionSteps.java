@@ -33,18 +33,14 @@ final class PartitionSteps {
     }
     List<Step> steps = new ArrayList<>();
     for (List<OfflineGroup> alike : byCase.values()) {
-      Set<TopicPartition> harmed = harmedByRestart(alike.get(0).offlineCase(), evidence);
+      OfflineCase offlineCase = alike.get(0).offlineCase();
+      Set<TopicPartition> harmed = harmedByRestart(offlineCase, evidence);
       if (alike.get(0).state() == OfflineGroup.State.ELECTING) {
         steps.add(Step.of(Stage.AFTER_ELECTIONS, Action.AWAIT_ELECTIONS, List.of(), alike));
-      } else if (!harmed.isEmpty()) {
+      } else if (offlineCase.step() == OfflineCase.Recommendation.REPAIR && !harmed.isEmpty()) {
         // What a restart would harm is elected before it, and the other partitions wait for it.
         addOnce(
-            Step.of(
-                Stage.AFTER_ELECTIONS,
-                Action.REPAIR_DIRS,
-                alike.get(0).offlineCase().actOn(),
-                alike),
-            steps);
+            Step.of(Stage.AFTER_ELECTIONS, Action.REPAIR_DIRS, offlineCase.actOn(), alike), steps);
         List<OfflineGroup> parts = OfflineGroup.only(harmed, alike);
         if (!parts.isEmpty()) {
           election(parts).ifPresent(steps::add);
@@ -68,11 +64,10 @@ final class PartitionSteps {
   /**
    * Returns the partitions whose replicas would truncate after the restart that this case needs.
    */
-  private static Set<TopicPartition> harmedByRestart(OfflineCase offlineCase, Evidence evidence) {
+  static Set<TopicPartition> harmedByRestart(OfflineCase offlineCase, Evidence evidence) {
     Set<TopicPartition> harmed = new HashSet<>();
     for (Map.Entry<Integer, StartVerdict> restart : evidence.restarts().entrySet()) {
-      if (offlineCase.step() == OfflineCase.Recommendation.REPAIR
-          && offlineCase.actOn().contains(restart.getKey())) {
+      if (offlineCase.actOn().contains(restart.getKey())) {
         restart
             .getValue()
             .risk(StartRisk.Kind.TRUNCATES_OTHERS)

@@ -55,7 +55,6 @@ final class TopicSettings {
 
   /** A topic is missing if its configuration cannot be read, as without DESCRIBE_CONFIGS. */
   Map<String, Boolean> tiered(List<PartitionState> partitions) throws InterruptedException {
-
     List<DescribeConfigsResource> topics =
         partitions.stream()
             .map(partition -> partition.id().topic())

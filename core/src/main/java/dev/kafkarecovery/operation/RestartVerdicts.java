@@ -19,6 +19,7 @@ import dev.kafkarecovery.node.disk.RecoveryDamage;
 import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.plan.UnverifiedLogs;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -50,17 +51,26 @@ public record RestartVerdicts(Cluster cluster, BrokerDisks disks, Duration timeL
         alone.add(partition.id());
       }
     }
-    if (!alone.isEmpty()) {
-      // The snapshot reads the settings of their topics.
-      var unused = cluster.snapshot(Targets.of(alone), timeLimit);
-      Map<String, TopicPolicy> policies = cluster.topicPolicies();
-      alone.removeIf(
-          id -> policies.containsKey(id.topic()) && !policies.get(id.topic()).uncleanElections());
+    if (alone.isEmpty()) {
+      return List.of();
     }
-    return alone.isEmpty()
+    // The snapshot reads the settings of their topics.
+    var unused = cluster.snapshot(Targets.of(alone), timeLimit);
+    Map<String, TopicPolicy> policies = cluster.topicPolicies();
+    List<TopicPartition> exposed = new ArrayList<>();
+    String doubt = "";
+    for (TopicPartition id : alone) {
+      TopicPolicy policy = policies.get(id.topic());
+      if (policy == null) {
+        doubt = "that setting was not read, and needs DESCRIBE_CONFIGS";
+      }
+      if (policy == null || policy.uncleanElections()) {
+        exposed.add(id);
+      }
+    }
+    return exposed.isEmpty()
         ? List.of()
-        : List.of(
-            new StartRisk(StartRisk.Kind.REPLACED_BY_STALE, List.copyOf(alone), List.of(), ""));
+        : List.of(new StartRisk(StartRisk.Kind.REPLACED_BY_STALE, exposed, List.of(), doubt));
   }
 
   private StartVerdict read(int broker, Set<TopicPartition> ids) throws InterruptedException {

@@ -62,8 +62,8 @@ public final class StartRiskText {
           "it is not in sync, and Kafka would elect it by itself, since unclean.leader.election.enable is true (%s). Bring the last in-sync broker back first, or set that to false."
               .formatted(risk.detail());
       case REPLACED_BY_STALE ->
-          "only it is in sync for %s, and Kafka may elect a stale replica meanwhile. Let another catch up, or set unclean.leader.election.enable to false, and check again."
-              .formatted(Words.partitions(risk.partitions()));
+          "only it is in sync for %s, and Kafka may elect a stale replica meanwhile. Let another catch up, or set unclean.leader.election.enable to false%s, and check again."
+              .formatted(partitions, risk.detail().isEmpty() ? "" : " (" + risk.detail() + ")");
       case ELECTS_EMPTY_BROKER ->
           "%s restarted without its records of %s, and Kafka may elect it when another replica returns. Stop %s first."
               .formatted(brokers, partitions, brokers);

@@ -308,8 +308,15 @@ final class BrokersPane {
         gauge(canvas.part(x, y, width, 1), loaded);
         canvas.put(x + width + 1, y, "%3d %%".formatted((int) (loaded * 100)), Role.TEXT);
       }
-      canvas.put(
-          loaded < 0 ? x : x + width + 8, y, LogRecoveryText.timeLeft(progress), Role.WAITING);
+      int end =
+          canvas.put(
+              loaded < 0 ? x : x + width + 8, y, LogRecoveryText.timeLeft(progress), Role.WAITING);
+      int room = canvas.width() - end - 2;
+      if (Text.width(benefit) > room) {
+        // The step names the gain too, and only this row has the time.
+        String brief = "brings back " + Words.number(row.bringsBack());
+        benefit = row.bringsBack() > 0 && Text.width(brief) <= room ? brief : "";
+      }
     }
     if (lost && coming) {
       canvas.putRight(canvas.width(), y, "declared lost (b: undo)", Role.LOSS);

@@ -34,7 +34,6 @@ import java.util.function.Predicate;
  * longer suspect, and, through {@link CheckedGroups}, the groups whose later commits are valid.
  */
 public final class CommitAudit {
-
   private final RepairHistory history;
   private final List<Rewind> rewinds = new ArrayList<>();
   private final List<Rewind> oldEpochs = new ArrayList<>();
