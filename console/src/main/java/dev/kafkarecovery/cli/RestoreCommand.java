@@ -235,6 +235,10 @@ final class RestoreCommand extends VerbCommand {
       boolean sameCluster = salvage.clusterId().equals(context.log().clusterId());
       if (partOfRecovery || (sameCluster && !environment.released())) {
         next.print(/* byDisks= */ true);
+        if (proposal.needsNewTimestamps() && change.yes()) {
+          output.error(
+              "With --yes, add --new-timestamps to that restore. Without, it asks about the timestamps.");
+        }
       } else if (!environment.released()) {
         output.error(
             "Next: run %s on the cluster that these records came from."

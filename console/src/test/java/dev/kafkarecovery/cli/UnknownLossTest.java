@@ -5,13 +5,18 @@ import static dev.kafkarecovery.cli.RestoreRig.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.cli.options.Journals;
 import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.journal.IncidentEvent;
+import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
@@ -386,5 +391,32 @@ final class UnknownLossTest extends RestoreFixture {
     assertThat(counted.get("saved").asInt()).isEqualTo(2);
     assertThat(counted.get("lost").asInt(-1)).as("%s", counted).isZero();
     assertThat(counted.get("atRisk").asInt(-1)).isEqualTo(atRisk);
+  }
+
+  @Test
+  void a_check_counts_the_unsaved_records_that_it_finds_and_the_return_of_their_broker() {
+    incident.holds(3, plain(0, 10, "a b"));
+    rig.cluster.put(
+        pay()
+            .alive(1, 10, "")
+            .replica(3, Replica.State.ON_DISK, Observed.known(Partitions.log(10, "0:12")))
+            .isr(3));
+    sum("elect --all-offline-partitions --yes --salvage-dir @saved");
+    rig.cluster.put(pay().alive(1, 10, "0:10 2:11").onDisk(3, "0:12").leader(1).isr(1).passedOn(1));
+    PartitionState led = rig.cluster.state(RestoreRig.PAY);
+    LogTail whole = LogTail.of(led, led.replica(3).orElseThrow(), 0);
+    new IncidentLog(Journals.store(null, rig.tools.environment()), FakeCluster.ID)
+        .record(List.of(new IncidentEvent.Unsaved(List.of(whole), List.of())));
+    JsonNode found = sum("check");
+    rig.cluster.put(
+        pay().alive(1, 10, "0:10 2:11").alive(3, 10, "0:10 2:11").leader(1).isr(1, 3).passedOn(1));
+
+    JsonNode returned = sum("check");
+
+    assertThat(List.of(found, returned))
+        .map(sum -> sum.at("/counted/atRisk").asInt(-1))
+        .as("%s %s", found, returned)
+        .containsExactly(10, 0);
+    assertThat(returned.at("/counted/lost").asInt()).isEqualTo(10);
   }
 }

@@ -73,7 +73,7 @@ record NodeSteps(
   }
 
   private List<Action> prevention(StartAdvice node) {
-    if (new StartingBrokers(evidence).leavesTimeToSave(node)) {
+    if (new StartingBrokers(evidence).savesWhileLoading(node)) {
       return List.of();
     }
     BrokerStart start = evidence.start(node.node());
@@ -116,7 +116,7 @@ record NodeSteps(
       // Nobody starts a lost broker, and the elections of its partitions save what they truncate.
       boolean savedByElections =
           lost.contains(node.node()) && node.outcome().offline().containsAll(own);
-      if (!own.isEmpty() || new StartingBrokers(evidence).leavesTimeToSave(node)) {
+      if (!own.isEmpty() || new StartingBrokers(evidence).savesWhileLoading(node)) {
         Stage stage = savedByElections ? Stage.AFTER_ELECTIONS : Stage.UNSAVED_RECORDS;
         byStage.computeIfAbsent(stage, unused -> new ArrayList<>()).add(node.node());
       }
@@ -143,7 +143,7 @@ record NodeSteps(
       if (lost.contains(id)) {
         continue;
       }
-      boolean mayGoOn = !node.warns() || new StartingBrokers(evidence).leavesTimeToSave(node);
+      boolean mayGoOn = !node.warns() || new StartingBrokers(evidence).savesWhileLoading(node);
       Action action = evidence.starting(id) && mayGoOn ? Action.WAIT : action(node);
       if (node.outcome().has(StartRisk.Kind.ELECTED_UNREAD)
           && (action == Action.WAIT || action == Action.CHECK_PROCESS)) {

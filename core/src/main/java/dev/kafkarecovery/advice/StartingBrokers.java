@@ -36,10 +36,18 @@ public final class StartingBrokers {
     this.evidence = evidence;
   }
 
-  /** Whether a save removes all harm of this start, and the gauge shows ample time for it. */
-  public boolean leavesTimeToSave(StartAdvice node) {
+  /**
+   * Whether the step for a starting broker is a save, and no stop. Uncommitted writes are not worth
+   * a second log recovery.
+   */
+  public boolean savesWhileLoading(StartAdvice node) {
+    return onlyNeedsSave(node)
+        && (node.outcome().ofProcess().onlyUncommitted() || leavesTimeToSave(node));
+  }
+
+  private boolean leavesTimeToSave(StartAdvice node) {
     Optional<Duration> left = BrokerRecovery.timeLeft(List.of(node.node()), evidence.nodes());
-    if (left.isEmpty() || !onlyNeedsSave(node)) {
+    if (left.isEmpty()) {
       return false;
     }
     long bytes = 0;

@@ -108,6 +108,8 @@ public record StartRisk(
     NOT_IN_SYNC(StartVerdict.Kind.SAFE),
     /** It truncates writes that were under way when it handed over the leadership. */
     TRUNCATES_IN_FLIGHT(StartVerdict.Kind.SAFE),
+    /** It leads again, and others truncate only uncommitted writes of an earlier leader. */
+    DROPS_UNCOMMITTED(StartVerdict.Kind.SAFE),
     /** It truncates records that somebody chose not to save. */
     TRUNCATES_DISMISSED(StartVerdict.Kind.SAFE);
 

@@ -119,6 +119,14 @@ public record StartVerdict(
         risks.stream().filter(risk -> risk.kind() != kind).toList(), unsaved, offline, live);
   }
 
+  /** Whether all its unsaved records are uncommitted writes that a later leader has replaced. */
+  public boolean onlyUncommitted() {
+    Set<TopicPartition> ids =
+        Set.copyOf(
+            risk(StartRisk.Kind.DROPS_UNCOMMITTED).map(StartRisk::partitions).orElse(List.of()));
+    return !unsaved.isEmpty() && unsaved.stream().allMatch(tail -> ids.contains(tail.id()));
+  }
+
   public StartVerdict withUnsaved(List<LogTail> tails) {
     return new StartVerdict(risks, tails, offline, live);
   }

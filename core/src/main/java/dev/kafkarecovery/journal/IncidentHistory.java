@@ -426,7 +426,7 @@ public final class IncidentHistory {
     return observations;
   }
 
-  Uptimes uptimes() {
+  public Uptimes uptimes() {
     return uptimes;
   }
 

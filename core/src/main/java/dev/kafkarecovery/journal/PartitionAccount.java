@@ -177,9 +177,12 @@ final class PartitionAccount {
     List<StatusRange> left = without(all, vanished);
     // A restore can account for records that another user's journal has saved.
     OffsetSet accounted = saved.union(SavedStatuses.offsets(all).minus(unreadable));
+    // A check is journalled only after its own totals.
+    OffsetSet justFound =
+        outages.isEmpty() ? OffsetSet.EMPTY : records(history.unsaved().openIn(id));
     OffsetSet suspected =
         ledger.anyReading() && !awaitsLeader()
-            ? records(history.unsaved().checked(id)).minus(statuses.served())
+            ? records(history.unsaved().checked(id)).union(justFound).minus(statuses.served())
             : OffsetSet.EMPTY;
     OffsetSet missing = ledger.dropped().union(suspected);
     OffsetSet unsaved =

@@ -83,6 +83,10 @@ public final class UnsavedLedger {
     return checked().getOrDefault(id, List.of());
   }
 
+  List<LogTail> openIn(TopicPartition id) {
+    return grouped("open", open).getOrDefault(id, List.of());
+  }
+
   List<LogTail> dismissed(TopicPartition id) {
     return grouped("dismissed", dismissed.values()).getOrDefault(id, List.of());
   }
@@ -97,7 +101,7 @@ public final class UnsavedLedger {
    * again.
    */
   List<LogTail> savable(TopicPartition id, List<Outage> outages, Uptimes uptimes) {
-    List<LogTail> tails = new ArrayList<>(grouped("open", open).getOrDefault(id, List.of()));
+    List<LogTail> tails = new ArrayList<>(openIn(id));
     for (ExternalElection election :
         outages.stream().flatMap(outage -> outage.external().stream()).toList()) {
       for (ExternalElection.Tail tail : election.tails()) {

@@ -4,8 +4,10 @@ import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.LeaderLog;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentHistory;
@@ -16,6 +18,7 @@ import dev.kafkarecovery.store.FileException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,7 +58,24 @@ public record LedgerUpdate(RecoveryContext context) {
                 .toList());
     List<IncidentEvent> news = history.salvage().testFiles();
     news.addAll(answers(history, health, electionsListed));
+    news.addAll(returns(history, health));
     return withNews(history, news, notJournalled);
+  }
+
+  /** Unsaved records are at risk only until their broker serves again. */
+  private static List<IncidentEvent> returns(IncidentHistory history, ClusterHealth health) {
+    Set<IncidentEvent> seen = new LinkedHashSet<>();
+    for (LogTail tail : history.unsaved().open()) {
+      boolean serves =
+          health.hasLoaded(tail.broker(), tail.id()) && !health.silent().contains(tail.broker());
+      if (serves && !history.uptimes().serving(tail.broker())) {
+        seen.add(
+            new IncidentEvent.BrokerSeen(
+                new Uptimes.Change(
+                    tail.broker(), /* serving= */ true, health.cluster().takenAt())));
+      }
+    }
+    return List.copyOf(seen);
   }
 
   /** Journals the news, and then the divergences that its answers show. */

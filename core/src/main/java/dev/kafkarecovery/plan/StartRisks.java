@@ -28,7 +28,8 @@ import java.util.Optional;
  *   <li>Where another broker leads: the records that the node has and the leader lacks. The
  *       exception is the uncommitted writes that any controlled shutdown cuts off.
  *   <li>Where nobody leads: all {@link ReplicaDifferences}. The exception is a node that was the
- *       last leader, alone in the ISR and the ELR, and whose plain log contains the others.
+ *       last leader, alone in the ISR and the ELR, and whose plain log contains the others. If it
+ *       lacks only an earlier leader's uncommitted writes, just those are saved.
  * </ul>
  *
  * <p>Who was in sync can otherwise only add caution: a node stays down while a better replica can
@@ -261,6 +262,14 @@ public final class StartRisks {
     if (differences.tails().isEmpty() || lastLeaderHasAll(partition, own)) {
       return;
     }
+    if (leadsAgain(partition, own)) {
+      List<LogTail> lacking = lacking(partition, own);
+      if (lacking.stream().allMatch(tail -> uncommittedBefore(own, partition, tail))) {
+        add(StartRisk.Kind.DROPS_UNCOMMITTED, partition, List.of());
+        unsaved.addAll(lacking);
+        return;
+      }
+    }
     for (LogTail tail : differences.tails()) {
       Replica other = partition.replica(tail.broker()).orElseThrow();
       boolean coversAll = differences.tails().stream().allMatch(rest -> rest.from() >= tail.from());
@@ -275,19 +284,33 @@ public final class StartRisks {
 
   /** The one state in which leaderless replicas differ and nothing has to be saved. */
   private boolean lastLeaderHasAll(PartitionState partition, Replica last) {
-    boolean alone =
-        partition.ledLastBy(last.broker()) && partition.lastInSync().equals(List.of(last.broker()));
-    if (!alone || !last.onDisk() || !last.flaws().isEmpty()) {
-      return false;
-    }
+    return leadsAgain(partition, last) && lacking(partition, last).isEmpty();
+  }
+
+  private static boolean leadsAgain(PartitionState partition, Replica last) {
+    return partition.ledLastBy(last.broker())
+        && partition.lastInSync().equals(List.of(last.broker()))
+        && last.onDisk()
+        && last.flaws().isEmpty();
+  }
+
+  private List<LogTail> lacking(PartitionState partition, Replica last) {
+    List<LogTail> tails = new ArrayList<>();
     for (Replica other : partition.replicas()) {
-      if (other.log() instanceof Observed.Known<ReplicaLog> log
-          && ReplicaDifferences.firstLacking(last, other, expiry(partition))
-              < log.value().endOffset()) {
-        return false;
+      if (other.log() instanceof Observed.Known<ReplicaLog> log) {
+        long from = ReplicaDifferences.firstLacking(last, other, expiry(partition));
+        if (from < log.value().endOffset()) {
+          tails.add(LogTail.of(partition, other, from));
+        }
       }
     }
-    return true;
+    return tails;
+  }
+
+  /** Whether a tail is what any failover under load leaves on the former leader. */
+  private static boolean uncommittedBefore(Replica last, PartitionState partition, LogTail tail) {
+    return tail.epoch().orElseThrow() < last.latestLog().orElseThrow().lastEpoch()
+        && inFlight(partition, partition.replica(tail.broker()).orElseThrow(), tail.from());
   }
 
   private Expiry expiry(PartitionState partition) {

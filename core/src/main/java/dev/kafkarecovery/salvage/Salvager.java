@@ -262,7 +262,9 @@ public final class Salvager implements RecordSaver, AutoCloseable {
         }
         if (!replica.readable()) {
           notes.add(
-              "Broker %d is unreachable, so its records cannot be salvaged. It will truncate them when it rejoins"
+              (replica.state() == Replica.State.LOG_DIR_OFFLINE
+                      ? "The failed log directory of broker %d was not read, so its records cannot be salvaged. A restart will truncate them"
+                      : "Broker %d is unreachable, so its records cannot be salvaged. It will truncate them when it rejoins")
                   .formatted(broker));
         } else if (from.isPresent()) {
           String topicId = partition.topicId();

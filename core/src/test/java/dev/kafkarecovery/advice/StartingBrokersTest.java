@@ -107,6 +107,23 @@ final class StartingBrokersTest {
     assertThat(advice.steps().get(0).action()).isEqualTo(first);
   }
 
+  @ParameterizedTest
+  @CsvSource({"10, SAVE, 1", "12, STOP_STARTING, 2"})
+  void it_is_not_stopped_for_the_uncommitted_writes_of_an_earlier_leader(
+      long committed, Action first, int tails) {
+    Advice advice =
+        advise(
+            Duration.ofSeconds(1),
+            partition("pay", 0)
+                .alive(1, "0:14")
+                .highWatermark(1, committed)
+                .onDisk(3, "0:10 1:50")
+                .isr(3));
+
+    assertThat(advice.steps().get(0).action()).isEqualTo(first);
+    assertThat(advice.nodes().get(3).outcome().unsaved()).hasSize(tails);
+  }
+
   @Test
   void no_time_is_ample_if_others_would_truncate_to_it() {
     assertThat(advise(LONG, waiting("short", "0:5")).toStop()).containsExactly(3);

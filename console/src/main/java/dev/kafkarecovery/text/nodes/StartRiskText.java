@@ -141,7 +141,7 @@ public final class StartRiskText {
           "%s, so its logs were not compared with the leaders'. A start truncates records that an unclean election left only on its disk. If the cluster needs this broker to come back, copy its disk first if there may have been one."
               .formatted(risk.detail());
       case REPLICAS_UNREAD ->
-          "the logs of %s on %s were not read, and may have records that the next leader lacks. Keep %s down until its own verdict. To rule this out, add its disk, or declare it lost (b in the console)."
+          "the logs of %s on %s were not read, and may have records that the next leader lacks. Do not start or restart %s before its own verdict. To rule this out, add its disk, or declare it lost (b in the console)."
               .formatted(partitions, brokers, brokers);
       case HOLE_BESIDE_UNREAD ->
           "records are missing within its logs of %s, and %s, which was not read, may have them. Add that disk, or declare it lost (b in the console). If you start this broker without, consumers skip those records, and no later check can tell."
@@ -153,6 +153,9 @@ public final class StartRiskText {
           "%s was the last leader of %s, and has all their records. Start it before this one if its own verdict allows that: nothing has to be saved or restored for them then."
               .formatted(brokers, partitions);
       case NOT_IN_SYNC -> "it is not in sync for %s, which may stay offline.".formatted(partitions);
+      case DROPS_UNCOMMITTED ->
+          "other replicas of %s truncate an earlier leader's writes above their high watermark, which may have been acknowledged with acks=1."
+              .formatted(partitions);
       case TRUNCATES_IN_FLIGHT ->
           "as after any controlled shutdown, it truncates only the writes to %s that were under way and never committed. Producers with acks=1 may have taken them for written."
               .formatted(partitions);

@@ -295,6 +295,10 @@ public final class VerdictText {
     for (LogTail tail : tails) {
       logs.add(tail.id() + (onlyOwn ? "" : " on broker " + tail.broker()));
     }
+    if (verdict.onlyUncommitted()) {
+      return "would lead without up to %s of %s, which are not saved."
+          .formatted(Words.count(offsets, "record"), Words.few(logs));
+    }
     boolean leaderless = tails.stream().anyMatch(tail -> verdict.offline().contains(tail.id()));
     return (leaderless
             ? "could cost up to %s of %s when it starts: Kafka may choose a log that lacks them, and they are not saved."
@@ -310,6 +314,9 @@ public final class VerdictText {
   public static String warning(StartAdvice advice, boolean starting) {
     StartVerdict verdict = advice.outcome().ofProcess();
     if (advice.step() == StartAdvice.Need.SAVE && verdict.harmful()) {
+      if (verdict.has(StartRisk.Kind.COMPARED_WHILE_RUNNING) && verdict.onlyUncommitted()) {
+        return "SAVE NOW: would drop uncommitted writes";
+      }
       String ifStarting =
           verdict.has(StartRisk.Kind.COMPARED_WHILE_RUNNING) ? "STOP IT OR SAVE" : "STOP IT";
       return (starting ? ifStarting : "DO NOT START") + ": would truncate unsaved records";

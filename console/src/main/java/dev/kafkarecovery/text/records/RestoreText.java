@@ -203,7 +203,7 @@ public final class RestoreText {
       case TIMESTAMP_REJECTED ->
           "Add --new-timestamps, which keeps the original in a header, or raise that limit.";
       case TIMESTAMP_EXPIRED ->
-          "Add --new-timestamps, which keeps the original in a header, raise retention.ms, or accept it with --keep-timestamps.";
+          "Add --new-timestamps, which keeps the original in a header, raise retention.ms once all brokers serve, or accept it with --keep-timestamps.";
       case RUNNING_TRANSACTION -> "Try again when that transaction has ended.";
       case OVERWROTE_NEWER_VALUE ->
           "For the keys and their next step: " + Verb.CHECK.command(connection);

@@ -302,7 +302,7 @@ public record AdviceStepText(Advice advice, Step step) {
               .formatted(
                   unsaved(),
                   brokers,
-                  new RecoveringText(advice).anyLeavesTime(step.nodes())
+                  new RecoveringText(advice).anySavesWhileLoading(step.nodes())
                       ? one("serves", "serve")
                       : one("starts", "start"));
       case SAVE_LATER -> "keep " + brokers + " down until another broker serves";

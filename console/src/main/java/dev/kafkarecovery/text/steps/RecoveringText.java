@@ -27,9 +27,15 @@ public record RecoveringText(Advice advice) {
       sentences.addAll(whileWaiting(step.nodes()));
     }
 
-    if (step.action() == Action.SAVE && anyLeavesTime(step.nodes())) {
+    if (step.action() == Action.SAVE && anySavesWhileLoading(step.nodes())) {
+      boolean uncommitted =
+          advice.nodes().values().stream()
+              .filter(node -> step.nodes().contains(node.node()))
+              .allMatch(node -> node.outcome().ofProcess().onlyUncommitted());
       sentences.add(
-          "Its log recovery leaves time for that. Stop the broker if the save fails, or would end later.");
+          uncommitted
+              ? "Leave the broker running: Kafka drops such uncommitted writes in any failover."
+              : "Its log recovery leaves time for that. Stop the broker if the save fails, or would end later.");
     }
     if (step.insteadOfWaiting()) {
       sentences.addAll(cost(step.partitions()));
@@ -50,9 +56,9 @@ public record RecoveringText(Advice advice) {
     return sentences;
   }
 
-  boolean anyLeavesTime(List<Integer> nodes) {
+  boolean anySavesWhileLoading(List<Integer> nodes) {
     return advice.nodes().values().stream()
-        .anyMatch(node -> nodes.contains(node.node()) && advice.starting().leavesTimeToSave(node));
+        .anyMatch(node -> nodes.contains(node.node()) && advice.starting().savesWhileLoading(node));
   }
 
   private List<String> whileWaiting(List<Integer> nodes) {
