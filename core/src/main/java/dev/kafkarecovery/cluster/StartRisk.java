@@ -108,7 +108,7 @@ public record StartRisk(
     NOT_IN_SYNC(StartVerdict.Kind.SAFE),
     /** It truncates writes that were under way when it handed over the leadership. */
     TRUNCATES_IN_FLIGHT(StartVerdict.Kind.SAFE),
-    /** It leads again, and others truncate only uncommitted writes of an earlier leader. */
+    /** Its start truncates only what a former leader wrote above its high watermark. */
     DROPS_UNCOMMITTED(StartVerdict.Kind.SAFE),
     /** It truncates records that somebody chose not to save. */
     TRUNCATES_DISMISSED(StartVerdict.Kind.SAFE);

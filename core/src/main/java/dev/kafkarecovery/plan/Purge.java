@@ -68,17 +68,23 @@ public record Purge(PartitionState partition, Optional<TopicPolicy> policy) {
    * setting that was turned off since.
    */
   boolean passedOnCleanly(Replica stopped) {
-    ReplicaLog own = stopped.latestLog().orElseThrow();
-    ReplicaLog led = leader().log().asOptional().orElseThrow();
+    return failedOver(stopped, leader())
+        && stopped.storage().flatMap(Replica.Storage::closedCleanly).isPresent();
+  }
+
+  /**
+   * Whether another leader took over in the next epoch, and the topic forbids unclean elections.
+   */
+  boolean failedOver(Replica former, Replica later) {
+    ReplicaLog own = former.latestLog().orElseThrow();
+    ReplicaLog led = later.log().asOptional().orElseThrow();
     boolean ledNext =
-        epochsSince(own) == 1
+        (!partition.offline() && epochsSince(own) == 1)
             || led.epochs().stream()
                 .anyMatch(
                     end ->
                         end.epoch() == own.lastEpoch() + 1 && end.endOffset() > led.startOffset());
-    return ledNext
-        && stopped.storage().flatMap(Replica.Storage::closedCleanly).isPresent()
-        && policy.filter(topic -> !topic.uncleanElections()).isPresent();
+    return ledNext && policy.filter(topic -> !topic.uncleanElections()).isPresent();
   }
 
   /**

@@ -141,10 +141,8 @@ public final class StartRisks {
       add(StartRisk.Kind.NOT_COMPARED, partition, List.of(leader));
       return;
     }
-    if (from < log.endOffset() && inFlight(partition, own, from) && handedOver(partition, own)) {
-      add(StartRisk.Kind.TRUNCATES_IN_FLIGHT, partition, List.of());
-    } else if (from < log.endOffset()) {
-      unsaved.add(LogTail.of(partition, own, from));
+    if (from < log.endOffset()) {
+      truncates(partition, own, from);
     }
     checkFollower(partition, own, log, led.get());
   }
@@ -155,10 +153,18 @@ public final class StartRisks {
     return from >= own.latestLog().orElseThrow().highWatermark() && bytes <= ONE_FETCH_BYTES;
   }
 
-  /** Whether a controlled shutdown passed the leadership straight to an in-sync replica. */
-  private boolean handedOver(PartitionState partition, Replica own) {
-    return new Purge(partition, expiry(partition).retention()).passedOnCleanly(own)
-        && own.flaws().isEmpty();
+  private void truncates(PartitionState partition, Replica own, long from) {
+    Purge history = new Purge(partition, expiry(partition).retention());
+    Replica leader = partition.replica(partition.leader().orElseThrow()).orElseThrow();
+    boolean uncommitted = inFlight(partition, own, from) && own.flaws().isEmpty();
+    if (uncommitted && history.passedOnCleanly(own)) {
+      add(StartRisk.Kind.TRUNCATES_IN_FLIGHT, partition, List.of());
+      return;
+    }
+    if (uncommitted && history.failedOver(own, leader)) {
+      add(StartRisk.Kind.DROPS_UNCOMMITTED, partition, List.of());
+    }
+    unsaved.add(LogTail.of(partition, own, from));
   }
 
   /** A follower fetches only from its log end, so it would keep a hole and lead with it later. */
@@ -307,10 +313,14 @@ public final class StartRisks {
     return tails;
   }
 
-  /** Whether a tail is what any failover under load leaves on the former leader. */
-  private static boolean uncommittedBefore(Replica last, PartitionState partition, LogTail tail) {
-    return tail.epoch().orElseThrow() < last.latestLog().orElseThrow().lastEpoch()
-        && inFlight(partition, partition.replica(tail.broker()).orElseThrow(), tail.from());
+  /**
+   * A kill leaves an old high watermark, so only a failover to an in-sync replica shows that a tail
+   * was not committed.
+   */
+  private boolean uncommittedBefore(Replica last, PartitionState partition, LogTail tail) {
+    Replica former = partition.replica(tail.broker()).orElseThrow();
+    return inFlight(partition, former, tail.from())
+        && new Purge(partition, expiry(partition).retention()).failedOver(former, last);
   }
 
   private Expiry expiry(PartitionState partition) {

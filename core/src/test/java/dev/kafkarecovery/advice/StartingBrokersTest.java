@@ -18,6 +18,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeTicker;
 import dev.kafkarecovery.fake.Partitions;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -50,7 +52,13 @@ final class StartingBrokersTest {
   private static Advice advise(Duration left, Partitions... partitions) {
     ClusterSnapshot snapshot = snapshot(partitions);
     StartVerdict verdict =
-        StartRisks.of(3, snapshot, Map.of())
+        StartRisks.of(
+                3,
+                snapshot,
+                Map.of(
+                    "pay",
+                    new TopicPolicy(
+                        false, false, false, OptionalLong.empty(), OptionalLong.empty())))
             .whileRunning()
             .with(
                 List.of(
@@ -108,20 +116,37 @@ final class StartingBrokersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"10, SAVE, 1", "12, STOP_STARTING, 2"})
+  @CsvSource({
+    "10, 0:10 1:50, SAVE, 1",
+    "12, 0:10 1:50, STOP_STARTING, 2",
+    "10, 0:10 2:50, STOP_STARTING, 2"
+  })
   void it_is_not_stopped_for_the_uncommitted_writes_of_an_earlier_leader(
-      long committed, Action first, int tails) {
+      long committed, String log, Action first, int tails) {
+    Advice advice =
+        advise(
+            Duration.ofSeconds(1),
+            partition("pay", 0).alive(1, "0:14").highWatermark(1, committed).onDisk(3, log).isr(3));
+
+    assertThat(advice.steps().get(0).action()).isEqualTo(first);
+    assertThat(advice.nodes().get(3).outcome().unsaved()).hasSize(tails);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0:10 1:20, SAVE", "0:10 2:20, STOP_STARTING"})
+  void its_own_uncommitted_writes_stop_it_only_if_the_partition_was_offline(
+      String led, Action first) {
     Advice advice =
         advise(
             Duration.ofSeconds(1),
             partition("pay", 0)
-                .alive(1, "0:14")
-                .highWatermark(1, committed)
-                .onDisk(3, "0:10 1:50")
-                .isr(3));
+                .alive(1, led)
+                .killed(3, "0:14")
+                .highWatermark(3, 10)
+                .leader(1)
+                .isr(1));
 
     assertThat(advice.steps().get(0).action()).isEqualTo(first);
-    assertThat(advice.nodes().get(3).outcome().unsaved()).hasSize(tails);
   }
 
   @Test

@@ -154,7 +154,7 @@ public final class StartRiskText {
               .formatted(brokers, partitions);
       case NOT_IN_SYNC -> "it is not in sync for %s, which may stay offline.".formatted(partitions);
       case DROPS_UNCOMMITTED ->
-          "other replicas of %s truncate an earlier leader's writes above their high watermark, which may have been acknowledged with acks=1."
+          "what is truncated of %s lies above a former leader's high watermark. It may have been acknowledged with acks=1, and with acks=all only if an election was unclean."
               .formatted(partitions);
       case TRUNCATES_IN_FLIGHT ->
           "as after any controlled shutdown, it truncates only the writes to %s that were under way and never committed. Producers with acks=1 may have taken them for written."

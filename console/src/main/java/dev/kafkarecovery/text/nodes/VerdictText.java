@@ -295,12 +295,9 @@ public final class VerdictText {
     for (LogTail tail : tails) {
       logs.add(tail.id() + (onlyOwn ? "" : " on broker " + tail.broker()));
     }
-    if (verdict.onlyUncommitted()) {
-      return "would lead without up to %s of %s, which are not saved."
-          .formatted(Words.count(offsets, "record"), Words.few(logs));
-    }
+
     boolean leaderless = tails.stream().anyMatch(tail -> verdict.offline().contains(tail.id()));
-    return (leaderless
+    return (leaderless && !verdict.onlyUncommitted()
             ? "could cost up to %s of %s when it starts: Kafka may choose a log that lacks them, and they are not saved."
             : "would truncate up to %s of %s when it starts, and they are not saved.")
         .formatted(Words.count(offsets, "record"), Words.few(logs));

@@ -31,10 +31,11 @@ public record RecoveringText(Advice advice) {
       boolean uncommitted =
           advice.nodes().values().stream()
               .filter(node -> step.nodes().contains(node.node()))
+              .filter(advice.starting()::savesWhileLoading)
               .allMatch(node -> node.outcome().ofProcess().onlyUncommitted());
       sentences.add(
           uncommitted
-              ? "Leave the broker running: Kafka drops such uncommitted writes in any failover."
+              ? "Let the log recovery go on: any failover can leave such writes above a high watermark."
               : "Its log recovery leaves time for that. Stop the broker if the save fails, or would end later.");
     }
     if (step.insteadOfWaiting()) {
