@@ -414,8 +414,11 @@ public final class ExternalElections {
     draft.tails.merge(tail.broker(), tail, ExternalElections::better);
   }
 
+  /** No election drops records of the broker that it elects. */
   private static boolean isOfEarlier(Divergence journalled, Tail tail, List<Draft> explaining) {
     return explaining.stream()
+        .filter(
+            draft -> draft.elected.filter(election -> election.leader() == tail.broker()).isEmpty())
         .anyMatch(draft -> draft.epoch < journalled.epoch() && draft.epoch >= tail.epoch());
   }
 

@@ -478,4 +478,23 @@ final class ExternalElectionsTest {
     assertThat(elections.result(Optional.of(leader), List.of(), NOW).get(1).notBefore())
         .hasValue(80);
   }
+
+  @Test
+  void the_broker_that_others_elected_truncates_only_for_a_later_election() {
+    List<Divergence> own =
+        List.of(new Divergence(ID, "topic", 8, 100, List.of(Divergence.Branch.unread(100))));
+
+    List<ExternalElection> found =
+        find(
+            own,
+            List.of(),
+            all -> {
+              all.add(elected(Source.METADATA_LOG, List.of()));
+              all.add(
+                  new Truncated(ID, "", 2, 0, 100, 150, 150, Optional.empty()),
+                  LEADER.orElseThrow());
+            });
+
+    assertThat(found).map(ExternalElection::lostAtLeast).containsExactly(0L);
+  }
 }
