@@ -258,12 +258,12 @@ final class VerbResultsTest {
   void records_that_a_disk_still_has_are_at_risk_in_the_first_check_that_reads_it()
       throws IOException {
     StoppedDisk node = new StoppedDisk(folder);
-    node.put(pay().alive(1, "0:10").onDisk(3, "0:15").isr(3)).fill(0, 15);
+    node.put(pay().alive(1, "0:10").onDisk(3, "0:20").isr(3)).fill(0, 20);
     node.rig.verb(ELECT, "--salvage-dir=none");
     JsonNode counted =
         valid(node.rig.verb("check --output=json", "--log-dirs=3=" + node.disk.directory))
             .at("/netResult/counted");
     assertThat(List.of(counted.path("atRisk").asInt(), counted.path("lost").asInt()))
-        .containsExactly(5, 0);
+        .containsExactly(10, 0);
   }
 }
