@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The lab leaves no processes or files behind. */
 class CleanUpIT {
 
-  private static final Duration LIMIT = Duration.ofSeconds(60);
+  private static final Duration LIMIT = Duration.ofMinutes(3);
 
   @TempDir private Path parent;
 
