@@ -6,6 +6,7 @@ import dev.kafkarecovery.text.Words;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -17,6 +18,9 @@ final class Runbook {
   private static final Pattern WITH_DISKS = Pattern.compile("(?m)^kr\\(\\) .*--log-dirs.*");
   private static final Pattern END = Pattern.compile("status=(\\d+)");
   private static final Pattern QUESTION = Pattern.compile("type  (.+)  and press enter:|\\[y/N]");
+
+  /** A command shares the processors with the clusters of other tests. */
+  private static final Duration COMMAND_LIMIT = Duration.ofMinutes(3);
 
   private final Shell shell;
   private final Path script;
@@ -51,12 +55,13 @@ final class Runbook {
     start(arguments)
         .await(
             "its end or a question",
+            COMMAND_LIMIT,
             screen -> END.matcher(screen).find() || QUESTION.matcher(screen).find());
     Matcher question = QUESTION.matcher(shell.screen());
     if (question.find()) {
       shell.type(Objects.requireNonNullElse(question.group(1), "y")).press("Enter");
     }
-    String screen = shell.await("its end", END.asPredicate()).screen();
+    String screen = shell.await("its end", COMMAND_LIMIT, END.asPredicate()).screen();
     assertThat(screen).contains("status=" + status + "\n");
     return screen;
   }

@@ -112,8 +112,12 @@ final class Shell implements AutoCloseable {
   }
 
   Shell await(String what, Predicate<String> wanted) {
+    return await(what, LIMIT, wanted);
+  }
+
+  Shell await(String what, Duration limit, Predicate<String> wanted) {
     long begun = System.nanoTime();
-    long end = begun + LIMIT.toNanos();
+    long end = begun + limit.toNanos();
     for (String screen = screen(); !wanted.test(screen); screen = screen()) {
       if (System.nanoTime() > end) {
         gone = true;
