@@ -13,8 +13,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -63,15 +65,21 @@ final class LogRecoverySpeed {
               new Busy(Integer.parseInt(size)),
               Progress.silent())) {
         lab.line().setSpeed(LineSpeed.of(Integer.getInteger("delay"), 10));
-        for (int round = 0; round < Integer.getInteger("rounds"); round++) {
-          for (Way way : Way.values()) {
-            if (size.equals(arguments[arguments.length - 1]) || way == Way.ELECT_BESIDE_FROZEN) {
-              System.out.printf(
-                  "%6s MB  %-36s %s%n",
-                  size, way, new LogRecoverySpeed(lab, arguments[0], work).measure(way));
-            }
-          }
+        LogRecoverySpeed speed = new LogRecoverySpeed(lab, arguments[0], work);
+        // Each outage leaves more to read, so the sizes are compared first.
+        EnumSet<Way> first = EnumSet.of(Way.ELECT_BESIDE_FROZEN);
+        speed.print(size, first);
+        if (size.equals(arguments[arguments.length - 1])) {
+          speed.print(size, EnumSet.complementOf(first));
         }
+      }
+    }
+  }
+
+  private void print(String size, Set<Way> ways) throws Exception {
+    for (int round = 0; round < Integer.getInteger("rounds"); round++) {
+      for (Way way : ways) {
+        System.out.printf("%6s MB  %-36s %s%n", size, way, measure(way));
       }
     }
   }
