@@ -162,6 +162,16 @@ public record DataLoss(
         : 0;
   }
 
+  /**
+   * Whether a broker's log has records that the in-sync replicas had deleted from their beginnings.
+   */
+  public static boolean keepsDeleted(PartitionState partition, int broker) {
+    return partition
+        .log(broker)
+        .filter(log -> !log.empty() && log.startOffset() < expiredBefore(partition))
+        .isPresent();
+  }
+
   /** Whether a salvage directory would get any record. */
   public boolean anyToSave() {
     return removed() > 0 || lost.isEmpty();

@@ -57,34 +57,9 @@ public record Purge(PartitionState partition, Optional<TopicPolicy> policy) {
       return OptionalLong.of(deleted);
     }
     // The leader has forgotten where the disk's last epoch ended, which can hide a truncation.
-    return passedOnCleanly(stopped)
+    return new Failover(partition, policy).controlled(stopped, leader())
         ? OptionalLong.of(Math.min(deleted, own.highWatermark()))
         : OptionalLong.empty();
-  }
-
-  /**
-   * Whether a controlled shutdown left the leadership with an in-sync replica. Losing the leader
-   * and electing another would have taken two epochs. After a crash it may have taken one, under a
-   * setting that was turned off since.
-   */
-  boolean passedOnCleanly(Replica stopped) {
-    return failedOver(stopped, leader())
-        && stopped.storage().flatMap(Replica.Storage::closedCleanly).isPresent();
-  }
-
-  /**
-   * Whether another leader took over in the next epoch, and the topic forbids unclean elections.
-   */
-  boolean failedOver(Replica former, Replica later) {
-    ReplicaLog own = former.latestLog().orElseThrow();
-    ReplicaLog led = later.log().asOptional().orElseThrow();
-    boolean ledNext =
-        (!partition.offline() && epochsSince(own) == 1)
-            || led.epochs().stream()
-                .anyMatch(
-                    end ->
-                        end.epoch() == own.lastEpoch() + 1 && end.endOffset() > led.startOffset());
-    return ledNext && policy.filter(topic -> !topic.uncleanElections()).isPresent();
   }
 
   /**

@@ -154,14 +154,14 @@ public final class StartRisks {
   }
 
   private void truncates(PartitionState partition, Replica own, long from) {
-    Purge history = new Purge(partition, expiry(partition).retention());
+    Failover failover = new Failover(partition, expiry(partition).retention());
     Replica leader = partition.replica(partition.leader().orElseThrow()).orElseThrow();
     boolean uncommitted = inFlight(partition, own, from) && own.flaws().isEmpty();
-    if (uncommitted && history.passedOnCleanly(own)) {
+    if (uncommitted && failover.controlled(own, leader)) {
       add(StartRisk.Kind.TRUNCATES_IN_FLIGHT, partition, List.of());
       return;
     }
-    if (uncommitted && history.failedOver(own, leader)) {
+    if (uncommitted && failover.direct(own, leader)) {
       add(StartRisk.Kind.DROPS_UNCOMMITTED, partition, List.of());
     }
     unsaved.add(LogTail.of(partition, own, from));
@@ -265,11 +265,14 @@ public final class StartRisks {
       boolean live = partition.replica(broker).orElseThrow().online();
       add(live ? StartRisk.Kind.NOT_COMPARED : stopped, partition, List.of(broker));
     }
-    if (differences.tails().isEmpty() || lastLeaderHasAll(partition, own)) {
+    if (differences.tails().isEmpty()) {
       return;
     }
     if (leadsAgain(partition, own)) {
       List<LogTail> lacking = lacking(partition, own);
+      if (lacking.isEmpty()) {
+        return;
+      }
       if (lacking.stream().allMatch(tail -> uncommittedBefore(own, partition, tail))) {
         add(StartRisk.Kind.DROPS_UNCOMMITTED, partition, List.of());
         unsaved.addAll(lacking);
@@ -320,7 +323,7 @@ public final class StartRisks {
   private boolean uncommittedBefore(Replica last, PartitionState partition, LogTail tail) {
     Replica former = partition.replica(tail.broker()).orElseThrow();
     return inFlight(partition, former, tail.from())
-        && new Purge(partition, expiry(partition).retention()).failedOver(former, last);
+        && new Failover(partition, expiry(partition).retention()).direct(former, last);
   }
 
   private Expiry expiry(PartitionState partition) {

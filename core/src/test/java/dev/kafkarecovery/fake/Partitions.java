@@ -70,7 +70,11 @@ public final class Partitions {
 
   /** A replica whose broker is stopped, and whose disk is read. */
   public Partitions onDisk(int broker, String epochs) {
-    return replica(broker, Replica.State.ON_DISK, Observed.known(log(0, epochs)));
+    return onDisk(broker, 0, epochs);
+  }
+
+  public Partitions onDisk(int broker, long start, String epochs) {
+    return replica(broker, Replica.State.ON_DISK, Observed.known(log(start, epochs)));
   }
 
   /** The same where the disk shows that the broker was merely killed. */

@@ -82,6 +82,15 @@ final class ExpiryTest {
         .isEqualTo(unsaved);
   }
 
+  @ParameterizedTest
+  @CsvSource({"39, true", "40, false", "41, false"})
+  void a_stale_replica_keeps_what_the_last_leader_deleted(long start, boolean keeps) {
+    PartitionState partition =
+        partition("t", 0).alive(1, start, "0:100").alive(3, 40, "0:120").isr(3).build();
+
+    assertThat(DataLoss.keepsDeleted(partition, 1)).isEqualTo(keeps);
+  }
+
   private static Expiry at(long now) {
     return new Expiry(Optional.of(ONE_MINUTE), Instant.ofEpochMilli(now));
   }

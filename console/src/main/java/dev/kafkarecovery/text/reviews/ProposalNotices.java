@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.operation.election.ElectionProposal;
+import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.text.ComputedList;
@@ -16,6 +17,7 @@ import dev.kafkarecovery.text.nodes.MissingEvidenceText;
 import dev.kafkarecovery.text.partitions.ExternalElectionText;
 import dev.kafkarecovery.text.partitions.ImpactText;
 import dev.kafkarecovery.text.partitions.JournalText;
+import dev.kafkarecovery.text.partitions.LossText;
 import dev.kafkarecovery.text.partitions.PlanSummary;
 import dev.kafkarecovery.text.partitions.WarningText;
 import dev.kafkarecovery.text.results.ResultText;
@@ -25,6 +27,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.TreeMap;
@@ -101,6 +104,9 @@ public final class ProposalNotices {
     List<Notice> notices =
         new ArrayList<>(WarningText.notices(elections, proposal.snapshot(), proposal.copied()));
     proposal.silentReplicas().forEach((broker, ids) -> notices.add(silent(broker, ids)));
+    if (summary.total().older() > 0) {
+      notices.add(beforeLogStart());
+    }
     if (proposal.clients().isPresent()) {
       if (summary.lossy() > 0) {
         clients(proposal.clients().get(), notices);
@@ -108,6 +114,17 @@ public final class ProposalNotices {
       afterwards(proposal.clients().get(), notices);
     }
     return notices;
+  }
+
+  private Notice beforeLogStart() {
+    List<TopicPartition> ids = ids(election -> election.loss().older() > 0);
+    return new Notice(
+        "The new leader lacks older records",
+        "In %s, the new leader has deleted %s that another replica has. An election does not save them. If they are within retention and on a stopped broker's disk, the next step is to save them."
+            .formatted(
+                Words.partitions(ids),
+                LossText.records(summary.total(), summary.total().older(), "older record")),
+        ids);
   }
 
   private static Notice silent(int broker, List<TopicPartition> ids) {
@@ -249,6 +266,7 @@ public final class ProposalNotices {
       List<TopicPartition> ids = ids(election -> election.loss().revived() > 0);
       notices.add(new Notice("Abandoned records become visible again", revived.get(), ids));
     }
+    deletedEarlier().ifPresent(notices::add);
     Optional<String> abandoned = summary.abandoned();
     if (abandoned.isPresent()) {
       String headline = Words.capital(summary.abandonedRecords()) + " truncated too";
@@ -256,6 +274,24 @@ public final class ProposalNotices {
       notices.add(new Notice(headline, abandoned.get(), ids));
     }
     return notices;
+  }
+
+  private Optional<Notice> deletedEarlier() {
+    List<TopicPartition> ids =
+        ids(
+            election ->
+                DataLoss.keepsDeleted(
+                    Objects.requireNonNull(proposal.decisions().get(election.id())).partition(),
+                    election.leader()));
+    if (ids.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Notice(
+            "Deleted records become visible again",
+            "In %s, the new leader has old records that another replica had deleted. Retention removes expired ones; repeat any kafka-delete-records.sh."
+                .formatted(Words.partitions(ids)),
+            ids));
   }
 
   private static Notice choices(Map<Outage.Choice, List<TopicPartition>> choices, int overrides) {
