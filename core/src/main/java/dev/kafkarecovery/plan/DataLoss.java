@@ -163,13 +163,21 @@ public record DataLoss(
   }
 
   /**
-   * Whether a broker's log has records that the in-sync replicas had deleted from their beginnings.
+   * Returns the offset before which a broker's log has only records that the in-sync replicas had
+   * deleted; empty if it has none of those.
    */
-  public static boolean keepsDeleted(PartitionState partition, int broker) {
-    return partition
-        .log(broker)
-        .filter(log -> !log.empty() && log.startOffset() < expiredBefore(partition))
-        .isPresent();
+  public static OptionalLong deletedElsewhereBefore(PartitionState partition, int broker) {
+    Optional<ReplicaLog> log = partition.log(broker);
+    if (log.isEmpty()) {
+      return OptionalLong.empty();
+    }
+    long end = Math.min(log.get().endOffset(), expiredBefore(partition));
+    for (Replica other : partition.replicas()) {
+      if (partition.wasInSync(other.broker()) && other.latestLog().isPresent()) {
+        end = Math.min(end, Truncation.divergence(log.get(), other.latestLog().get()).orElse(0));
+      }
+    }
+    return log.get().startOffset() < end ? OptionalLong.of(end) : OptionalLong.empty();
   }
 
   /** Whether a salvage directory would get any record. */

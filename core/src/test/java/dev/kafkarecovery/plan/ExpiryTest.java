@@ -83,12 +83,12 @@ final class ExpiryTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"39, true", "40, false", "41, false"})
-  void a_stale_replica_keeps_what_the_last_leader_deleted(long start, boolean keeps) {
+  @CsvSource({"39, 40, 40", "40, 40, -1", "41, 40, -1", "0, 110, 100"})
+  void a_purge_is_repeated_only_within_the_elected_log(long start, long purged, long end) {
     PartitionState partition =
-        partition("t", 0).alive(1, start, "0:100").alive(3, 40, "0:120").isr(3).build();
+        partition("t", 0).alive(1, start, "0:100").onDisk(3, purged, "0:120").isr(3).build();
 
-    assertThat(DataLoss.keepsDeleted(partition, 1)).isEqualTo(keeps);
+    assertThat(DataLoss.deletedElsewhereBefore(partition, 1).orElse(-1)).isEqualTo(end);
   }
 
   private static Expiry at(long now) {

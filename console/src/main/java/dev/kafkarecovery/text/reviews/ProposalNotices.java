@@ -3,6 +3,7 @@ package dev.kafkarecovery.text.reviews;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.MissingEvidence;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.operation.election.ElectionProposal;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -277,20 +279,25 @@ public final class ProposalNotices {
   }
 
   private Optional<Notice> deletedEarlier() {
-    List<TopicPartition> ids =
-        ids(
-            election ->
-                DataLoss.keepsDeleted(
-                    Objects.requireNonNull(proposal.decisions().get(election.id())).partition(),
-                    election.leader()));
+    List<TopicPartition> ids = new ArrayList<>();
+    List<String> offsets = new ArrayList<>();
+    for (PlannedElection election : elections) {
+      PartitionState partition =
+          Objects.requireNonNull(proposal.decisions().get(election.id())).partition();
+      OptionalLong end = DataLoss.deletedElsewhereBefore(partition, election.leader());
+      if (end.isPresent()) {
+        ids.add(election.id());
+        offsets.add(election.id() + " before offset " + end.getAsLong());
+      }
+    }
     if (ids.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
         new Notice(
             "Deleted records become visible again",
-            "In %s, the new leader has old records that another replica had deleted. Retention removes expired ones; repeat any kafka-delete-records.sh."
-                .formatted(Words.partitions(ids)),
+            "The new leader has old records that another replica had deleted: %s. Retention removes expired ones. Repeat a purge only up to that offset, since later ones may get new records."
+                .formatted(Words.few(offsets, MOST_NAMES)),
             ids));
   }
 

@@ -40,6 +40,10 @@ public record RecoveringText(Advice advice) {
     }
     if (step.insteadOfWaiting()) {
       sentences.addAll(cost(step.partitions()));
+      if (step.loss().older() > 0) {
+        sentences.add(
+            "Older records that the new leader has deleted need a save of their own, for which the broker may have to stop.");
+      }
       if (advice.partitions().decisions().keySet().stream()
           .anyMatch(id -> id.topic().equals(ClusterHealth.OFFSETS))) {
         sentences.add(

@@ -217,15 +217,24 @@ public record SaveProposal(
         offloaded);
   }
 
-  /** The partitions of which a disk has records from before the leader's log start. */
+  /**
+   * The partitions of which a disk has records from before the leader's log start, which the save
+   * leaves out.
+   */
   public List<TopicPartition> olderRecords(int broker) {
+    Map<TopicPartition, Long> savedFrom = new HashMap<>();
+    for (Removal removal : removals) {
+      savedFrom.put(
+          removal.partition().id(), removal.differences().getOrDefault(broker, Long.MAX_VALUE));
+    }
     List<TopicPartition> older = new ArrayList<>();
     for (PartitionState partition : snapshot.partitions()) {
       Optional<ReplicaLog> disk = partition.log(broker).filter(log -> !log.empty());
       Optional<ReplicaLog> kept = partition.log(partition.leader().orElse(-1));
       if (disk.isPresent() && kept.isPresent()) {
         long truncation = Truncation.offset(kept.get(), disk.get()).orElse(0);
-        if (disk.get().startOffset() < Math.min(kept.get().startOffset(), truncation)) {
+        long first = Math.min(truncation, savedFrom.getOrDefault(partition.id(), truncation));
+        if (disk.get().startOffset() < Math.min(kept.get().startOffset(), first)) {
           older.add(partition.id());
         }
       }
