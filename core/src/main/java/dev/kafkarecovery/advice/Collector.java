@@ -7,6 +7,7 @@ import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.quorum.DifferingLogs;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -15,6 +16,7 @@ import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -210,6 +212,13 @@ public final class Collector {
   public void readPartitions() throws InterruptedException {
     ClusterSnapshot seen = context().cluster().snapshot(Targets.ALL_OFFLINE, LOG_LIMIT);
     take(context().log().lastSeen().withLastSeen(seen, Targets.ALL_OFFLINE));
+  }
+
+  /** Reads what groups have committed in these partitions, without their replicas' transactions. */
+  public AffectedClients readCommits(List<PartitionState> partitions) throws InterruptedException {
+    List<PartitionState> withoutReplicas =
+        partitions.stream().map(partition -> partition.withReplicas(List.of())).toList();
+    return context().cluster().dependents(withoutReplicas, LOG_LIMIT);
   }
 
   /** The nodes that do not serve, as far as the cluster or the disks have been read. */

@@ -41,6 +41,7 @@ import dev.kafkarecovery.text.nodes.LogRecoveryText;
 import dev.kafkarecovery.text.nodes.LostBrokerText;
 import dev.kafkarecovery.text.nodes.MissingEvidenceText;
 import dev.kafkarecovery.text.partitions.DecisionText;
+import dev.kafkarecovery.text.partitions.HistoryText;
 import dev.kafkarecovery.text.partitions.JournalText;
 import dev.kafkarecovery.text.partitions.PartitionReport;
 import dev.kafkarecovery.text.partitions.StatusText;
@@ -389,6 +390,8 @@ public final class RecoveryRun {
         output.table(PartitionReport.replicas(decisions, recovery, environment.clock().instant()));
       }
       if (request.detail() == Detail.REASONS) {
+        output.line("");
+        output.table(HistoryText.table(decisions));
         output.line("");
         output.table(PartitionReport.reasons(decisions, recovery));
       }

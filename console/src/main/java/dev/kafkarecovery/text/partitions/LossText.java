@@ -36,6 +36,28 @@ public final class LossText {
     return counted == 0 ? "unknown" : records(loss, counted, "record") + " + unknown";
   }
 
+  /**
+   * All that an election removes: {@code 40 records (10 current, 30 abandoned) + unknown (broker
+   * 4)}.
+   */
+  public static String truncated(DataLoss loss) {
+    if (loss.abandoned() == 0 || loss.lost().isEmpty()) {
+      return loss(loss);
+    }
+    long current = loss.lost().getAsLong();
+    String counted =
+        current == 0
+            ? records(loss, loss.abandoned(), "abandoned record")
+            : "%s (%s current, %s abandoned)"
+                .formatted(
+                    records(loss, current + loss.abandoned(), "record"),
+                    Words.number(current),
+                    Words.number(loss.abandoned()));
+    return loss.unreadBrokers().isEmpty()
+        ? counted
+        : "%s + unknown (%s)".formatted(counted, Words.brokers(loss.unreadBrokers()));
+  }
+
   /** One of a loss's counts; with {@code up to} where offsets may outnumber records. */
   public static String records(DataLoss loss, long count, String noun) {
     return (loss.upperBound().isPresent() ? "up to " : "") + Words.count(count, noun);

@@ -25,7 +25,7 @@ public final class OverrideText {
                 ? "You chose"
                 : Words.capital(JournalText.source(named.source())) + " names",
             named.leader(),
-            LossText.loss(loss));
+            LossText.truncated(loss));
   }
 
   /** For a designated leader that cannot lead. */

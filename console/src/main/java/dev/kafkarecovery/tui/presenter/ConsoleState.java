@@ -59,6 +59,7 @@ public final class ConsoleState {
 
   private final Choices choices = new Choices(this::decision, this::chosen);
   private final ElectionTracker elections = new ElectionTracker();
+  private final GroupCommits commits = new GroupCommits();
   private final List<String> events = new ArrayList<>();
 
   private @Nullable ClusterSnapshot snapshot;
@@ -211,6 +212,10 @@ public final class ConsoleState {
   /** A partition of the table: offline, or led again. */
   public Optional<Decision> shown(TopicPartition id) {
     return decision(id).or(() -> elections.recovered(id).map(RecoveredPartition::decision));
+  }
+
+  public GroupCommits commits() {
+    return commits;
   }
 
   public ElectionTracker elections() {

@@ -23,11 +23,13 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /** Chooses another leader, for one partition or for many at once. */
 final class LeaderScreen extends Screen {
   private static final int WIDTH = 96;
+  private static final int COST_COLUMN = 11;
 
   private final App app;
   private final ConsoleState state;
@@ -105,36 +107,66 @@ final class LeaderScreen extends Screen {
         single
             ? "New leader of " + decisions.get(0).id()
             : "New leader of " + Words.count(decisions.size(), "partition");
-    Canvas inside = Frame.dialog(canvas, WIDTH, brokers.size() + 6, title);
-    inside.put(2, 0, "BROKER", Role.COLUMN_HEAD);
-    inside.put(11, 0, "TRUNCATED", Role.COLUMN_HEAD);
-    int height = inside.height() - 4;
+    int width = Math.min(WIDTH, canvas.width()) - 4;
+    Optional<HistoryPicture> picture =
+        single ? Optional.of(picture(decisions.get(0))) : Optional.empty();
+    int pictureLines = picture.map(drawn -> drawn.height(width)).orElse(0);
+    List<String> below = new ArrayList<>();
+    String cost = brokers.isEmpty() ? "" : costs.computeIfAbsent(brokers.get(cursor), this::cost);
+    if (Text.width(cost) > width - COST_COLUMN) {
+      below.addAll(Text.wrap(cost, width));
+    }
+    if (single && !possible(brokers.get(cursor)).isEmpty()) {
+      below.addAll(Text.wrap(warning(decisions.get(0)), width));
+    }
+    int rest = pictureLines + Math.max(2, below.size()) + 1;
+    Canvas inside = Frame.dialog(canvas, WIDTH, brokers.size() + rest + 3, title);
+    int height = Math.max(Math.min(2, brokers.size()), inside.height() - rest - 1);
+    drawBrokers(inside, height);
+    picture.ifPresent(drawn -> drawn.draw(inside.part(0, height + 2, width, pictureLines)));
+    int y = height + 2 + pictureLines;
+    for (String line : below) {
+      inside.put(0, y++, line, Role.LOSS);
+    }
+  }
+
+  /** A broker that cannot lead is not drawn as the leader. */
+  private HistoryPicture picture(Decision decision) {
+    int broker =
+        possible(brokers.get(cursor)).isEmpty()
+            ? state.leader(decision).orElse(-1)
+            : brokers.get(cursor);
+    return new HistoryPicture(
+        decision,
+        broker,
+        broker < 0 ? DataLoss.UNKNOWN : loss(decision, broker),
+        state.commits().of(decision.id()),
+        app.clock().instant());
+  }
+
+  private void drawBrokers(Canvas canvas, int height) {
+    canvas.put(2, 0, "BROKER", Role.COLUMN_HEAD);
+    canvas.put(COST_COLUMN, 0, "TRUNCATED", Role.COLUMN_HEAD);
     first = Frame.firstRow(first, cursor, brokers.size(), height);
     for (int i = 0; i < height && first + i < brokers.size(); i++) {
       int broker = brokers.get(first + i);
       if (first + i == cursor) {
-        inside.select(i + 1);
-        inside.put(0, i + 1, "▶", Role.STRONG);
+        canvas.select(i + 1);
+        canvas.put(0, i + 1, "▶", Role.STRONG);
       }
-      inside.put(2, i + 1, "" + broker, Role.STRONG);
-      String words = costs.computeIfAbsent(broker, this::cost);
-      Role role = possible(broker).isEmpty() ? Role.DISABLED : Role.TEXT;
-      inside.put(
-          11,
+      canvas.put(2, i + 1, "" + broker, Role.STRONG);
+      boolean recommended = decisions.stream().allMatch(each -> each.leader().orElse(-1) == broker);
+      String words =
+          costs.computeIfAbsent(broker, this::cost) + (recommended ? "  (recommended)" : "");
+      canvas.put(
+          COST_COLUMN,
           i + 1,
-          Text.cutWords(
-              words
-                  + (decisions.stream().allMatch(each -> each.leader().orElse(-1) == broker)
-                      ? "  (recommended)"
-                      : ""),
-              inside.width() - 11),
-          role);
+          Text.cutWords(words, canvas.width() - COST_COLUMN),
+          possible(broker).isEmpty() ? Role.DISABLED : Role.TEXT);
     }
-    int y = height + 2;
-    if (single && !possible(brokers.get(cursor)).isEmpty()) {
-      for (String line : Text.wrap(warning(decisions.get(0)), inside.width())) {
-        inside.put(0, y++, line, Role.LOSS);
-      }
+    int hidden = brokers.size() - first - height;
+    if (hidden > 0) {
+      canvas.putRight(canvas.width(), 0, hidden + " more ↓", Role.NOTICE);
     }
   }
 
@@ -145,7 +177,7 @@ final class LeaderScreen extends Screen {
       return single ? blocker(decisions.get(0).partition(), broker) : OverrideText.NOT_ELECTABLE;
     }
     String loss =
-        LossText.loss(
+        LossText.truncated(
             DataLoss.sum(
                 possible.parallelStream().map(decision -> loss(decision, broker)).toList()));
     return single ? loss : OverrideText.groupLoss(loss, possible.size());

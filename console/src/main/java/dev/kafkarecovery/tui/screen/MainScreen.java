@@ -27,6 +27,8 @@ final class MainScreen extends Screen {
   private static final String TAKE_STEP =
       "review the current step, the one under the cursor, or the election of the selected partitions";
 
+  private static final int LEAST_TABLE = 5;
+
   private final App app;
   private final Session session;
   private final ConsoleState state;
@@ -35,6 +37,7 @@ final class MainScreen extends Screen {
   private int changesDrawn;
   private final TablePane partitions;
   private final StepsPane steps;
+  private final DetailsPane details;
   private final DownBrokersPane down;
   private final Cursor cursor;
   private final PartitionActions actions;
@@ -47,6 +50,7 @@ final class MainScreen extends Screen {
     this.down = new DownBrokersPane(app, session);
     this.partitions = new TablePane(state, table);
     this.steps = new StepsPane(session);
+    this.details = new DetailsPane(session);
     this.cursor = new Cursor(session, steps, table);
     this.actions = new PartitionActions(app, session, table, steps, cursor);
   }
@@ -105,8 +109,8 @@ final class MainScreen extends Screen {
         Binding.of(Key.Kind.ESCAPE, "", "clear the filter and the selection", this::clear));
     bindings.add(Binding.move(Key.Kind.DOWN, cursor::down).or(Key.of('j')));
     bindings.add(Binding.move(Key.Kind.UP, cursor::up).or(Key.of('k')));
-    bindings.add(Binding.move(Key.Kind.PAGE_DOWN, () -> cursor.jump(10)));
-    bindings.add(Binding.move(Key.Kind.PAGE_UP, () -> cursor.jump(-10)));
+    bindings.add(Binding.move(Key.Kind.PAGE_DOWN, () -> cursor.jump(table.page())));
+    bindings.add(Binding.move(Key.Kind.PAGE_UP, () -> cursor.jump(-table.page())));
     bindings.add(
         Binding.move(Key.Kind.HOME, () -> cursor.jump(-table.rows().size())).or(Key.of('g')));
     bindings.add(
@@ -398,7 +402,12 @@ final class MainScreen extends Screen {
             below(canvas, y),
             state.decisions().isEmpty() ? Math.max(5, stepLines) : stepLines,
             cursor.on(Cursor.Pane.STEPS));
-    int reserved = DetailsPane.reserve(canvas.height());
+    Optional<Decision> partition = partitionUnderCursor();
+    int wanted =
+        partition.isPresent()
+            ? details.height(canvas, partition.get())
+            : details.height(canvas, steps.cursor().row());
+    int reserved = Math.max(0, Math.min(wanted, canvas.height() - y - LEAST_TABLE));
     int room = canvas.height() - y - reserved;
     boolean diagnosed = snapshot.get().quorum().isPresent() || snapshot.get().bootstrapOnly();
     if (room < 2 || (diagnosed && table.rows().isEmpty() && filter.isEmpty())) {
@@ -409,16 +418,21 @@ final class MainScreen extends Screen {
             room,
             partitions.draw(
                 canvas.part(0, y, canvas.width(), room), filter, session.live(), cursor.onTable()));
-    if (reserved > 0) {
-      DetailsPane details = new DetailsPane(state, session.now());
-      Optional<Decision> partition =
-          table.cursor().flatMap(TableRows.Row::partition).flatMap(state::shown);
-      if (cursor.onTable() && partition.isPresent()) {
+    if (reserved > 2) {
+      if (partition.isPresent()) {
         details.draw(below(canvas, y), partition.get());
       } else {
         details.draw(below(canvas, y), steps.cursor().row());
       }
     }
+  }
+
+  /** A group shows its first partition. */
+  private Optional<Decision> partitionUnderCursor() {
+    if (!cursor.onTable() || table.underCursor().isEmpty()) {
+      return Optional.empty();
+    }
+    return state.shown(table.underCursor().get(0).decision.id());
   }
 
   private static Canvas below(Canvas canvas, int y) {

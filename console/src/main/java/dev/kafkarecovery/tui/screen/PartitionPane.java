@@ -4,10 +4,12 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.partitions.DecisionText;
+import dev.kafkarecovery.text.partitions.LossText;
 import dev.kafkarecovery.text.partitions.ReplicaText;
 import dev.kafkarecovery.text.results.RunText;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
@@ -25,8 +27,11 @@ import java.util.OptionalInt;
 /** A partition: what each replica's log holds, and what becomes of it if the chosen one leads. */
 final class PartitionPane {
   private static final List<String> TITLES =
-      List.of("  REPLICA", "STATE", "LOG END", "EPOCH", "LAST RECORD", "AFTER ELECTION");
+      List.of("  REPLICA", "STATE", "LOG END", "EPOCH", "LAST RECORD");
   private static final int LAST = TITLES.size() - 1;
+
+  /** From this width on, the picture stands beside the rest. */
+  private static final int TWO_COLUMNS = 156;
 
   private record Row(List<String> cells, Role role, Role state) {}
 
@@ -48,10 +53,40 @@ final class PartitionPane {
   }
 
   /**
-   * Draws a line for each replica and, where there is room, what it means. Returns the number of
-   * lines needed.
+   * Draws the logs, a line for each replica, and what they mean. Returns the number of lines
+   * needed.
    */
   int draw(Canvas canvas, Decision decision) {
+    if (canvas.width() >= TWO_COLUMNS) {
+      int half = canvas.width() / 2;
+      int left = drawPicture(canvas.part(0, 0, half - 2, canvas.height()), decision);
+      return Math.max(
+          left,
+          drawDetails(left == 0 ? canvas : canvas.part(half, 0, half, canvas.height()), decision));
+    }
+    int y = drawPicture(canvas, decision);
+    return y + drawDetails(canvas.part(0, y, canvas.width(), canvas.height() - y), decision);
+  }
+
+  private int drawPicture(Canvas canvas, Decision decision) {
+    if (state.decision(decision.id()).isEmpty()) {
+      return 0;
+    }
+    int leader = state.leader(decision).orElse(-1);
+    DataLoss loss = state.loss(decision);
+    int y =
+        new HistoryPicture(decision, leader, loss, state.commits().of(decision.id()), now)
+            .draw(canvas);
+    return leader < 0
+        ? y
+        : draw(
+            canvas,
+            y,
+            "Truncated if %d leads: %s.".formatted(leader, LossText.truncated(loss)),
+            Role.STRONG);
+  }
+
+  private int drawDetails(Canvas canvas, Decision decision) {
     PartitionState partition = decision.partition();
     int y = drawTable(canvas, rows(decision, canvas));
     TopicPartition id = decision.id();
@@ -130,11 +165,8 @@ final class PartitionPane {
   }
 
   private List<Row> rows(Decision decision, List<Replica> replicas, boolean racks) {
-    List<String> titles = new ArrayList<>(TITLES);
-    if (state.leader(decision).isEmpty()) {
-      titles.set(LAST, "");
-    }
-    List<Row> rows = new ArrayList<>(List.of(new Row(titles, Role.COLUMN_HEAD, Role.COLUMN_HEAD)));
+
+    List<Row> rows = new ArrayList<>(List.of(new Row(TITLES, Role.COLUMN_HEAD, Role.COLUMN_HEAD)));
     replicas.forEach(replica -> rows.add(row(decision, replica, racks)));
     return rows;
   }
@@ -153,11 +185,7 @@ final class PartitionPane {
     List<String> cells = new ArrayList<>();
     cells.add((leads ? "● " : "  ") + replica.broker() + (racks ? rack : ""));
     cells.addAll(ReplicaText.cells(replica, state.recovery(), now));
-    cells.add(
-        leader.isPresent()
-            ? ReplicaText.ifLeads(
-                decision.partition(), leader.getAsInt(), state.loss(decision), replica, now)
-            : "");
+
     return new Row(
         cells,
         leads ? Role.STRONG : Role.TEXT,

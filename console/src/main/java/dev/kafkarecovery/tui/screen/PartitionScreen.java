@@ -18,6 +18,8 @@ final class PartitionScreen extends Screen {
   private final App app;
   private final ConsoleState state;
   private final TopicPartition id;
+  private int firstLine;
+  private int page = 1;
 
   PartitionScreen(App app, ConsoleState state, TopicPartition id) {
     this.app = app;
@@ -40,7 +42,11 @@ final class PartitionScreen extends Screen {
                 "other leader",
                 "choose another leader",
                 () -> app.open(new LeaderScreen(app, state, List.of(id))))
-            .unless(this::hasLeader));
+            .unless(this::hasLeader),
+        Binding.move(Key.Kind.DOWN, () -> firstLine++).or(Key.of('j')),
+        Binding.move(Key.Kind.UP, () -> firstLine--).or(Key.of('k')),
+        Binding.move(Key.Kind.PAGE_DOWN, () -> firstLine += page),
+        Binding.move(Key.Kind.PAGE_UP, () -> firstLine -= page));
   }
 
   private Optional<String> hasLeader() {
@@ -62,7 +68,13 @@ final class PartitionScreen extends Screen {
             Role.BORDER_ACTIVE,
             id.toString(),
             PartitionPane.metadata(decision.get().partition()));
-    int lines = new PartitionPane(state, app.clock().instant()).draw(inside, decision.get());
-    Frame.markOverflow(canvas, lines, "enlarge the window");
+    PartitionPane pane = new PartitionPane(state, app.clock().instant());
+    int lines = pane.draw(inside.part(0, 0, inside.width(), 0), decision.get());
+    Canvas whole = new Canvas(inside.width(), lines, /* ascii= */ false);
+    var unused = pane.draw(whole, decision.get());
+    page = Math.max(1, inside.height() - 1);
+    firstLine = Math.max(0, Math.min(firstLine, lines - inside.height()));
+    inside.copy(whole, firstLine);
+    Frame.markOverflow(canvas, lines - firstLine, "press ↓");
   }
 }

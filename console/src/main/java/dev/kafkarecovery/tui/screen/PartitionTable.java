@@ -205,6 +205,11 @@ final class PartitionTable {
     }
   }
 
+  /** The rows that a page key moves by. */
+  int page() {
+    return Math.max(1, lines - 1);
+  }
+
   private void arrange() {
     int at = cursor.map(this::groupOf).orElse(-1);
     int place = at < 0 ? -1 : place(cursor.orElseThrow(), groups.get(at));

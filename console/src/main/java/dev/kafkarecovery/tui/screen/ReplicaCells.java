@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.ReplicaHistory;
 import dev.kafkarecovery.plan.ReplicaRanking;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.partitions.ReplicaText;
@@ -36,7 +37,7 @@ record ReplicaCells(TableCells.Cell broker, TableCells.Cell end, TableCells.Cell
 
   /**
    * The replicas besides the new leader, the one that decides the loss first: a log that is ahead,
-   * else one that is unknown and may be.
+   * else one that has diverged, else one that is unknown and may be ahead.
    */
   static List<Replica> others(Decision decision, int leader, DataLoss loss) {
     PartitionState partition = decision.partition();
@@ -45,6 +46,7 @@ record ReplicaCells(TableCells.Cell broker, TableCells.Cell end, TableCells.Cell
     others.removeIf(replica -> replica.broker() == leader);
     others.sort(
         Comparator.comparing((Replica replica) -> !ahead(replica, elected))
+            .thenComparing(replica -> !diverged(replica, elected))
             .thenComparing(replica -> !loss.unreadBrokers().contains(replica.broker()))
             .thenComparing(replica -> !decision.brokers().contains(replica.broker())));
     return others;
@@ -52,6 +54,13 @@ record ReplicaCells(TableCells.Cell broker, TableCells.Cell end, TableCells.Cell
 
   static Optional<ReplicaLog> leaderLog(PartitionState partition, int leader) {
     return partition.replica(leader).flatMap(Replica::latestLog);
+  }
+
+  private static boolean diverged(Replica replica, Optional<ReplicaLog> elected) {
+    return elected.isPresent()
+        && replica.latestLog().isPresent()
+        && ReplicaHistory.relation(elected.get(), replica.latestLog().get())
+            == ReplicaHistory.Relation.DIVERGED;
   }
 
   private static boolean ahead(Replica replica, Optional<ReplicaLog> elected) {
@@ -86,8 +95,12 @@ record ReplicaCells(TableCells.Cell broker, TableCells.Cell end, TableCells.Cell
         // The log ends alone would say the opposite, and a narrow window has no epochs.
         source = ahead ? "newer" : "older";
       }
-      if (ahead) {
+      if (diverged(replica, elected)) {
+        end = "┗ " + end;
+      } else if (ahead) {
         end = "▲ " + end;
+      }
+      if (ahead) {
         role = Role.STRONG;
       } else if (log.endsBefore(elected.get().lastEpoch(), elected.get().endOffset())) {
         role = Role.DIM;

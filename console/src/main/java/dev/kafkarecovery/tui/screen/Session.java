@@ -252,6 +252,7 @@ final class Session {
       checks.refresh();
     }
     collect.see(refresh.snapshot());
+    state.commits().refresh(jobs, state.collector(), refresh.snapshot().partitions(), now());
   }
 
   String address() {

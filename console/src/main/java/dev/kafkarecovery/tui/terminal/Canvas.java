@@ -92,6 +92,15 @@ public final class Canvas {
     put(end - Text.width(text), y, text, role);
   }
 
+  /** Fills this canvas with the rows of another, from this row on. */
+  public void copy(Canvas source, int firstRow) {
+    for (int y = 0; y < Math.min(height, source.height - firstRow); y++) {
+      for (int x = 0; x < Math.min(width, source.width); x++) {
+        put(x, y, String.valueOf(source.charAt(x, firstRow + y)), source.roleAt(x, firstRow + y));
+      }
+    }
+  }
+
   /** Makes the whole canvas blank. */
   public void clear() {
     for (int y = 0; y < height; y++) {

@@ -86,7 +86,7 @@ class GoldenScreensTest {
 
   /** The pictures of the documentation are the screens as they are. */
   @ParameterizedTest
-  @CsvSource({"main,MAIN,dark", "review,REVIEW_WITH_LOSS,dark"})
+  @CsvSource({"main,MAIN,dark", "review,REVIEW_WITH_LOSS,dark", "histories,OTHER_LEADER,dark"})
   void pictures_are_the_screens_as_they_are(String name, Scene scene, String theme)
       throws IOException {
     Canvas canvas = scene.show(FOLDER, /* ascii= */ false).window(130, 35).canvas();

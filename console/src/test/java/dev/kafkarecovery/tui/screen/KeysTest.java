@@ -130,6 +130,8 @@ class KeysTest {
   @Test
   void nothing_moves_under_an_open_dialog() {
     ConsoleRig console = ledger("down", "o");
+    // The groups' commits arrive in the dialog itself.
+    console.refresh();
     List<String> before = console.text().lines().skip(6).toList();
     console.cluster.put(partition("aaa", 0).alive(101, "1:1").dead(102).elr(102));
     console.refresh();

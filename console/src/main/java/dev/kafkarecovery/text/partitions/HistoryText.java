@@ -1,0 +1,123 @@
+package dev.kafkarecovery.text.partitions;
+
+import dev.kafkarecovery.cluster.AffectedClients;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.plan.ReplicaHistory;
+import dev.kafkarecovery.plan.ReplicaRanking;
+import dev.kafkarecovery.text.TextTable;
+import dev.kafkarecovery.text.Words;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** The words beside the picture of a partition's logs, and the same offsets as a table. */
+public final class HistoryText {
+  private HistoryText() {}
+
+  /** Returns what an election does to a log that was read. */
+  public static String outcome(Decision decision, ReplicaHistory history) {
+    if (history.relation() == ReplicaHistory.Relation.LEADS) {
+      boolean recommended = decision.leader().orElse(-1) == history.replica().broker();
+      return recommended ? "leads: " + reason(decision, history) : "leads by choice";
+    }
+    ReplicaLog log = history.log();
+    long removed = log.endOffset() - history.truncatedFrom().orElse(log.endOffset());
+    String bound = log.sparse().isPresent() ? "up to " : "";
+    return relation(history) + (removed == 0 ? "" : ", truncates " + bound + Words.number(removed));
+  }
+
+  private static String relation(ReplicaHistory history) {
+    if (history.log().empty() && history.relation() != ReplicaHistory.Relation.LEADS) {
+      return "empty";
+    }
+    return switch (history.relation()) {
+      case LEADS -> "leads";
+      case SAME_END -> "same end";
+      case BEHIND -> "behind";
+      case AHEAD -> "ahead";
+      case DIVERGED -> "diverged";
+      case NOT_COMPARED -> "not compared";
+    };
+  }
+
+  /** Compares the recommended leader with the best other live replica. */
+  private static String reason(Decision decision, ReplicaHistory leader) {
+    int broker = leader.replica().broker();
+    if (decision.partition().inSync(broker)) {
+      return "was in sync";
+    }
+    ReplicaLog led = leader.log();
+    for (Replica other : ReplicaRanking.rank(decision.partition())) {
+      ReplicaLog log = other.log().asOptional().orElse(null);
+      if (other.broker() == broker || !other.online() || log == null) {
+        continue;
+      }
+      if (ReplicaRanking.hasMore(other, led)) {
+        return "can be elected";
+      }
+      if (!ReplicaRanking.hasMore(leader.replica(), log)) {
+        return "as new as " + other.broker();
+      }
+      return log.empty() || log.lastEpoch() < led.lastEpoch()
+          ? "newest live epoch"
+          : "longer than " + other.broker();
+    }
+    return "only live log read";
+  }
+
+  /** Returns what a replica whose log was never read may have. */
+  public static String unread(
+      PartitionState partition, int leader, DataLoss loss, Replica replica, Instant now) {
+    String state = replica.log().isUnknown(Observed.Reason.NO_REPLICA) ? "no log" : "not read";
+    if (leader < 0 || leader == replica.broker()) {
+      return state;
+    }
+    Optional<Instant> last =
+        Impact.of(partition, leader, loss, AffectedClients.UNKNOWN).writesAfter();
+    if (last.isPresent() && loss.unseen().contains(replica.broker())) {
+      return state + ": may have writes after " + Words.time(last.get(), now);
+    }
+    return state + ": " + ReplicaText.ifLeads(partition, leader, loss, replica, now);
+  }
+
+  /** Returns a line for each log that was read or last seen, beside the recommended leader's. */
+  public static TextTable table(List<Decision> decisions) {
+    TextTable table = new TextTable().column("PARTITION", TextTable.Align.LEFT);
+    for (String title :
+        List.of("REPLICA", "LOG START", "SHARED UNTIL", "TRUNCATED FROM", "LOG END")) {
+      table.column(title, TextTable.Align.RIGHT);
+    }
+    table.column("HISTORY", TextTable.Align.LEFT);
+    for (Decision decision : decisions) {
+      for (Replica replica : decision.partition().replicas()) {
+        ReplicaHistory.of(decision.partition(), decision.leader().orElse(-1), replica)
+            .ifPresent(history -> addRow(table, decision, history));
+      }
+    }
+    return table;
+  }
+
+  private static void addRow(TextTable table, Decision decision, ReplicaHistory history) {
+    long end = history.log().endOffset();
+    table.row(
+        decision.id().toString(),
+        String.valueOf(history.replica().broker()),
+        Words.number(history.log().startOffset()),
+        offset(history.sharedEnd()),
+        history.truncatedFrom().orElse(-1) == end ? "-" : offset(history.truncatedFrom()),
+        Words.number(end),
+        outcome(decision, history)
+            + (history.replica().lastSeen().isPresent() ? " (as last seen)" : ""));
+  }
+
+  private static String offset(OptionalLong offset) {
+    return offset.isPresent() ? Words.number(offset.getAsLong()) : Words.UNKNOWN;
+  }
+}

@@ -1,0 +1,160 @@
+package dev.kafkarecovery.tui.screen;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.AffectedClients;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.ElectionCost;
+import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.tui.terminal.Canvas;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+final class HistoryPictureTest {
+  private static final Pattern TRUNCATES = Pattern.compile("truncates ([\\d,]+)");
+  private static final long LARGE = 1_234_567_890_000L;
+
+  static IntStream seeds() {
+    return IntStream.range(0, 300);
+  }
+
+  /**
+   * Each log copies the beginning of an earlier one, and may then write in an epoch of its own. Its
+   * items are the records' epochs.
+   */
+  private static List<List<Integer>> logs(Random random) {
+    List<List<Integer>> logs =
+        new ArrayList<>(List.of(Collections.nCopies(1 + random.nextInt(20), 0)));
+    for (int count = 2 + random.nextInt(4); logs.size() < count; ) {
+      List<Integer> source = logs.get(random.nextInt(logs.size()));
+      List<Integer> log = new ArrayList<>(source.subList(0, 1 + random.nextInt(source.size())));
+      log.addAll(Collections.nCopies(random.nextInt(6), logs.size()));
+      logs.add(log);
+    }
+    return logs;
+  }
+
+  private static PartitionState offline(List<List<Integer>> logs) {
+    Partitions replicas = partition("t", 0);
+    for (int broker = 0; broker < logs.size(); broker++) {
+      List<Integer> log = logs.get(broker);
+      replicas.alive(
+          broker,
+          log.stream()
+              .distinct()
+              .map(epoch -> epoch + ":" + (log.lastIndexOf(epoch) + 1))
+              .collect(Collectors.joining(" ")));
+    }
+    return replicas.build();
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void the_bars_truncate_the_records_that_a_review_counts(int seed) {
+    Random random = new Random(seed);
+    List<List<Integer>> logs = logs(random);
+    PartitionState partition = offline(logs);
+    int leader = random.nextInt(logs.size());
+
+    List<String> lines = draw(partition, leader, AffectedClients.NONE, 76);
+
+    Set<List<Integer>> truncated = new HashSet<>();
+    for (int broker = 0; broker < logs.size(); broker++) {
+      List<Integer> log = logs.get(broker);
+      String bar = bar(lines, broker);
+      Matcher count = TRUNCATES.matcher(bar);
+      int from = log.size() - (count.find() ? Integer.parseInt(count.group(1)) : 0);
+      assertThat(log.subList(0, from)).isEqualTo(logs.get(leader).subList(0, from));
+      assertThat(bar.indexOf('|')).isEqualTo(column(lines, log.size()));
+      if (from < log.size()) {
+        assertThat(bar.lastIndexOf('=') + 1).isEqualTo(column(lines, from));
+      }
+      for (int offset = from; offset < log.size(); offset++) {
+        truncated.add(List.of(log.get(offset), offset));
+      }
+    }
+    ElectionCost cost =
+        ElectionCost.of(
+            partition, leader, DataLoss.of(partition, leader, Set.of()), /* copied= */ false);
+    assertThat(cost.saved() + cost.lost()).isEqualTo(truncated.size());
+  }
+
+  @Test
+  void five_replicas_with_long_offsets_and_short_tails_fit_80_columns() {
+    Partitions replicas = partition("t", 0);
+    for (int broker = 1; broker <= 5; broker++) {
+      long shared = LARGE + 10L * broker;
+      replicas.alive(broker, "0:%d %d:%d".formatted(shared, broker, shared + 3));
+    }
+
+    List<String> lines = draw(replicas.build(), 5, AffectedClients.NONE, 76);
+
+    for (int broker = 1; broker <= 4; broker++) {
+      String bar = bar(lines, broker);
+      assertThat(bar.indexOf("\\-")).isEqualTo(column(lines, LARGE + 10L * broker));
+      assertThat(bar.indexOf('|')).isEqualTo(column(lines, LARGE + 10L * broker + 3));
+      assertThat(bar).contains("e" + broker).endsWith(" 3");
+    }
+    assertThat(lines).hasSizeLessThanOrEqualTo(12).noneMatch(line -> line.contains("?"));
+  }
+
+  @Test
+  void a_commit_is_marked_within_the_tail_that_has_it() {
+    PartitionState partition = partition("t", 0).alive(1, "0:70").alive(2, "0:40 3:50").build();
+    AffectedClients clients =
+        new AffectedClients(Map.of(partition.id(), Map.of("cache", 65L)), Map.of(), true, Map.of());
+
+    List<String> lines = draw(partition, 2, clients, 76);
+
+    String mark =
+        lines.stream().filter(line -> line.contains("cache at 65")).findFirst().orElseThrow();
+    assertThat(mark.indexOf('^')).isStrictlyBetween(column(lines, 50), column(lines, 70));
+  }
+
+  private static List<String> draw(
+      PartitionState partition, int leader, AffectedClients clients, int width) {
+    HistoryPicture picture =
+        new HistoryPicture(
+            RecoveryPlanner.SNAPSHOT_ONLY.decide(partition),
+            leader,
+            DataLoss.of(partition, leader, Set.of()),
+            clients,
+            Instant.EPOCH);
+    Canvas canvas = new Canvas(width, picture.height(width), /* ascii= */ true);
+    var unused = picture.draw(canvas);
+    return canvas.lines();
+  }
+
+  private static String bar(List<String> lines, int broker) {
+    return lines.stream()
+        .filter(line -> line.startsWith(broker + " ", 2))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static int column(List<String> lines, long offset) {
+    String label = "v" + Words.number(offset) + " ";
+    return lines.stream()
+        .mapToInt(line -> (line + " ").indexOf(label))
+        .filter(x -> x >= 0)
+        .findFirst()
+        .orElseThrow();
+  }
+}
