@@ -109,6 +109,20 @@ public record DataLoss(
     return new DataLoss(lost, older, abandoned, revived, all, gone, upperBound);
   }
 
+  /** The same with the abandoned records among the lost ones, since both are truncated. */
+  public DataLoss withAbandoned() {
+    return lost.isEmpty()
+        ? this
+        : new DataLoss(
+            OptionalLong.of(lost.getAsLong() + abandoned),
+            older,
+            0,
+            revived,
+            unseen,
+            gone,
+            upperBound);
+  }
+
   private boolean sameUnread(DataLoss other) {
     return unseen.equals(other.unseen) && gone.equals(other.gone);
   }

@@ -218,6 +218,10 @@ final class MainScreen extends Screen {
       session.elections().review(step.partitions());
     } else if (step != null && step.action() == Action.RECREATE) {
       session.elections().reviewEmptyReplicas(step.partitions());
+    } else if (step != null
+        && !session.saved()
+        && DownBrokerQuestion.applies(state.advice(), step)) {
+      app.open(new DownBrokerQuestion(app, session, step.nodes()));
     } else {
       Optional<Key> key =
           item.step().flatMap(taken -> StepKeys.of(state.advice(), taken)).map(Key::of);

@@ -66,9 +66,9 @@ final class PartitionGroup {
     return entries;
   }
 
-  /** The counted part of the loss. */
-  long lost() {
-    return lost;
+  /** The counted records that elections remove, current or abandoned. */
+  long truncated() {
+    return lost + abandoned;
   }
 
   /** Of the partitions whose size is known. */

@@ -294,7 +294,8 @@ final class PartitionIndex {
       long value =
           order == Order.SIZE
               ? (entry.size + 1) / 2
-              : 2 * Math.min(entry.lost, most / 2) + (doubtful.get(entry.profile) ? 1 : 0);
+              : 2 * Math.min(entry.lost + entry.abandoned, most / 2)
+                  + (doubtful.get(entry.profile) ? 1 : 0);
       keys[place] = (most - Math.min(most, value)) << PLACE_BITS | place;
     }
     Arrays.sort(keys);

@@ -140,7 +140,7 @@ final class PartitionTable {
               group ->
                   group.key().online()
                       ? 1
-                      : order == PartitionIndex.Order.LOSS ? -group.lost() : -group.size()));
+                      : order == PartitionIndex.Order.LOSS ? -group.truncated() : -group.size()));
     }
     arrange();
   }

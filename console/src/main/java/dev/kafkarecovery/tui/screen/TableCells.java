@@ -1,10 +1,12 @@
 package dev.kafkarecovery.tui.screen;
 
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionResult;
+import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.text.TextTable;
@@ -17,6 +19,7 @@ import dev.kafkarecovery.text.results.RunText;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.terminal.Role;
 import dev.kafkarecovery.tui.terminal.Text;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -174,15 +177,25 @@ final class TableCells {
     if (loss.none() && loss.abandoned() > 0) {
       return new Cell(Words.number(loss.abandoned()) + " abandoned", Role.WAITING);
     }
-    return new Cell(LossText.briefLoss(loss), loss.none() ? Role.DONE : Role.LOSS);
+    return new Cell(LossText.briefLoss(loss.withAbandoned()), loss.none() ? Role.DONE : Role.LOSS);
   }
 
-  /** The same without the unit, which the group's total has. */
-  private static Cell count(boolean noLeader, DataLoss loss) {
-    if (noLeader || loss.lost().orElse(0) == 0) {
-      return loss(noLeader, loss);
+  /**
+   * The same without the unit, which the group's total has. If no record is counted, the time of
+   * the last kept one stands in.
+   */
+  private Cell count(Decision decision, OptionalInt leader, DataLoss loss) {
+    if (leader.isEmpty() || loss.none() || loss.lost().isEmpty()) {
+      return loss(leader.isEmpty(), loss);
     }
-    return new Cell(LossText.withoutUnit(loss), Role.LOSS);
+    if (loss.withAbandoned().lost().orElseThrow() > 0) {
+      return new Cell(LossText.withoutUnit(loss.withAbandoned()), Role.LOSS);
+    }
+    Instant now = state.snapshot().orElseThrow().takenAt();
+    return Impact.of(decision.partition(), leader.getAsInt(), loss, AffectedClients.UNKNOWN)
+        .writesAfter()
+        .map(last -> new Cell("after " + Words.time(last, now), Role.LOSS))
+        .orElseGet(() -> loss(/* noLeader= */ false, loss));
   }
 
   private Cells partition(TableRows.Row row, TopicPartition id) {
@@ -248,7 +261,7 @@ final class TableCells {
             .orElse(ReplicaCells.NO_LEADER),
         others,
         size(PartitionIndex.size(decision.partition())),
-        decision.allLost() ? ALL_RECORDS : count(chosen.isEmpty(), loss),
+        decision.allLost() ? ALL_RECORDS : count(decision, chosen, loss),
         remark);
   }
 

@@ -7,7 +7,7 @@ import java.util.List;
 /** The columns of the main table. */
 final class TableColumns {
   private static final int MOST_OTHERS = 7;
-  private static final int LOSS_WIDTH = 13;
+  private static final int LOSS_WIDTH = 14;
 
   // The drop order. Of the other replicas, the one that decides the loss is first and goes last.
   private static final int EPOCHS = MOST_OTHERS;

@@ -51,6 +51,7 @@ enum Scene {
   OVERRIDE_REASON("@ledger-0", "o", "up", "up", "enter", "n"),
   LEADER_CHOSEN("@ledger-0", "o", "up", "up", "enter"),
   LOST_BROKERS("@106 was last", "b", " "),
+  DOWN_BROKER("down", "c"),
   BROKER_LOST("@106 was last", "b", " ", "enter"),
   BEGIN_ANEW("/", "archive", "enter", "b", "enter", "b", "enter", " ", "c"),
   REVIEW_WITHOUT_LOSS("c"),

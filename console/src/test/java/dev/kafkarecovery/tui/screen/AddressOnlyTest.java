@@ -1,0 +1,38 @@
+package dev.kafkarecovery.tui.screen;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The console with no source besides the brokers. */
+final class AddressOnlyTest {
+  @TempDir private Path folder;
+
+  private ConsoleRig outage() {
+    ConsoleRig console = new ConsoleRig(folder, true, "", false);
+    console.cluster.put(
+        partition("diverged", 0).alive(1, "0:130").alive(2, "0:100 3:120").dead(4).isr(4),
+        partition("lagging", 0).alive(1, "0:100").alive(2, "0:120").dead(4).isr(4));
+    console.refresh();
+    return console;
+  }
+
+  @Test
+  void the_first_step_leads_on_to_an_election() {
+    assertThat(outage().press("c", "down", "down", "down", "enter", "enter").step())
+        .contains("Elect 2");
+  }
+
+  @Test
+  void rows_show_what_is_known() {
+    ConsoleRig console = outage();
+
+    assertThat(console.row("diverged-0")).contains("┗ 130", "30 + unknown");
+    assertThat(console.row("lagging-0"))
+        .doesNotContain("┗")
+        .containsPattern("\\d\\d:\\d\\d:\\d\\d");
+  }
+}
