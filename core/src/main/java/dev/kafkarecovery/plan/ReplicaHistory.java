@@ -84,6 +84,11 @@ public record ReplicaHistory(
     return offsets;
   }
 
+  /** Returns how many offsets it is known to remove as a follower. */
+  public long truncated() {
+    return log.endOffset() - truncatedFrom.orElse(log.endOffset());
+  }
+
   /** Returns the epochs that were read and have records from this offset on, the oldest first. */
   public List<Integer> epochsFrom(long offset) {
     List<Integer> epochs = new ArrayList<>();

@@ -28,7 +28,7 @@ public final class HistoryText {
       return recommended ? "leads: " + reason(decision, history) : "leads by choice";
     }
     ReplicaLog log = history.log();
-    long removed = log.endOffset() - history.truncatedFrom().orElse(log.endOffset());
+    long removed = history.truncated();
     String bound = log.sparse().isPresent() ? "up to " : "";
     return relation(history) + (removed == 0 ? "" : ", truncates " + bound + Words.number(removed));
   }
@@ -63,11 +63,11 @@ public final class HistoryText {
         return "can be elected";
       }
       if (!ReplicaRanking.hasMore(leader.replica(), log)) {
-        return "as new as " + other.broker();
+        return "as new as broker " + other.broker();
       }
       return log.empty() || log.lastEpoch() < led.lastEpoch()
           ? "newest live epoch"
-          : "longer than " + other.broker();
+          : "longer than broker " + other.broker();
     }
     return "only live log read";
   }

@@ -41,18 +41,20 @@ public final class LossText {
    * 4)}.
    */
   public static String truncated(DataLoss loss) {
-    if (loss.abandoned() == 0 || loss.lost().isEmpty()) {
+    long all = loss.withAbandoned().lost().orElse(0);
+    if (all == 0) {
       return loss(loss);
     }
-    long current = loss.lost().getAsLong();
-    String counted =
-        current == 0
-            ? records(loss, loss.abandoned(), "abandoned record")
-            : "%s (%s current, %s abandoned)"
-                .formatted(
-                    records(loss, current + loss.abandoned(), "record"),
-                    Words.number(current),
-                    Words.number(loss.abandoned()));
+    long current = all - loss.abandoned();
+    String counted = records(loss, all, current == 0 ? "abandoned record" : "current record");
+    if (current > 0 && loss.abandoned() > 0) {
+      counted =
+          "%s (%s current, %s abandoned)"
+              .formatted(
+                  records(loss, all, "record"),
+                  Words.number(current),
+                  Words.number(loss.abandoned()));
+    }
     return loss.unreadBrokers().isEmpty()
         ? counted
         : "%s + unknown (%s)".formatted(counted, Words.brokers(loss.unreadBrokers()));

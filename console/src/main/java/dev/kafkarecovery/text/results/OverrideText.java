@@ -74,7 +74,7 @@ public final class OverrideText {
             .formatted(
                 LossText.records(loss, loss.lost().getAsLong(), "current record"),
                 Words.number(loss.revived()))
-        : "Truncated: %s that another replica has."
+        : "This removes %s from the partition."
             .formatted(LossText.records(loss, loss.lost().getAsLong(), "current record"));
   }
 }

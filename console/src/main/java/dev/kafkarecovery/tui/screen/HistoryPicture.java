@@ -25,7 +25,8 @@ import java.util.stream.Collectors;
  * truncated.
  */
 final class HistoryPicture {
-  private static final String LEGEND = "━ kept  ╌ truncated  ┗ diverges  e: epoch  (not to scale)";
+  private static final String LEGEND =
+      "━ kept  ╌ truncated  ┗ diverges  · deleted  e: epoch  (not to scale)";
   private static final int MOST_GROUPS = 2;
 
   /** Kept free for the outcomes, so that the bars stay in place when another leader is chosen. */
@@ -101,6 +102,11 @@ final class HistoryPicture {
       }
     }
     y += drawCommits(canvas.part(margin, y, room, MOST_GROUPS + 1), scale);
+    long onAllBars = histories.stream().mapToLong(ReplicaHistory::truncated).sum();
+    if (onAllBars > loss.withAbandoned().lost().orElse(Long.MAX_VALUE)) {
+      canvas.put(
+          margin, y++, "records that several replicas truncate count once in the total", Role.DIM);
+    }
     canvas.put(margin, y, LEGEND, Role.DIM);
     return y + 1;
   }
@@ -141,12 +147,20 @@ final class HistoryPicture {
     for (ReplicaHistory branch : leads ? histories : List.of(history)) {
       if (branch.relation() == ReplicaHistory.Relation.DIVERGED) {
         long offset = branch.sharedEnd().orElseThrow();
-        row.put(scale.column(offset), 0, leads ? "┳" : "┗", Role.STRONG);
+        int fork = scale.column(offset);
+        row.put(fork, 0, "·".repeat(Math.max(0, start - fork)), Role.DIM);
+        row.put(fork, 0, leads ? "┳" : "┗", Role.STRONG);
         tail = Math.max(tail, offset);
       }
     }
     row.put(end, 0, "┫", Role.TEXT);
-    drawEpochs(row, history.epochsFrom(tail), end - scale.column(tail), end);
+    // Different epochs of a shared part may have been read, which would look like a divergence.
+    boolean ownTail = tail > log.startOffset();
+    drawEpochs(
+        row,
+        history.epochsFrom(ownTail ? tail : log.endOffset() - 1),
+        end - scale.column(tail),
+        end);
   }
 
   /** Labels a tail inside its bar, or else with its last epoch behind it. */
