@@ -191,6 +191,7 @@ final class AdviceTest {
             OptionalLong.empty(),
             Optional.empty(),
             OptionalLong.empty(),
+            Optional.empty(),
             Optional.empty());
     assertThat(
             everything(

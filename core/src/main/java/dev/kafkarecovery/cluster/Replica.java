@@ -38,6 +38,7 @@ public record Replica(
    * @param killedAtMs about when its broker was killed, if its disk rules out a power cut at that
    *     time
    * @param trimmed present if its log is shown to begin inside a segment, as after DeleteRecords
+   * @param dated present if the log is on a disk
    */
   public record Storage(
       String logDir,
@@ -48,7 +49,8 @@ public record Replica(
       OptionalLong deletedTimestampMs,
       Optional<Boolean> closedCleanly,
       OptionalLong killedAtMs,
-      Optional<Boolean> trimmed) {
+      Optional<Boolean> trimmed,
+      Optional<Dated> dated) {
 
     public Storage asTrimmed() {
       return new Storage(
@@ -60,10 +62,12 @@ public record Replica(
           deletedTimestampMs,
           closedCleanly,
           killedAtMs,
-          Optional.of(true));
+          Optional.of(true),
+          dated);
     }
 
-    public Storage onDisk(OptionalLong deletedMs, boolean clean, OptionalLong killedMs) {
+    public Storage onDisk(
+        OptionalLong deletedMs, Dated howFar, boolean clean, OptionalLong killedMs) {
       return new Storage(
           logDir,
           sizeBytes,
@@ -73,7 +77,8 @@ public record Replica(
           deletedMs,
           clean ? Optional.of(true) : Optional.empty(),
           killedMs,
-          trimmed);
+          trimmed,
+          Optional.of(howFar));
     }
 
     public Storage(String logDir, long sizeBytes) {
@@ -86,9 +91,18 @@ public record Replica(
           OptionalLong.empty(),
           Optional.empty(),
           OptionalLong.empty(),
+          Optional.empty(),
           Optional.empty());
     }
   }
+
+  /**
+   * What limits the age of a disk's records.
+   *
+   * @param before no record before this offset is newer than {@link Storage#deletedTimestampMs}
+   * @param writtenAtMs when its last segment was last written
+   */
+  public record Dated(long before, long writtenAtMs) {}
 
   /** Why the controller refuses, or may refuse, an assignment that names a broker. */
   public enum Restriction {
@@ -175,7 +189,8 @@ public record Replica(
                 place.deletedTimestampMs,
                 place.closedCleanly,
                 place.killedAtMs,
-                place.trimmed)));
+                place.trimmed,
+                place.dated)));
   }
 
   /** Whether its log was read from a directory that may be an old copy. */
@@ -201,7 +216,8 @@ public record Replica(
                     place.deletedTimestampMs(),
                     place.closedCleanly(),
                     place.killedAtMs(),
-                    place.trimmed())));
+                    place.trimmed(),
+                    place.dated())));
   }
 
   public Replica withRestriction(Optional<Restriction> newRestriction) {

@@ -38,8 +38,11 @@ public record Expiry(Optional<TopicPolicy> retention, Instant now) {
   }
 
   private Replica withoutExpired(PartitionState partition, Replica disk) {
-    long newest = deletedTimestamp(disk).orElse(-1);
-    if (!disk.onDisk() || disk.damaged() || !disk.flaws().isEmpty() || newest < 0) {
+
+    if (!disk.onDisk()
+        || disk.damaged()
+        || !disk.flaws().isEmpty()
+        || deletedTimestamp(disk).isEmpty()) {
       return disk;
     }
     ReplicaLog log = disk.log().asOptional().orElseThrow();
@@ -51,11 +54,12 @@ public record Expiry(Optional<TopicPolicy> retention, Instant now) {
     long start = log.startOffset();
     for (Replica replica : live) {
       ReplicaLog later = replica.latestLog().orElseThrow();
+      boolean tooOld = tooOldBefore(disk, later.startOffset());
       boolean expiredInPart =
-          (byAge(newest) || bySize(replica))
+          (tooOld || bySize(replica))
               && later.startOffset() < ReplicaDifferences.sharedEnd(later, log);
       // An empty log is elected only if no live replica has records.
-      boolean expiredWhole = allEmpty && byAge(newest) && later.startOffset() <= log.endOffset();
+      boolean expiredWhole = allEmpty && tooOld && later.startOffset() <= log.endOffset();
       if (expiredInPart || expiredWhole) {
         start = Math.max(start, later.startOffset());
       }
@@ -68,22 +72,25 @@ public record Expiry(Optional<TopicPolicy> retention, Instant now) {
     return tooOld(older) || (retention.isPresent() && bySize(later));
   }
 
-  /** Whether even the newest record that was read of a log is past its retention time. */
+  /** Whether all records of a log are past their retention time. */
   boolean tooOld(Replica replica) {
-    long newest =
-        Math.max(
-            replica.log().asOptional().orElseThrow().lastTimestampMs().orElse(-1),
-            deletedTimestamp(replica).orElse(-1));
-    return retention.isPresent() && newest >= 0 && byAge(newest);
+    return tooOldBefore(replica, Long.MAX_VALUE);
   }
 
   /**
-   * Whether the records that a log has before the start of a later one are past their retention
-   * time.
+   * Whether a log's records before an offset are past their retention time. On a disk, those whose
+   * timestamps were not read count as new as its last write. A live broker tells only the time of
+   * its last record.
    */
-  boolean tooOldBefore(Replica older, Replica later) {
-    long newest = later.online() ? deletedTimestamp(older).orElse(-1) : -1;
-    return tooOld(older) || (retention.isPresent() && newest >= 0 && byAge(newest));
+  boolean tooOldBefore(Replica replica, long offset) {
+    ReplicaLog log = replica.log().asOptional().orElseThrow();
+    Optional<Replica.Dated> dated = replica.storage().flatMap(Replica.Storage::dated);
+    long newest = deletedTimestamp(replica).orElse(-1);
+    if (dated.isEmpty() || dated.get().before() < Math.min(offset, log.endOffset())) {
+      newest = Math.max(newest, log.lastTimestampMs().orElse(-1));
+      newest = Math.max(newest, dated.map(Replica.Dated::writtenAtMs).orElse(-1L));
+    }
+    return retention.isPresent() && newest >= 0 && byAge(newest);
   }
 
   /** Whether a disk has records that a live replica has deleted before their time. */

@@ -129,7 +129,7 @@ public record ReplicaDifferences(List<LogTail> tails, List<Integer> unread) {
     boolean itself = leader.broker() == replica.broker();
     boolean expired = log.endOffset() <= led.get().startOffset() && expiry.proven(replica, leader);
     long first = itself || expired ? log.endOffset() : sharedEnd(led.get(), log);
-    if (first < led.get().startOffset() && expiry.tooOldBefore(replica, leader)) {
+    if (first < led.get().startOffset() && expiry.tooOldBefore(replica, led.get().startOffset())) {
       // The leader has forgotten the epochs of the records that retention deleted.
       first = Math.min(led.get().startOffset(), log.endOffset());
     }

@@ -399,6 +399,7 @@ final class AdvisorTest {
                 OptionalLong.empty(),
                 Optional.empty(),
                 OptionalLong.empty(),
+                Optional.empty(),
                 Optional.empty()));
     cluster.put(
         partition("a", 0)

@@ -89,6 +89,7 @@ public final class Partitions {
                             place ->
                                 place.onDisk(
                                     OptionalLong.empty(),
+                                    new Replica.Dated(0, 0),
                                     /* clean= */ false,
                                     OptionalLong.of(SOME_TIME_MS)))));
   }

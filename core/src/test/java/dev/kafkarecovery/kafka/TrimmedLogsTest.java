@@ -53,6 +53,7 @@ final class TrimmedLogsTest {
                                 place ->
                                     place.onDisk(
                                         OptionalLong.of(1),
+                                        new Replica.Dated(0, 0),
                                         /* clean= */ true,
                                         OptionalLong.empty()))))
             .leader(1)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.DiskFolder;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -91,6 +93,46 @@ final class ExpiryTest {
     assertThat(DataLoss.deletedElsewhereBefore(partition, 1).orElse(-1)).isEqualTo(end);
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, 0", "1019, 19", "50059, 59", "7, 89"})
+  void new_records_between_old_ones_have_not_expired_whatever_the_time_index_holds(
+      long timestamp, long offset) throws Exception {
+    PartitionState partition = partition("t", 0).alive(1, 120, "").dead(3).isr(3).build();
+    new DiskFolder(folder, 3, "cluster")
+        .log(partition)
+        .fill(0, 40)
+        .fill(0, 60, 50_000)
+        .fill(0, 120)
+        .timeIndex(timestamp, offset);
+
+    PartitionState read = read(partition);
+
+    assertThat(DataLoss.of(at(110_059).applyToDisks(read), 1, Set.of()).lost()).hasValue(120);
+    assertThat(DataLoss.of(at(110_060).applyToDisks(read), 1, Set.of()).lost()).hasValue(0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0, false", "200909, 199909, true"})
+  void a_long_segment_has_expired_only_if_its_time_index_shows_that(
+      long timestamp, long offset, boolean expired) throws Exception {
+    PartitionState partition = partition("t", 0).alive(1, 200_000, "").dead(3).isr(3).build();
+    new DiskFolder(folder, 3, "cluster")
+        .log(partition)
+        .fill(0, 200_000)
+        .timeIndex(timestamp, offset);
+
+    assertThat(at(999_999).tooOld(read(partition).replica(3).orElseThrow())).isEqualTo(expired);
+  }
+
+  @Test
+  void a_log_whose_timestamps_were_not_read_is_as_new_as_its_last_write() throws Exception {
+    Replica disk =
+        withDisk(partition("t", 0).dead(1).dead(3).isr(1).build()).replica(3).orElseThrow();
+
+    assertThat(at(999_999).tooOld(disk)).isFalse();
+    assertThat(at(System.currentTimeMillis() + 120_000).tooOld(disk)).isTrue();
+  }
+
   private static Expiry at(long now) {
     return new Expiry(Optional.of(ONE_MINUTE), Instant.ofEpochMilli(now));
   }
@@ -98,6 +140,10 @@ final class ExpiryTest {
   /** Broker 3's disk has one segment, whose record at offset n has the timestamp 1,000 + n. */
   private PartitionState withDisk(PartitionState partition) throws Exception {
     new DiskFolder(folder, 3, "cluster").log(partition).fill(0, 120);
+    return read(partition);
+  }
+
+  private PartitionState read(PartitionState partition) throws Exception {
     BrokerDisks disks = BrokerDisks.none();
     disks.add(folder.toString(), "cluster");
     return disks

@@ -54,7 +54,11 @@ final class PurgeTest {
                             .storage()
                             .map(
                                 place ->
-                                    place.onDisk(OptionalLong.of(1), clean, OptionalLong.empty()))))
+                                    place.onDisk(
+                                        OptionalLong.of(1),
+                                        new Replica.Dated(0, 0),
+                                        clean,
+                                        OptionalLong.empty()))))
             .highWatermark(3, 90)
             .leader(1)
             .isr(1);

@@ -298,7 +298,8 @@ final class DiskLog {
         OptionalLong.empty(),
         Optional.empty(),
         OptionalLong.empty(),
-        trimmed ? Optional.of(true) : Optional.empty());
+        trimmed ? Optional.of(true) : Optional.empty(),
+        Optional.empty());
   }
 
   /** The signs so far that it held more than can be read. Each names a file. */

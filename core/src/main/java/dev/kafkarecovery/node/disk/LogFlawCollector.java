@@ -1,6 +1,7 @@
 package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.LogFlaw;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.host.Host;
@@ -51,6 +52,11 @@ final class LogFlawCollector {
   private final Set<LogFlaw> flaws = new ConcurrentSkipListSet<>(ORDER);
   private final Map<Long, Runnable> unchecked = new ConcurrentHashMap<>();
   private final NavigableMap<Long, Long> timestamps = new ConcurrentSkipListMap<>();
+
+  /** Whether the newest timestamp is exact, by the offset before which a segment was searched. */
+  private final Map<Long, Boolean> dated = new ConcurrentHashMap<>();
+
+  private volatile long writtenAtMs = Long.MAX_VALUE;
   private volatile Optional<LogFlaw> missingStart = Optional.empty();
   private volatile NavigableMap<Long, DiskFile> present = new TreeMap<>();
   private volatile boolean shutDown;
@@ -95,31 +101,61 @@ final class LogFlawCollector {
   }
 
   /**
-   * Returns the reading of the last batch before an offset; empty if that is not inside a segment,
-   * or was read.
+   * Returns a reading for each segment whose newest timestamp between two offsets was not looked
+   * for yet.
    */
-  Optional<Runnable> sampleBefore(long offset) {
-    Map.Entry<Long, DiskFile> holder = present.floorEntry(offset);
-    if (holder == null || holder.getKey() == offset || timestamps.containsKey(offset - 1)) {
-      return Optional.empty();
+  List<Runnable> undated(long from, long to) {
+    List<Runnable> readings = new ArrayList<>();
+    for (Map.Entry<Long, DiskFile> file : between(from, to).entrySet()) {
+      long end = Math.min(to, nextBase(file.getKey()));
+      if (!dated.containsKey(end)) {
+        readings.add(() -> date(file.getKey(), file.getValue(), end));
+      }
     }
-    return Optional.of(() -> sampleAt(holder.getKey(), holder.getValue(), offset - 1));
+    return readings;
   }
 
-  private void sampleAt(long base, DiskFile file, long offset) {
+  /**
+   * Returns how far {@link #newestTimestamp} holds for all records between two offsets. Never
+   * blocks.
+   */
+  Replica.Dated dated(long from, long to) {
+    long before = from;
+    for (long base : between(from, to).keySet()) {
+      long end = Math.min(to, nextBase(base));
+      if (!dated.getOrDefault(end, false)) {
+        break;
+      }
+      before = end;
+    }
+    return new Replica.Dated(before, writtenAtMs);
+  }
+
+  private Map<Long, DiskFile> between(long from, long to) {
+    return from >= to
+        ? Map.of()
+        : present.subMap(Objects.requireNonNullElse(present.floorKey(from), from), to);
+  }
+
+  private long nextBase(long base) {
+    return Objects.requireNonNullElse(present.higherKey(base), Long.MAX_VALUE);
+  }
+
+  private void date(long base, DiskFile file, long end) {
     try (Segment segment = Segment.forEnds(base, file)) {
-      long[] sample = cache.get(SegmentCache.Fact.TIMESTAMP_AT, file).orElse(null);
-      if (sample == null || sample[0] != offset) {
-        Segment.ValidBatch found = segment.find(offset);
+      long[] known = cache.get(SegmentCache.Fact.NEWEST_TIMESTAMP_BEFORE, file).orElse(null);
+      if (known == null || known[0] != end) {
+        TimeIndex.Newest newest =
+            new TimeIndex(segment, base).upTo(end - 1, flushed(nextBase(base)));
         if (segment.damaged()) {
           damage(segment.firstDamage(), file + " is damaged");
           return;
         }
-        // Compaction can remove the end of a segment, whose last batch is sampled in any case.
-        sample = new long[] {offset, found == null ? -1 : found.batch().maxTimestamp()};
-        cache.put(SegmentCache.Fact.TIMESTAMP_AT, file, sample);
+        known = new long[] {end, newest.timestampMs(), newest.exact() ? 1 : 0};
+        cache.put(SegmentCache.Fact.NEWEST_TIMESTAMP_BEFORE, file, known);
       }
-      timestamps.merge(offset, sample[1], Math::max);
+      timestamps.merge(end - 1, known[1], Math::max);
+      dated.put(end, known[2] == 1);
     } catch (IOException | UncheckedIOException | KafkaException e) {
       failed(base, e);
     }
@@ -186,6 +222,7 @@ final class LogFlawCollector {
   void check(ReplicaLog log, SegmentFiles segments, Checkpoint epochs) throws IOException {
     merelyKilled = !closedCleanly() && !mayLackWrites(segments.present().lastEntry().getValue());
     present = segments.present();
+    writtenAtMs = present.lastEntry().getValue().stat().modified().toEpochMilli();
     checkFiles(log, segments);
     if (epochs.offsets().isEmpty() && !log.epochs().isEmpty()) {
       checkWithoutEpochs(log, segments);
@@ -201,8 +238,7 @@ final class LogFlawCollector {
     }
     checkCheckpoints(log, segments.present().firstKey(), epochs.epochStarts());
     for (Map.Entry<Long, DiskFile> gone : segments.missing().entrySet()) {
-      long next =
-          Objects.requireNonNullElse(segments.present().higherKey(gone.getKey()), Long.MAX_VALUE);
+      long next = nextBase(gone.getKey());
       flaws.add(
           new LogFlaw(LogFlaw.Kind.HOLE, gone.getKey(), next, gone.getValue() + " is missing"));
     }
@@ -333,13 +369,18 @@ final class LogFlawCollector {
     long newest =
         cached.isPresent()
             ? cached.get()[0]
-            : lastEntry(index, 12).map(entry -> entry.getLong(0)).orElse(lastTimestampMs);
+            : lastEntry(index, TimeIndex.ENTRY_BYTES)
+                .map(entry -> entry.getLong(0))
+                .orElse(lastTimestampMs);
     if (newest == 0) {
       damage(base, index + " ends in zeros");
     } else {
       cache.put(SegmentCache.Fact.NEWEST_TIMESTAMP, index, newest);
       // Producers set the timestamps, so the last batch need not be the newest.
       timestamps.merge(next - 1, newest, Math::max);
+      if (index.stat().size() >= TimeIndex.ENTRY_BYTES) {
+        dated.put(next, true);
+      }
     }
   }
 

@@ -40,7 +40,7 @@ final class SegmentCache {
     LOG_END,
     INDEX_ENTRIES,
     NEWEST_TIMESTAMP,
-    TIMESTAMP_AT,
+    NEWEST_TIMESTAMP_BEFORE,
     DAMAGE_MET,
     VERIFIED
   }

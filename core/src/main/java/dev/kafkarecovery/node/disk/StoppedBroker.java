@@ -103,13 +103,13 @@ record StoppedBroker(List<DirectoryLogs> disks) {
             > (folder.storage().notLoadable().isPresent() ? 1 : 0);
     boolean intact = folder.damage().isEmpty() && !(mayLackRecords && partition.offline());
 
-    // Until the last deleted batch is read, it may be as new as any of the log.
-    boolean unsampled = ageOfDeleted(folder, partition).isPresent();
+    long start = known.value().startOffset();
+    long deletedEnd = deletedEnd(partition, known.value());
+    Replica.Dated dated = folder.plain().dated(start, deletedEnd);
+    // Until the deleted batches are dated, they may be as new as any of the log.
+    boolean undated = !folder.plain().undated(start, deletedEnd).isEmpty();
     OptionalLong deleted =
-        folder
-            .plain()
-            .newestTimestamp(
-                known.value().startOffset(), unsampled ? Long.MAX_VALUE : liveStart(partition));
+        folder.plain().newestTimestamp(start, undated ? Long.MAX_VALUE : deletedEnd);
     Replica described =
         replica
             .withLog(intact ? Replica.State.ON_DISK : Replica.State.ON_DISK_DAMAGED, log)
@@ -117,7 +117,11 @@ record StoppedBroker(List<DirectoryLogs> disks) {
                 Optional.of(
                     folder
                         .storage()
-                        .onDisk(deleted, folder.plain().shutDown(), folder.plain().killedAtMs())));
+                        .onDisk(
+                            deleted,
+                            dated,
+                            folder.plain().shutDown(),
+                            folder.plain().killedAtMs())));
     for (LogFlaw flaw : flaws) {
       described = described.withFlaw(flaw);
     }
@@ -237,37 +241,44 @@ record StoppedBroker(List<DirectoryLogs> disks) {
           .computeIfAbsent(log.folder().host(), host -> new ArrayList<>())
           .addAll(log.plain().uncheckedSegments());
     }
-    for (PartitionState partition : partitions) {
-      for (DiskLog log : folders(partition.id())) {
-        ageOfDeleted(log, partition)
-            .ifPresent(
-                segments.computeIfAbsent(log.folder().host(), host -> new ArrayList<>())::add);
-      }
-    }
     run(segments, "segments");
+    dateDeleted(partitions);
     logs.stream().map(DiskLog::cache).distinct().forEach(SegmentCache::write);
     return logs;
   }
 
   /**
-   * Replicas roll their segments at different offsets, so a live log can begin inside one of the
-   * disk's.
+   * Reads the age of the records that a live replica has deleted, where the segments' ends have not
+   * shown it.
    */
-  private static Optional<Runnable> ageOfDeleted(DiskLog folder, PartitionState partition) {
-    long start = liveStart(partition);
-    return folder
-        .log(partition.topicId())
-        .asOptional()
-        .filter(log -> log.startOffset() < start && start < log.endOffset())
-        .flatMap(log -> folder.plain().sampleBefore(start));
+  private void dateDeleted(List<PartitionState> partitions) {
+    Map<Host, List<Runnable>> readings = new HashMap<>();
+    for (PartitionState partition : partitions) {
+      for (DiskLog folder : folders(partition.id())) {
+        if (folder.log(partition.topicId()) instanceof Observed.Known<ReplicaLog> log) {
+          for (Runnable reading :
+              folder
+                  .plain()
+                  .undated(log.value().startOffset(), deletedEnd(partition, log.value()))) {
+            readings
+                .computeIfAbsent(folder.folder().host(), host -> new ArrayList<>())
+                .add(reading);
+          }
+        }
+      }
+    }
+    if (!readings.isEmpty()) {
+      run(readings, "segments");
+    }
   }
 
-  private static long liveStart(PartitionState partition) {
+  /** Returns up to where a live replica has deleted the offsets of a disk's log. */
+  private static long deletedEnd(PartitionState partition, ReplicaLog disk) {
     long start = 0;
     for (int broker : partition.brokers(Replica::online)) {
       start = Math.max(start, partition.log(broker).map(ReplicaLog::startOffset).orElse(0L));
     }
-    return start;
+    return Math.min(start, disk.endOffset());
   }
 
   private static void run(Map<Host, List<Runnable>> byHost, String unit) {

@@ -70,6 +70,11 @@ public final class DiskFolder {
 
     /** Appends batches of ten records until the log ends there; each is in the index. */
     public Log fill(int epoch, long to) throws IOException {
+      return fill(epoch, to, 1_000);
+    }
+
+    /** Appends likewise, with timestamps that are the offsets plus this time. */
+    public Log fill(int epoch, long to, long timeMs) throws IOException {
       if (epoch != lastEpoch) {
         lastEpoch = epoch;
         checkpoint += "%d %d\n".formatted(epoch, end);
@@ -79,7 +84,7 @@ public final class DiskFolder {
       while (end < to) {
         SimpleRecord[] records = new SimpleRecord[10];
         for (int n = 0; n < records.length; n++) {
-          records[n] = new SimpleRecord(1_000 + end + n, null, Utils.utf8("value " + (end + n)));
+          records[n] = new SimpleRecord(timeMs + end + n, null, Utils.utf8("value " + (end + n)));
         }
         MemoryRecords batch = MemoryRecords.withRecords(end, Compression.NONE, epoch, records);
         int position = (int) Files.size(segment());
@@ -87,6 +92,16 @@ public final class DiskFolder {
         end += records.length;
         index((int) (end - 1 - base), position);
       }
+      return this;
+    }
+
+    /** Writes the present segment's time index, from pairs of a timestamp and an offset. */
+    public Log timeIndex(long... entries) throws IOException {
+      ByteBuffer bytes = ByteBuffer.allocate(12_000);
+      for (int i = 0; i < entries.length; i += 2) {
+        bytes.putLong(entries[i]).putInt((int) (entries[i + 1] - base));
+      }
+      Files.write(folder.resolve("%020d.timeindex".formatted(base)), bytes.array());
       return this;
     }
 
