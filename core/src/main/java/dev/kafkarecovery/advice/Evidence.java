@@ -8,11 +8,14 @@ import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.SalvageLedger;
 import dev.kafkarecovery.node.StoppedCluster;
+import dev.kafkarecovery.plan.ExternalElection;
 import dev.kafkarecovery.plan.UnsavedRecords;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +54,22 @@ public record Evidence(
 
   Optional<SalvageLedger> salvage() {
     return journals.asOptional().flatMap(JournalState::history).map(IncidentHistory::salvage);
+  }
+
+  /** Returns the partitions in which Kafka or another tool is known to have elected uncleanly. */
+  Set<TopicPartition> electedByOthers() {
+    Set<TopicPartition> ids = new HashSet<>();
+    for (ExternalElection election :
+        journals
+            .asOptional()
+            .flatMap(JournalState::history)
+            .map(IncidentHistory::externalElections)
+            .orElse(List.of())) {
+      if (election.proven()) {
+        ids.add(election.id());
+      }
+    }
+    return ids;
   }
 
   /** The verdict on the restart of each live broker that has a failed log directory. */

@@ -66,6 +66,7 @@ final class Verdicts {
                         journals.complete(),
                         journals.history().map(IncidentHistory::saves))));
     basis.add(evidence.beingRead());
+    basis.add(evidence.electedByOthers());
     for (int node : nodes(evidence)) {
       BrokerStart start = evidence.start(node);
       basis.add(List.of(node, start.verdict(), start.remedy(), start.faults(), start.pending()));
@@ -128,7 +129,7 @@ final class Verdicts {
               .with(verdict.risks())
               .withUnsaved(verdict.unsaved());
     }
-    verdict = unsaved.apply(node, verdict);
+    verdict = unsaved.apply(node, verdict).afterUncleanElections(evidence.electedByOthers());
     if (evidence.starting(node) || (start.running() && start.faults().isEmpty())) {
       verdict = withoutUnaffected(verdict);
     }

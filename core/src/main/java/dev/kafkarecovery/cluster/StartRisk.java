@@ -110,6 +110,8 @@ public record StartRisk(
     TRUNCATES_IN_FLIGHT(StartVerdict.Kind.SAFE),
     /** Its start truncates only what a former leader wrote above its high watermark. */
     DROPS_UNCOMMITTED(StartVerdict.Kind.SAFE),
+    /** It has records before its leader's log start that are within their retention time. */
+    DELETED_EARLY(StartVerdict.Kind.SAFE),
     /** It truncates records that somebody chose not to save. */
     TRUNCATES_DISMISSED(StartVerdict.Kind.SAFE);
 

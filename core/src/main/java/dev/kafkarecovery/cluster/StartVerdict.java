@@ -127,6 +127,15 @@ public record StartVerdict(
     return !unsaved.isEmpty() && unsaved.stream().allMatch(tail -> ids.contains(tail.id()));
   }
 
+  /**
+   * Takes no unsaved record of these partitions for uncommitted, whatever their topics allow now.
+   */
+  public StartVerdict afterUncleanElections(Set<TopicPartition> ids) {
+    return unsaved.stream().anyMatch(tail -> ids.contains(tail.id()))
+        ? without(StartRisk.Kind.DROPS_UNCOMMITTED)
+        : this;
+  }
+
   public StartVerdict withUnsaved(List<LogTail> tails) {
     return new StartVerdict(risks, tails, offline, live);
   }

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
  * What elections truncate, split by whether it can be put back. The counts are of offsets.
  *
  * @param saved what a salvage can read, and a restore may write
+ * @param older what lies before the elected log. An election does not save it, and a later save can
  * @param lost all else that is counted
  * @param internal those of {@code lost} that belong to Kafka's own topics
  * @param upperBound whether the offsets may hold fewer records
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
  */
 public record ElectionCost(
     long saved,
+    long older,
     long lost,
     long internal,
     boolean upperBound,
@@ -25,7 +27,14 @@ public record ElectionCost(
     boolean remote) {
   public static final ElectionCost NONE =
       new ElectionCost(
-          0, 0, 0, /* upperBound= */ false, /* uncounted= */ false, List.of(), /* remote= */ false);
+          0,
+          0,
+          0,
+          0,
+          /* upperBound= */ false,
+          /* uncounted= */ false,
+          List.of(),
+          /* remote= */ false);
 
   /** For partitions whose known logs can all be read. */
   public static ElectionCost of(DataLoss loss, boolean internal) {
@@ -54,9 +63,11 @@ public record ElectionCost(
 
   private static ElectionCost of(DataLoss loss, boolean internal, long unreadable, boolean remote) {
     long saved = internal ? 0 : Math.max(0, loss.removed() - unreadable);
-    long lost = loss.lost().orElse(0) + loss.abandoned() - saved;
+    long older = internal || unreadable > 0 ? 0 : loss.older();
+    long lost = loss.lost().orElse(0) + loss.abandoned() - saved - older;
     return new ElectionCost(
         saved,
+        older,
         lost,
         internal ? lost : 0,
         loss.upperBound().isPresent(),
@@ -72,6 +83,7 @@ public record ElectionCost(
     }
     return new ElectionCost(
         saved + other.saved,
+        older + other.older,
         lost + other.lost,
         internal + other.internal,
         upperBound || other.upperBound,
@@ -82,7 +94,13 @@ public record ElectionCost(
 
   /** The same without a salvage. */
   public ElectionCost unsaved() {
-    return new ElectionCost(0, saved + lost, internal, upperBound, uncounted, unread, remote);
+    return new ElectionCost(
+        0, 0, saved + older + lost, internal, upperBound, uncounted, unread, remote);
+  }
+
+  /** Whether the election's own save has every record that the new leader lacks. */
+  public boolean allSaved() {
+    return older + lost == 0 && !unknown() && !remote;
   }
 
   /** Whether more may be lost than is counted. */

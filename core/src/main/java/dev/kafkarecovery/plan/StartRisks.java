@@ -144,6 +144,10 @@ public final class StartRisks {
     if (from < log.endOffset()) {
       truncates(partition, own, from);
     }
+    if (from < led.get().startOffset()
+        && expiry(partition).refuted(own, partition.replica(leader).orElseThrow())) {
+      add(StartRisk.Kind.DELETED_EARLY, partition, List.of());
+    }
     checkFollower(partition, own, log, led.get());
   }
 

@@ -18,6 +18,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeTicker;
@@ -147,6 +148,30 @@ final class StartingBrokersTest {
                 .isr(1));
 
     assertThat(advice.steps().get(0).action()).isEqualTo(first);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"pay, false", "other, true"})
+  void an_unclean_election_on_record_outweighs_the_present_setting(
+      String elected, boolean uncommitted) {
+    Advice advice =
+        advise(
+            LONG,
+            partition("pay", 0)
+                .alive(1, "0:10 1:20")
+                .killed(3, "0:14")
+                .highWatermark(3, 10)
+                .leader(1)
+                .isr(1));
+
+    StartVerdict verdict =
+        advice
+            .nodes()
+            .get(3)
+            .outcome()
+            .afterUncleanElections(Set.of(new TopicPartition(elected, 0)));
+
+    assertThat(verdict.onlyUncommitted()).isEqualTo(uncommitted);
   }
 
   @Test

@@ -3,10 +3,13 @@ package dev.kafkarecovery.plan;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.TopicPolicy;
+import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.node.disk.DiskHints;
@@ -16,6 +19,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -131,6 +135,31 @@ final class ExpiryTest {
 
     assertThat(at(999_999).tooOld(disk)).isFalse();
     assertThat(at(System.currentTimeMillis() + 120_000).tooOld(disk)).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"61040, false", "-900000, true"})
+  void a_verdict_names_records_that_the_leader_deleted_before_their_time(long now, boolean named)
+      throws Exception {
+    PartitionState read =
+        withDisk(partition("t", 0).alive(1, 40, "0:100 2:130").dead(3).leader(1).isr(1).build());
+    ClusterSnapshot snapshot =
+        Snapshots.of("cluster", Instant.ofEpochMilli(now), List.of(), 1, List.of(read), List.of());
+
+    assertThat(
+            StartRisks.of(3, snapshot, Map.of("t", ONE_MINUTE)).has(StartRisk.Kind.DELETED_EARLY))
+        .isEqualTo(named);
+  }
+
+  @Test
+  void the_cost_counts_older_records_apart_until_nothing_is_saved() {
+    PartitionState partition =
+        partition("t", 0).alive(1, 40, "0:100").onDisk(3, "0:120").isr(3).build();
+
+    ElectionCost cost = ElectionCost.of(DataLoss.of(partition, 1, Set.of()), false);
+
+    assertThat(List.of(cost.saved(), cost.older(), cost.lost(), cost.unsaved().lost()))
+        .containsExactly(20L, 40L, 0L, 60L);
   }
 
   private static Expiry at(long now) {

@@ -14,6 +14,11 @@ public record CostText(ElectionCost cost) {
       parts.add(
           records(cost.lost()) + (cost.internal() == cost.lost() ? " of internal topics" : ""));
     }
+    if (cost.older() > 0) {
+      parts.add(
+          records(cost.older(), "older record")
+              + ", unless saved separately from a stopped broker");
+    }
     if (cost.unknown()) {
       parts.add(
           (parts.isEmpty() ? "unknown" : "an unknown number")
@@ -38,10 +43,16 @@ public record CostText(ElectionCost cost) {
         + lost()
         + (cost.saved() == 0
             ? ""
-            : cost.lost() == 0 ? "; readable records are saved first" : "; others are saved first");
+            : cost.lost() + cost.older() == 0
+                ? "; readable records are saved first"
+                : "; others are saved first");
   }
 
   private String records(long count) {
-    return (cost.upperBound() ? "up to " : "") + Words.count(count, "record");
+    return records(count, "record");
+  }
+
+  private String records(long count, String noun) {
+    return (cost.upperBound() ? "up to " : "") + Words.count(count, noun);
   }
 }

@@ -103,8 +103,10 @@ public final class ProposalText {
       return cost();
     }
     CostText text = new CostText(proposal.cost());
-    boolean savesAllItCan = proposal.salvageDirectory().isPresent() && summary.total().older() == 0;
-    String lost = (savesAllItCan ? "Lost for good: " : "Lost unless saved: ") + text.lost() + ".";
+    String lost =
+        (proposal.salvageDirectory().isPresent() ? "Lost for good: " : "Lost unless saved: ")
+            + text.lost()
+            + ".";
     // Once some are saved, a count of offsets would compete with their count of records.
     String saved =
         advice.atRisk().saved() > 0

@@ -10,6 +10,7 @@ import dev.kafkarecovery.check.elections.ElectionCheck.OldLeader;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.Controllers;
+import dev.kafkarecovery.salvage.Unrestored;
 import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.findings.ApplicationFindingText;
@@ -304,13 +305,7 @@ public final class FindingStepText {
               "Once you have copied the unsaved folders, which a check lists");
       case ACCEPT_LOSS ->
           new StepWords("tell the owners, dismiss", "Once the topics' owners know of the loss");
-      case RESTORE_RECORDS ->
-          new StepWords(
-              label(step, "restore", "restore"),
-              next(step),
-              Optional.of(
-                  UnfinishedFindingText.produce(
-                      all.evidence(UnfinishedCheck.NOT_RESTORED).get(0).directory())));
+      case RESTORE_RECORDS -> restore(step, all.evidence(UnfinishedCheck.NOT_RESTORED));
       case FINISH_RESTORE ->
           new StepWords(
               label(step, "finish the restore", "restore"),
@@ -327,6 +322,20 @@ public final class FindingStepText {
       case AWAIT_ANSWERS ->
           new StepWords("see details", "Once you have fixed what could not be read");
     };
+  }
+
+  /** A restore takes one directory, and the step counts all. */
+  private static StepWords restore(FindingStep step, List<Unrestored> directories) {
+    Unrestored first = directories.get(0);
+    String part =
+        directories.size() == 1
+            ? ""
+            : ", for the %s in the first of %d directories"
+                .formatted(Words.count(first.records(), "record"), directories.size());
+    return new StepWords(
+        label(step, "restore", "restore"),
+        next(step) + part,
+        Optional.of(UnfinishedFindingText.produce(first.directory())));
   }
 
   private static boolean usesZooKeeper(Findings all) {

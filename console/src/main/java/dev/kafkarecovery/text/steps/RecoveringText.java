@@ -35,15 +35,17 @@ public record RecoveringText(Advice advice) {
               .allMatch(node -> node.outcome().ofProcess().onlyUncommitted());
       sentences.add(
           uncommitted
-              ? "Let the log recovery go on: any failover can leave such writes above a high watermark."
+              ? "Let the log recovery go on: any failover can leave such writes above a high watermark. Stop the broker instead if unclean elections were enabled at that time."
               : "Its log recovery leaves time for that. Stop the broker if the save fails, or would end later.");
+    }
+    if (step.action() == Action.SAVE
+        && advice.returnWhole(step) > 0
+        && anySavesWhileLoading(step.nodes())) {
+      sentences.add(
+          "The save also copies what elections would truncate in its offline partitions.");
     }
     if (step.insteadOfWaiting()) {
       sentences.addAll(cost(step.partitions()));
-      if (step.loss().older() > 0) {
-        sentences.add(
-            "Older records that the new leader has deleted need a save of their own, for which the broker may have to stop.");
-      }
       if (advice.partitions().decisions().keySet().stream()
           .anyMatch(id -> id.topic().equals(ClusterHealth.OFFSETS))) {
         sentences.add(

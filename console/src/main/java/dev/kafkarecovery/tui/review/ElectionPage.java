@@ -304,6 +304,6 @@ public final class ElectionPage implements Page {
       return Role.DONE;
     }
     ElectionCost cost = proposal.cost(election);
-    return cost.lost() > 0 || cost.saved() == 0 || cost.unknown() ? Role.LOSS : Role.TEXT;
+    return cost.saved() > 0 && cost.allSaved() ? Role.TEXT : Role.LOSS;
   }
 }

@@ -25,7 +25,7 @@ final class LogStartReviewTest {
 
     String review = console.window(200, 50).press("a", "c").text();
 
-    assertThat(review).contains(lacks ? "unless saved: 40" : "for good: none");
+    assertThat(review).contains(lacks ? "40 older records, unless saved" : "for good: none");
     assertThat(review.contains("lacks older")).isEqualTo(lacks);
     assertThat(review.contains("visible again")).isEqualTo(revives);
   }
