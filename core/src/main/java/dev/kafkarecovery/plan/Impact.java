@@ -69,7 +69,7 @@ public record Impact(
     ReplicaLog newest = ReplicaRanking.newestSeen(partition).orElse(kept);
     boolean truncates = loss.lost().orElse(0) > loss.older();
     boolean unread = !loss.unreadBrokers().isEmpty();
-    boolean losesTail = loss.lost().isPresent() && (truncates || unread);
+
     Map<String, Long> committed = clients.committed().getOrDefault(partition.id(), Map.of());
     Map<String, Long> groups = new TreeMap<>();
     if (!committed.isEmpty()) {
@@ -82,10 +82,9 @@ public record Impact(
         truncates ? Truncation.offset(kept, newest) : OptionalLong.of(kept.endOffset());
     return new Impact(
         loss,
-        losesTail ? from : OptionalLong.empty(),
+        losesTail(loss) ? from : OptionalLong.empty(),
         truncates && !unread ? OptionalLong.of(newest.endOffset()) : OptionalLong.empty(),
-        // The last record of an abandoned history says nothing about when the lost one began.
-        losesTail && loss.revived() == 0 && loss.older() == 0 ? lastWrite(kept) : Optional.empty(),
+        writesAfter(partition, leader, loss),
         truncates && !unread ? lastWrite(newest) : Optional.empty(),
         unread ? proven(partition, kept, committed) : OptionalLong.empty(),
         offloadedAtRisk(partition, leader),
@@ -93,6 +92,18 @@ public record Impact(
         clients.openTransactions(partition.id(), leader),
         clients.complete(),
         OptionalInt.empty());
+  }
+
+  private static boolean losesTail(DataLoss loss) {
+    return loss.lost().isPresent()
+        && (loss.lost().getAsLong() > loss.older() || !loss.unreadBrokers().isEmpty());
+  }
+
+  /** Returns the time of a leader's last record, if all that it lacks was written afterwards. */
+  public static Optional<Instant> writesAfter(PartitionState partition, int leader, DataLoss loss) {
+    // The last record of an abandoned history says nothing about when the lost one began.
+    boolean onlyTail = losesTail(loss) && loss.revived() == 0 && loss.older() == 0;
+    return onlyTail ? partition.log(leader).flatMap(Impact::lastWrite) : Optional.empty();
   }
 
   /**

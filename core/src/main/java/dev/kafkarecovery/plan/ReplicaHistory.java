@@ -27,6 +27,8 @@ public record ReplicaHistory(
   /** How a log differs from the leader's. */
   public enum Relation {
     LEADS,
+    /** No replica can lead, and the others are compared with this one. */
+    NEWEST,
     SAME_END,
     BEHIND,
     AHEAD,
@@ -35,11 +37,24 @@ public record ReplicaHistory(
     NOT_COMPARED
   }
 
-  /** Returns empty for a replica whose log was never read. */
+  /**
+   * Returns empty for a replica whose log was never read.
+   *
+   * @param leader negative if no replica can be elected
+   */
   public static Optional<ReplicaHistory> of(PartitionState partition, int leader, Replica replica) {
     ReplicaLog log = replica.latestLog().orElse(null);
     if (log == null) {
       return Optional.empty();
+    }
+    if (leader < 0) {
+      Replica newest = ReplicaRanking.rankSeen(partition).get(0);
+      ReplicaLog other = newest.latestLog().orElseThrow();
+      Relation relation =
+          replica.broker() == newest.broker() ? Relation.NEWEST : relation(other, log);
+      return Optional.of(
+          new ReplicaHistory(
+              replica, log, relation, Truncation.divergence(other, log), OptionalLong.empty()));
     }
     ReplicaLog led = partition.log(leader).orElse(null);
     if (led == null) {
@@ -87,6 +102,14 @@ public record ReplicaHistory(
   /** Returns how many offsets it is known to remove as a follower. */
   public long truncated() {
     return log.endOffset() - truncatedFrom.orElse(log.endOffset());
+  }
+
+  /**
+   * Returns how many more offsets it removes because they lie before this start of its leader's
+   * log.
+   */
+  public long deletedBefore(long leaderStart) {
+    return Math.max(0, Math.min(leaderStart, truncatedFrom.orElse(0)) - log.startOffset());
   }
 
   /** Returns the epochs that were read and have records from this offset on, the oldest first. */

@@ -1,6 +1,5 @@
 package dev.kafkarecovery.text.partitions;
 
-import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Observed;
@@ -29,8 +28,20 @@ public final class DecisionText {
   /** The same where this leader is designated. What holds only for the recommended one says so. */
   public static List<String> sentences(
       Decision decision, OptionalInt leader, Map<Integer, BrokerRecovery> recovery) {
-    List<String> sentences = sentences(decision, recovery);
-    if (decision.leader().isPresent() && leader.isPresent() && !leader.equals(decision.leader())) {
+    return forLeader(decision, leader, sentences(decision, recovery));
+  }
+
+  /** Returns the sentences without the counts that the picture of the histories shows. */
+  public static List<String> besidePicture(
+      Decision decision, OptionalInt leader, Map<Integer, BrokerRecovery> recovery) {
+    return forLeader(decision, leader, sentences(decision, recovery, /* withCounts= */ false));
+  }
+
+  private static List<String> forLeader(
+      Decision decision, OptionalInt leader, List<String> sentences) {
+    boolean overridden =
+        decision.leader().isPresent() && leader.isPresent() && !leader.equals(decision.leader());
+    if (overridden && !sentences.isEmpty()) {
       sentences.add(0, "The following is about the recommended leader, not yours.");
     }
     return List.copyOf(sentences);
@@ -38,6 +49,11 @@ public final class DecisionText {
 
   /** All of it in whole sentences. */
   public static List<String> sentences(Decision decision, Map<Integer, BrokerRecovery> recovery) {
+    return sentences(decision, recovery, /* withCounts= */ true);
+  }
+
+  private static List<String> sentences(
+      Decision decision, Map<Integer, BrokerRecovery> recovery, boolean withCounts) {
     List<String> sentences = new ArrayList<>();
     KeepDown.wipedLastLeader(decision.partition())
         .ifPresent(broker -> sentences.add(stopFirst(broker)));
@@ -46,8 +62,8 @@ public final class DecisionText {
     }
     switch (decision.kind()) {
       case ELECT_IN_SYNC -> inSync(decision, sentences);
-      case AWAIT_BROKER -> awaited(decision, recovery, sentences);
-      case ELECT_NEWEST -> newest(decision, sentences);
+      case AWAIT_BROKER -> awaited(decision, recovery, withCounts, sentences);
+      case ELECT_NEWEST -> newest(decision, withCounts, sentences);
       case UNDECIDED -> {
         whyUndecided(decision.partition(), sentences);
         if (!decision.brokers().isEmpty()) {
@@ -240,7 +256,10 @@ public final class DecisionText {
   }
 
   private static void awaited(
-      Decision decision, Map<Integer, BrokerRecovery> recovery, List<String> sentences) {
+      Decision decision,
+      Map<Integer, BrokerRecovery> recovery,
+      boolean withCounts,
+      List<String> sentences) {
     boolean single = decision.brokers().size() == 1;
     sentences.add(
         "%s %s last in sync and %s starting%s."
@@ -267,7 +286,7 @@ public final class DecisionText {
                 .formatted(broker, Words.times(known.restarts())));
       }
     }
-    if (decision.leader().isPresent()) {
+    if (withCounts && decision.leader().isPresent()) {
       sentences.add(
           (decision.savableMeanwhile()
                   ? "Electing broker %d now truncates %s."
@@ -276,7 +295,7 @@ public final class DecisionText {
     }
   }
 
-  private static void newest(Decision decision, List<String> sentences) {
+  private static void newest(Decision decision, boolean withCounts, List<String> sentences) {
     DataLoss loss = decision.loss();
     boolean canReturn = !loss.none() && !decision.brokers().isEmpty();
     if (canReturn) {
@@ -290,12 +309,14 @@ public final class DecisionText {
                   Words.brokers(decision.better()),
                   decision.savableMeanwhile() ? "whose disk has" : "which may have"));
     }
-    sentences.add(
-        "Broker %d has the newest log of the electable replicas."
-            .formatted(decision.leader().orElseThrow()));
+    if (withCounts) {
+      sentences.add(
+          "Broker %d has the newest log of the electable replicas."
+              .formatted(decision.leader().orElseThrow()));
+    }
     if (loss.lost().isEmpty()) {
       sentences.add("The data loss is unknown: not all logs could be compared.");
-    } else if (loss.lost().getAsLong() > 0) {
+    } else if (withCounts && loss.lost().getAsLong() > 0) {
       sentences.add(
           "An election would truncate %s on other replicas."
               .formatted(LossText.records(loss, loss.lost().getAsLong(), "record")));
@@ -307,7 +328,7 @@ public final class DecisionText {
                   + " whether it salvages them first.")
               .formatted(Words.brokers(disks)));
     }
-    if (loss.older() > 0) {
+    if (withCounts && loss.older() > 0) {
       sentences.add(
           "%s of them %s older and already deleted on the new leader."
               .formatted(Words.number(loss.older()), Words.are(loss.older())));
@@ -320,21 +341,16 @@ public final class DecisionText {
           "The disk of %s may be an old copy, so more may be lost: name its current directories with --log-dirs."
               .formatted(Words.brokers(guessed)));
     }
-    if (!unread.isEmpty()) {
-      Impact impact =
-          Impact.of(
-              decision.partition(), decision.leader().orElseThrow(), loss, AffectedClients.UNKNOWN);
-
+    if (withCounts && !unread.isEmpty()) {
       sentences.add(
           "%s cannot be read in full, so an election would lose an unknown number of records%s."
               .formatted(
                   Words.capital(Words.brokers(unread)),
-                  impact
-                      .writesAfter()
+                  Impact.writesAfter(decision.partition(), decision.leader().orElseThrow(), loss)
                       .map(last -> ": writes after " + Words.moment(last))
                       .orElse("")));
     }
-    if (loss.none()) {
+    if (withCounts && loss.none()) {
       sentences.add(
           loss.abandoned() > 0
               ? "Electing it loses no current record."
@@ -355,8 +371,7 @@ public final class DecisionText {
     }
     if (loss.abandoned() > 0) {
       sentences.add(
-          ("%s on other replicas %s truncated. They are older, even if that log is"
-                  + " longer: an earlier election dropped them.")
+          "%s on other replicas %s truncated: an earlier election dropped them, and the newest epoch went on without them."
               .formatted(
                   Words.capital(LossText.records(loss, loss.abandoned(), "abandoned record")),
                   Words.are(loss.abandoned())));

@@ -1,6 +1,5 @@
 package dev.kafkarecovery.text.partitions;
 
-import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -21,24 +20,31 @@ import java.util.OptionalLong;
 public final class HistoryText {
   private HistoryText() {}
 
-  /** Returns what an election does to a log that was read. */
-  public static String outcome(Decision decision, ReplicaHistory history) {
-    if (history.relation() == ReplicaHistory.Relation.LEADS) {
-      boolean recommended = decision.leader().orElse(-1) == history.replica().broker();
-      return recommended ? "leads: " + reason(decision, history) : "leads by choice";
-    }
-    ReplicaLog log = history.log();
+  /**
+   * Returns what an election does to a log that was read.
+   *
+   * @param older its offsets before the leader's log start, if they count as a loss
+   */
+  public static String outcome(Decision decision, ReplicaHistory history, long older) {
+    String bound = history.log().sparse().isPresent() ? "up to " : "";
     long removed = history.truncated();
-    String bound = log.sparse().isPresent() ? "up to " : "";
-    return relation(history) + (removed == 0 ? "" : ", truncates " + bound + Words.number(removed));
+    return role(decision, history)
+        + (removed == 0 ? "" : ", truncates " + bound + Words.number(removed))
+        + (older == 0 ? "" : ", deletes %s%s older".formatted(bound, Words.number(older)));
+  }
+
+  private static String role(Decision decision, ReplicaHistory history) {
+    if (history.relation() != ReplicaHistory.Relation.LEADS) {
+      return history.log().empty() ? "empty" : relation(history);
+    }
+    boolean recommended = decision.leader().orElse(-1) == history.replica().broker();
+    return relation(history) + (recommended ? ": " + reason(decision, history) : " by choice");
   }
 
   private static String relation(ReplicaHistory history) {
-    if (history.log().empty() && history.relation() != ReplicaHistory.Relation.LEADS) {
-      return "empty";
-    }
     return switch (history.relation()) {
       case LEADS -> "leads";
+      case NEWEST -> "newest log read";
       case SAME_END -> "same end";
       case BEHIND -> "behind";
       case AHEAD -> "ahead";
@@ -79,8 +85,7 @@ public final class HistoryText {
     if (leader < 0 || leader == replica.broker()) {
       return state;
     }
-    Optional<Instant> last =
-        Impact.of(partition, leader, loss, AffectedClients.UNKNOWN).writesAfter();
+    Optional<Instant> last = Impact.writesAfter(partition, leader, loss);
     if (last.isPresent() && loss.unseen().contains(replica.broker())) {
       return state + ": may have writes after " + Words.time(last.get(), now);
     }
@@ -113,7 +118,7 @@ public final class HistoryText {
         offset(history.sharedEnd()),
         history.truncatedFrom().orElse(-1) == end ? "-" : offset(history.truncatedFrom()),
         Words.number(end),
-        outcome(decision, history)
+        role(decision, history)
             + (history.replica().lastSeen().isPresent() ? " (as last seen)" : ""));
   }
 

@@ -2,8 +2,6 @@ package dev.kafkarecovery.text.partitions;
 
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.text.Words;
-import java.util.ArrayList;
-import java.util.List;
 
 /** A data loss in a few words, for table cells and within sentences. */
 public final class LossText {
@@ -17,14 +15,19 @@ public final class LossText {
     if (loss.none()) {
       return loss.abandoned() == 0 ? "none" : Words.number(loss.abandoned()) + " abandoned";
     }
-    List<String> parts = new ArrayList<>();
-    if (loss.lost().orElse(0) > 0) {
-      parts.add(records(loss, loss.lost().getAsLong(), "record"));
+    if (loss.lost().isEmpty()) {
+      return Words.UNKNOWN;
     }
-    if (!loss.unreadBrokers().isEmpty()) {
-      parts.add("unknown (" + Words.brokers(loss.unreadBrokers()) + ")");
-    }
-    return loss.lost().isEmpty() ? "unknown" : String.join(" + ", parts);
+    long lost = loss.lost().getAsLong();
+    return lost == 0 ? unread(loss) : plusUnread(records(loss, lost, "record"), loss);
+  }
+
+  private static String unread(DataLoss loss) {
+    return "unknown (" + Words.brokers(loss.unreadBrokers()) + ")";
+  }
+
+  private static String plusUnread(String counted, DataLoss loss) {
+    return loss.unreadBrokers().isEmpty() ? counted : counted + " + " + unread(loss);
   }
 
   /** The loss without the brokers that could not be read: {@code 20 records + unknown}. */
@@ -55,9 +58,7 @@ public final class LossText {
                   Words.number(current),
                   Words.number(loss.abandoned()));
     }
-    return loss.unreadBrokers().isEmpty()
-        ? counted
-        : "%s + unknown (%s)".formatted(counted, Words.brokers(loss.unreadBrokers()));
+    return plusUnread(counted, loss);
   }
 
   /** One of a loss's counts; with {@code up to} where offsets may outnumber records. */

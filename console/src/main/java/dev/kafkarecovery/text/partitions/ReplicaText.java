@@ -9,8 +9,8 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.ReplicaHistory;
 import dev.kafkarecovery.plan.ReplicaRanking;
-import dev.kafkarecovery.plan.Truncation;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.nodes.LogRecoveryText;
 import java.time.Duration;
@@ -18,7 +18,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /** The cells of a table of replicas. */
@@ -156,19 +155,17 @@ public final class ReplicaText {
           ? DecisionText.unknown(why)
           : loss.none() ? "follows on restart" : "may have some records";
     }
-    ReplicaLog log = partition.log(replica.broker()).orElseThrow();
-    OptionalLong from =
-        elected.map(leading -> Truncation.offset(leading, log)).orElse(OptionalLong.empty());
-    if (from.isEmpty()) {
+    ReplicaHistory history = ReplicaHistory.of(partition, leader, replica).orElseThrow();
+    if (history.truncatedFrom().isEmpty()) {
       return "unknown";
     }
-    long removed = log.endOffset() - from.getAsLong();
+    long removed = history.truncated();
     if (removed == 0) {
       return "no truncation";
     }
     return newest
         ? "truncates "
-            + (log.sparse().isPresent() ? "up to " : "")
+            + (history.log().sparse().isPresent() ? "up to " : "")
             + Words.count(removed, "abandoned record")
         : "truncates " + LossText.records(loss, removed, "record");
   }

@@ -21,6 +21,12 @@ public final class SourceText {
   public static final List<String> EXAMPLES =
       List.of("ssh {host}   3=/var/log/kafka/server.log   kubectl logs -f kafka-{id}");
 
+  public static final String SHELL_QUESTION =
+      "Enter a command that reaches a broker's host without a prompt, as a user who can read Kafka's files. {host} and {id} stand for the broker's.";
+  public static final List<String> SHELL_EXAMPLES =
+      List.of(
+          "ssh {host}", "docker exec -i kafka-{id}", "env   (if the brokers run on this machine)");
+
   /** A port that is often used, and what for. */
   public record Suggestion(String port, String use) {}
 

@@ -18,16 +18,24 @@ import java.util.stream.Collectors;
 public final class GroupCommits {
   private static final Duration CURRENT_FOR = Duration.ofMinutes(1);
 
-  private Set<TopicPartition> covered = Set.of();
-  private AffectedClients known = AffectedClients.UNKNOWN;
+  private record Reading(Set<TopicPartition> covered, AffectedClients clients) {
+    static final Reading NONE = new Reading(Set.of(), AffectedClients.UNKNOWN);
+  }
+
+  private Reading last = Reading.NONE;
+  private Instant shownUntil = Instant.MIN;
   private Instant due = Instant.MIN;
   private boolean wanted;
   private boolean reading;
 
-  /** Returns the last reading if it covers this partition, and asks for the next one. */
-  public AffectedClients of(TopicPartition id) {
+  /**
+   * Returns the last reading if it is recent and covers this partition, and asks for the next one.
+   */
+  public AffectedClients of(TopicPartition id, Instant now) {
     wanted = true;
-    return covered.contains(id) ? known : AffectedClients.UNKNOWN;
+    return now.isBefore(shownUntil) && last.covered().contains(id)
+        ? last.clients()
+        : AffectedClients.UNKNOWN;
   }
 
   /** Starts a reading if one is wanted and due. */
@@ -39,11 +47,14 @@ public final class GroupCommits {
     reading = true;
     due = now.plus(CURRENT_FOR);
     jobs.start(
-        () -> collector.readCommits(offline),
+        () ->
+            new Reading(
+                offline.stream().map(PartitionState::id).collect(Collectors.toSet()),
+                collector.readCommits(offline)),
         read -> {
           reading = false;
-          known = read;
-          covered = offline.stream().map(PartitionState::id).collect(Collectors.toSet());
+          last = read;
+          shownUntil = due.plus(CURRENT_FOR);
         },
         failure -> reading = false);
   }

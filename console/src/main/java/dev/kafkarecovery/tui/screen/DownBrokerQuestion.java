@@ -37,7 +37,7 @@ final class DownBrokerQuestion extends Screen {
                 'p',
                 "Give a shell",
                 "The records on its disk can then be counted and saved.",
-                session.progress().binding().action()),
+                session.progress()::askForShell),
             new Answer(
                 'r',
                 "Give a disk that is mounted here",

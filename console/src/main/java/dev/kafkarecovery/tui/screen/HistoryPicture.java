@@ -25,8 +25,7 @@ import java.util.stream.Collectors;
  * truncated.
  */
 final class HistoryPicture {
-  private static final String LEGEND =
-      "━ kept  ╌ truncated  ┗ diverges  · deleted  e: epoch  (not to scale)";
+  private static final String LEGEND = "  ┗ diverges  · deleted  e: epoch  (not to scale)";
   private static final int MOST_GROUPS = 2;
 
   /** Kept free for the outcomes, so that the bars stay in place when another leader is chosen. */
@@ -102,20 +101,31 @@ final class HistoryPicture {
       }
     }
     y += drawCommits(canvas.part(margin, y, room, MOST_GROUPS + 1), scale);
-    long onAllBars = histories.stream().mapToLong(ReplicaHistory::truncated).sum();
+    long onAllBars =
+        histories.stream().mapToLong(history -> history.truncated() + older(history)).sum();
     if (onAllBars > loss.withAbandoned().lost().orElse(Long.MAX_VALUE)) {
       canvas.put(
           margin, y++, "records that several replicas truncate count once in the total", Role.DIM);
     }
-    canvas.put(margin, y, LEGEND, Role.DIM);
+    canvas.put(margin, y, (leader < 0 ? "━ records" : "━ kept  ╌ truncated") + LEGEND, Role.DIM);
     return y + 1;
   }
 
   private String outcome(ReplicaHistory history) {
     if (history.replica().lastSeen().isEmpty()) {
-      return HistoryText.outcome(decision, history);
+      return HistoryText.outcome(decision, history, older(history));
     }
     return ReplicaText.ifLeads(decision.partition(), leader, loss, history.replica(), now);
+  }
+
+  /**
+   * A follower also deletes what lies before its leader's log start. That is drawn only where it is
+   * a loss.
+   */
+  private long older(ReplicaHistory history) {
+    return loss.older() == 0
+        ? 0
+        : history.deletedBefore(decision.partition().log(leader).orElseThrow().startOffset());
   }
 
   private void drawBroker(Canvas canvas, int y, Replica replica) {
@@ -129,27 +139,28 @@ final class HistoryPicture {
     int end = scale.column(log.endOffset());
     long tail = log.startOffset();
     if (history.truncatedFrom().isEmpty()) {
-      row.put(start, 0, "?".repeat(end - start), Role.DIM);
+      row.put(start, 0, (leader < 0 ? "━" : "?").repeat(end - start), Role.DIM);
     } else {
       long from = history.truncatedFrom().getAsLong();
       int cut = scale.column(from);
       row.put(start, 0, "━".repeat(cut - start), Role.GAUGE_DONE);
       row.put(cut, 0, "╌".repeat(end - cut), Role.LOSS);
       tail = from < log.endOffset() ? from : tail;
-      // A follower also deletes what lies before its leader's log start.
-      long leaderStart = decision.partition().log(leader).orElseThrow().startOffset();
-      int deleted = Math.min(cut, scale.column(leaderStart)) - start;
-      if (loss.older() > 0 && deleted > 0) {
-        row.put(start, 0, "╌".repeat(deleted), Role.LOSS);
-      }
+      row.put(
+          start,
+          0,
+          "╌".repeat(scale.column(log.startOffset() + older(history)) - start),
+          Role.LOSS);
     }
-    boolean leads = history.relation() == ReplicaHistory.Relation.LEADS;
-    for (ReplicaHistory branch : leads ? histories : List.of(history)) {
+    boolean trunk =
+        history.relation() == ReplicaHistory.Relation.LEADS
+            || history.relation() == ReplicaHistory.Relation.NEWEST;
+    for (ReplicaHistory branch : trunk ? histories : List.of(history)) {
       if (branch.relation() == ReplicaHistory.Relation.DIVERGED) {
         long offset = branch.sharedEnd().orElseThrow();
         int fork = scale.column(offset);
         row.put(fork, 0, "·".repeat(Math.max(0, start - fork)), Role.DIM);
-        row.put(fork, 0, leads ? "┳" : "┗", Role.STRONG);
+        row.put(fork, 0, trunk ? "┳" : "┗", Role.STRONG);
         tail = Math.max(tail, offset);
       }
     }

@@ -123,8 +123,10 @@ final class LeaderScreen extends Screen {
     Canvas inside = Frame.dialog(canvas, WIDTH, brokers.size() + rest + 3, title);
     int height = Math.max(Math.min(2, brokers.size()), inside.height() - rest - 1);
     drawBrokers(inside, height);
-    picture.ifPresent(drawn -> drawn.draw(inside.part(0, height + 2, width, pictureLines)));
-    int y = height + 2 + pictureLines;
+    // The picture's notes give way to the warning.
+    int shown = Math.max(0, Math.min(pictureLines, inside.height() - height - 2 - below.size()));
+    picture.ifPresent(drawn -> drawn.draw(inside.part(0, height + 2, width, shown)));
+    int y = height + 2 + shown;
     for (String line : below) {
       inside.put(0, y++, line, Role.LOSS);
     }
@@ -140,7 +142,7 @@ final class LeaderScreen extends Screen {
         decision,
         broker,
         broker < 0 ? DataLoss.UNKNOWN : loss(decision, broker),
-        state.commits().of(decision.id()),
+        state.commits().of(decision.id(), app.clock().instant()),
         app.clock().instant());
   }
 

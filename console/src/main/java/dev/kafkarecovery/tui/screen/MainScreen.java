@@ -431,12 +431,14 @@ final class MainScreen extends Screen {
     }
   }
 
-  /** A group shows its first partition. */
+  /** A heading shows its group's first partition, and the line for the rest the first of those. */
   private Optional<Decision> partitionUnderCursor() {
     if (!cursor.onTable() || table.underCursor().isEmpty()) {
       return Optional.empty();
     }
-    return state.shown(table.underCursor().get(0).decision.id());
+    List<PartitionIndex.Entry> entries = table.underCursor();
+    int more = table.cursor().orElseThrow().more();
+    return state.shown(entries.get(more == 0 ? 0 : entries.size() - more).decision.id());
   }
 
   private static Canvas below(Canvas canvas, int y) {

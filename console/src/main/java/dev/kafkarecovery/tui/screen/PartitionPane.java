@@ -75,7 +75,7 @@ final class PartitionPane {
     int leader = state.leader(decision).orElse(-1);
     DataLoss loss = state.loss(decision);
     int y =
-        new HistoryPicture(decision, leader, loss, state.commits().of(decision.id()), now)
+        new HistoryPicture(decision, leader, loss, state.commits().of(decision.id(), now), now)
             .draw(canvas);
     return leader < 0
         ? y
@@ -120,7 +120,7 @@ final class PartitionPane {
       }
     }
     for (String sentence :
-        DecisionText.sentences(decision, state.leader(decision), state.recovery())) {
+        DecisionText.besidePicture(decision, state.leader(decision), state.recovery())) {
       y = draw(canvas, y, sentence, Role.DIM);
     }
     for (String warning :

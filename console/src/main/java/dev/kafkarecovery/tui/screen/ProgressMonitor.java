@@ -257,7 +257,10 @@ final class ProgressMonitor {
 
   Binding binding() {
     return Binding.of(
-            'p', "", "set a source: a shell, a broker's log, JMX or an exporter", this::editSources)
+            'p',
+            "",
+            "set a source: a shell, a broker's log, JMX or an exporter",
+            () -> editSources(/* onlyShell= */ false))
         .unless(
             () ->
                 sources.editor().isEmpty()
@@ -269,10 +272,14 @@ final class ProgressMonitor {
     watch.ifPresent(RecoveryWatch::close);
   }
 
-  private void editSources() {
+  void askForShell() {
+    editSources(/* onlyShell= */ true);
+  }
+
+  private void editSources(boolean onlyShell) {
     app.open(
         new ProgressSourceScreen(
-            app, brokers(), sources.editor().orElseThrow(), jobs, this::sourcesChanged));
+            app, brokers(), sources.editor().orElseThrow(), jobs, this::sourcesChanged, onlyShell));
   }
 
   private void sourcesChanged() {

@@ -38,6 +38,7 @@ final class ProgressSourceScreen extends Screen {
   private final ProgressSources.Editor sources;
   private final Jobs jobs;
   private final Runnable changed;
+  private final boolean onlyShell;
 
   /** Those that are down come first. The others show whether a common port is right. */
   private final List<Broker> brokers;
@@ -56,7 +57,9 @@ final class ProgressSourceScreen extends Screen {
       ClusterSnapshot snapshot,
       ProgressSources.Editor sources,
       Jobs jobs,
-      Runnable changed) {
+      Runnable changed,
+      boolean onlyShell) {
+    this.onlyShell = onlyShell;
     this.app = app;
     this.clusterId = snapshot.clusterId();
     this.sources = sources;
@@ -66,11 +69,12 @@ final class ProgressSourceScreen extends Screen {
     boolean ownHosts =
         brokers.stream().map(Broker::host).filter(host -> !host.isEmpty()).distinct().count()
             == brokers.size();
-    prefix = ownHosts || brokers.isEmpty() ? "" : brokers.get(0).id() + "=";
+    prefix = onlyShell || ownHosts || brokers.isEmpty() ? "" : brokers.get(0).id() + "=";
     // A URL's query may hold a token, which must not appear on the screen.
     input =
         new LineInput(
             sources.configured().stream()
+                .filter(source -> !onlyShell || source.kind() == SourceAddresses.Kind.SHELL)
                 .map(SourceAddresses::text)
                 .filter(text -> !text.contains("?"))
                 .findFirst()
@@ -86,10 +90,14 @@ final class ProgressSourceScreen extends Screen {
           Binding.of('n', "this session only", "do not save it", () -> app.close(this))
               .or(Key.of(Key.Kind.ESCAPE)));
     }
-    return testing
-        ? List.of(cancel)
+    if (testing) {
+      return List.of(cancel);
+    }
+    Binding test = Binding.of(Key.Kind.ENTER, "test", "test the source", this::test);
+    return onlyShell
+        ? List.of(test, cancel)
         : List.of(
-            Binding.of(Key.Kind.ENTER, "test", "test the source", this::test),
+            test,
             Binding.of(
                 Key.Kind.DOWN,
                 "usual ports",
@@ -109,11 +117,17 @@ final class ProgressSourceScreen extends Screen {
     // Users type the broker's ID even where it is filled in.
     String typed = input.text().strip().replaceFirst("^\\d+=(?=\\d+=)", "");
     if (typed.isEmpty() || typed.equals(prefix)) {
-      fail("Type a command, a file or a port, or press ↓ for a usual port.");
+      fail(
+          onlyShell
+              ? "Type a command."
+              : "Type a command, a file or a port, or press ↓ for a usual port.");
       return;
     }
     try {
-      SourceAddresses meant = SourceAddresses.meanings(typed).get(0);
+      SourceAddresses meant =
+          onlyShell
+              ? new SourceAddresses(SourceAddresses.Kind.SHELL, typed)
+              : SourceAddresses.meanings(typed).get(0);
       Map<SourceAddresses, RecoverySource> candidates =
           meant.kind().gauges() ? sources.candidates(typed) : Map.of();
       candidates.keySet().forEach(source -> source.checkDistinct(brokers));
@@ -199,6 +213,9 @@ final class ProgressSourceScreen extends Screen {
     List<Line> text = new ArrayList<>();
     if (working.isPresent()) {
       text.add(new Line(SourceText.offerToSave(sources.file()), Role.STRONG));
+    } else if (onlyShell) {
+      text.add(Line.of(SourceText.SHELL_QUESTION));
+      SourceText.SHELL_EXAMPLES.forEach(example -> text.add(new Line(example, Role.DIM)));
     } else {
       text.add(Line.of(SourceText.QUESTION));
       SourceText.EXAMPLES.forEach(example -> text.add(new Line(example, Role.DIM)));
@@ -223,7 +240,12 @@ final class ProgressSourceScreen extends Screen {
     int top = working.isPresent() ? 0 : 2;
     Canvas inside =
         Frame.dialog(
-            canvas, WIDTH, top + lines.size() + 2, "Why a broker is down, and how far it is");
+            canvas,
+            WIDTH,
+            top + lines.size() + 2,
+            onlyShell
+                ? "A shell on the brokers' hosts"
+                : "Why a broker is down, and how far it is");
     if (working.isEmpty()) {
       input.draw(inside, inside.put(0, 0, "> ", Role.KEY), 0);
     }

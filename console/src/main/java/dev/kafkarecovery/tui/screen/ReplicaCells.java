@@ -91,11 +91,12 @@ record ReplicaCells(TableCells.Cell broker, TableCells.Cell end, TableCells.Cell
     if (!leads && elected.isPresent()) {
       boolean ahead = ahead(replica, elected);
       boolean longer = log.endOffset() > elected.get().endOffset();
-      if (ahead != longer) {
-        // The log ends alone would say the opposite, and a narrow window has no epochs.
+      boolean diverged = diverged(replica, elected);
+      if (ahead != longer || (ahead && diverged)) {
+        // The log ends alone do not tell, and a narrow window has no epochs.
         source = ahead ? "newer" : "older";
       }
-      if (diverged(replica, elected)) {
+      if (diverged) {
         end = "┗ " + end;
       } else if (ahead) {
         end = "▲ " + end;

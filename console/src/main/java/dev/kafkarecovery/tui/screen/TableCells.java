@@ -1,6 +1,5 @@
 package dev.kafkarecovery.tui.screen;
 
-import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.DataLoss;
@@ -192,8 +191,7 @@ final class TableCells {
       return new Cell(LossText.withoutUnit(loss.withAbandoned()), Role.LOSS);
     }
     Instant now = state.snapshot().orElseThrow().takenAt();
-    return Impact.of(decision.partition(), leader.getAsInt(), loss, AffectedClients.UNKNOWN)
-        .writesAfter()
+    return Impact.writesAfter(decision.partition(), leader.getAsInt(), loss)
         .map(last -> new Cell("after " + Words.time(last, now), Role.LOSS))
         .orElseGet(() -> loss(/* noLeader= */ false, loss));
   }

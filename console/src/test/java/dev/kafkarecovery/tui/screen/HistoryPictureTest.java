@@ -10,7 +10,9 @@ import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.ElectionCost;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.partitions.HistoryText;
 import dev.kafkarecovery.tui.terminal.Canvas;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,6 +26,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -51,15 +54,16 @@ final class HistoryPictureTest {
     return logs;
   }
 
-  private static PartitionState offline(List<List<Integer>> logs) {
+  private static PartitionState offline(List<List<Integer>> logs, long start) {
     Partitions replicas = partition("t", 0);
     for (int broker = 0; broker < logs.size(); broker++) {
       List<Integer> log = logs.get(broker);
       replicas.alive(
           broker,
+          start,
           log.stream()
               .distinct()
-              .map(epoch -> epoch + ":" + (log.lastIndexOf(epoch) + 1))
+              .map(epoch -> epoch + ":" + (start + log.lastIndexOf(epoch) + 1))
               .collect(Collectors.joining(" ")));
     }
     return replicas.build();
@@ -70,7 +74,8 @@ final class HistoryPictureTest {
   void the_bars_truncate_the_records_that_a_review_counts(int seed) {
     Random random = new Random(seed);
     List<List<Integer>> logs = logs(random);
-    PartitionState partition = offline(logs);
+    long start = random.nextBoolean() ? 0 : LARGE;
+    PartitionState partition = offline(logs, start);
     int leader = random.nextInt(logs.size());
 
     List<String> lines = draw(partition, leader, AffectedClients.NONE, 76);
@@ -82,9 +87,9 @@ final class HistoryPictureTest {
       Matcher count = TRUNCATES.matcher(bar);
       int from = log.size() - (count.find() ? Integer.parseInt(count.group(1)) : 0);
       assertThat(log.subList(0, from)).isEqualTo(logs.get(leader).subList(0, from));
-      assertThat(bar.indexOf('|')).isEqualTo(column(lines, log.size()));
+      assertThat(bar.indexOf('|')).isEqualTo(column(lines, start + log.size()));
       if (from < log.size()) {
-        assertThat(bar.lastIndexOf('=') + 1).isEqualTo(column(lines, from));
+        assertThat(bar.lastIndexOf('=') + 1).isEqualTo(column(lines, start + from));
       }
       for (int offset = from; offset < log.size(); offset++) {
         truncated.add(List.of(log.get(offset), offset));
@@ -96,15 +101,19 @@ final class HistoryPictureTest {
     assertThat(cost.saved() + cost.lost()).isEqualTo(truncated.size());
   }
 
-  @Test
-  void five_replicas_with_long_offsets_and_short_tails_fit_80_columns() {
+  private static Partitions fiveReplicas() {
     Partitions replicas = partition("t", 0);
     for (int broker = 1; broker <= 5; broker++) {
       long shared = LARGE + 10L * broker;
       replicas.alive(broker, "0:%d %d:%d".formatted(shared, broker, shared + 3));
     }
 
-    List<String> lines = draw(replicas.build(), 5, AffectedClients.NONE, 76);
+    return replicas;
+  }
+
+  @Test
+  void five_replicas_with_long_offsets_and_short_tails_fit_80_columns() {
+    List<String> lines = draw(fiveReplicas().build(), 5, AffectedClients.NONE, 76);
 
     for (int broker = 1; broker <= 4; broker++) {
       String bar = bar(lines, broker);
@@ -126,6 +135,48 @@ final class HistoryPictureTest {
     String mark =
         lines.stream().filter(line -> line.contains("cache at 65")).findFirst().orElseThrow();
     assertThat(mark.indexOf('^')).isStrictlyBetween(column(lines, 50), column(lines, 70));
+  }
+
+  @Test
+  void records_before_the_leaders_log_start_are_counted_on_their_bar() {
+    PartitionState partition =
+        partition("t", 0).alive(1, 40, "0:100").onDisk(3, "0:120").isr(3).build();
+
+    assertThat(bar(draw(partition, 1, AffectedClients.NONE, 120), 3))
+        .containsPattern("-+=+-+.* 20, .* 40 ");
+  }
+
+  @Test
+  void without_a_leader_the_logs_still_show_where_they_diverge() {
+    PartitionState partition = partition("t", 0).onDisk(1, "0:70").onDisk(2, "0:40 3:50").build();
+
+    List<String> lines = draw(partition, -1, AffectedClients.NONE, 76);
+
+    assertThat(bar(lines, 1).indexOf("\\=")).isEqualTo(column(lines, 40));
+  }
+
+  @Test
+  void the_table_of_the_commands_has_the_same_offsets() {
+    PartitionState partition = partition("t", 0).alive(1, 5, "0:70").alive(2, "0:40 3:50").build();
+
+    List<String> lines =
+        HistoryText.table(List.of(RecoveryPlanner.SNAPSHOT_ONLY.decide(partition))).lines();
+
+    assertThat(lines.get(1).split(" +")).startsWith("t-0", "1", "5", "40", "40", "70");
+  }
+
+  @Test
+  void five_long_histories_can_be_read_to_their_end_at_80x24(@TempDir Path folder) {
+    ConsoleRig console = new ConsoleRig(folder, true, "", false).window(80, 24);
+    console.cluster.put(fiveReplicas());
+    console.refresh();
+
+    assertThat(console.press("@t-0", "o", "up").text()).contains("● 4", "replaces 13");
+    assertThat(console.press("escape", "enter").text()).doesNotContain("Broker 5: ");
+    for (int i = 0; i < 20; i++) {
+      console.press("down");
+    }
+    assertThat(console.text()).contains("Broker 5: ");
   }
 
   private static List<String> draw(
