@@ -139,17 +139,19 @@ public final class OfflinePartitions {
         continue;
       }
       for (Decision decision : group.decisions()) {
-        int leader = leader(decision);
-        boolean copied =
-            ledger.isPresent()
-                && decision.risksRemote()
-                && ledger.get().remote(decision.id()).settled(decision.partition(), leader);
-        sum =
-            sum.plus(
-                ElectionCost.of(decision.partition(), leader, loss(decision, choices), copied));
+        sum = sum.plus(cost(decision, ledger));
       }
     }
     return sum;
+  }
+
+  ElectionCost cost(Decision decision, Optional<SalvageLedger> ledger) {
+    int leader = leader(decision);
+    boolean copied =
+        ledger.isPresent()
+            && decision.risksRemote()
+            && ledger.get().remote(decision.id()).settled(decision.partition(), leader);
+    return ElectionCost.of(decision.partition(), leader, loss(decision), copied);
   }
 
   RecordsAtRisk atRisk(Optional<SalvageLedger> ledger) {
@@ -164,7 +166,7 @@ public final class OfflinePartitions {
         sum = sum.plus(RecordsAtRisk.of(group.loss()));
       } else {
         for (Decision one : group.decisions()) {
-          sum = sum.plus(ledger.get().ifElected(one.partition(), leader(one), loss(one, choices)));
+          sum = sum.plus(ledger.get().ifElected(one.partition(), leader(one), loss(one)));
         }
       }
     }
@@ -197,7 +199,12 @@ public final class OfflinePartitions {
   }
 
   private int leader(Decision decision) {
-    return choices.leaders().getOrDefault(decision.id(), decision.leader().orElseThrow());
+    Integer chosen = choices.leaders().get(decision.id());
+    return chosen == null ? decision.leader().orElseThrow() : chosen;
+  }
+
+  DataLoss loss(Decision decision) {
+    return loss(decision, choices);
   }
 
   private static DataLoss loss(Decision decision, OperatorChoices chosen) {

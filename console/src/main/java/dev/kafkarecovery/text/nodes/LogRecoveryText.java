@@ -2,8 +2,10 @@ package dev.kafkarecovery.text.nodes;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.text.Words;
+import java.time.Duration;
 import java.util.Optional;
 
 /** How far a broker is on its way back. */
@@ -66,11 +68,11 @@ public final class LogRecoveryText {
 
   /** {@code ~20 s}, or why no time can be said. */
   public static String timeLeft(BrokerRecovery recovery) {
-    return recovery
-        .timeLeft()
-        .asOptional()
-        .map(Words::about)
-        .orElseGet(() -> recovery.timeLeft().why().map(why -> why.detail()).orElse(""));
+    return timeLeft(recovery.timeLeft());
+  }
+
+  public static String timeLeft(Observed<Duration> left) {
+    return left.asOptional().map(Words::about).orElseGet(() -> left.why().orElseThrow().detail());
   }
 
   /** Why the broker's source shows no progress; empty if it does, or was not asked. */

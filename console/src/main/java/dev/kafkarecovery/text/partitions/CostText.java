@@ -48,11 +48,11 @@ public record CostText(ElectionCost cost) {
                 : "; others are saved first");
   }
 
-  private String records(long count) {
+  String records(long count) {
     return records(count, "record");
   }
 
-  private String records(long count, String noun) {
+  String records(long count, String noun) {
     return (cost.upperBound() ? "up to " : "") + Words.count(count, noun);
   }
 }

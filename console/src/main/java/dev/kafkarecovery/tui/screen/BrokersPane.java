@@ -36,6 +36,7 @@ final class BrokersPane {
   private static final Pattern URL = Pattern.compile(" \\w+://[^\\s;]+");
   private static final int ID_WIDTH = 5;
   private static final int STATE_WIDTH = 17;
+  private static final int GAUGE_WIDTH = 20;
   private static final String WHY = "f shows why";
   private static final String NEEDS_SOURCE = "(progress needs a source: p)";
 
@@ -183,7 +184,9 @@ final class BrokersPane {
       }
     }
     for (BrokerRecovery node : known) {
-      if (node.timeLeft().equals(LoadingRate.ESTIMATING) && node.logsLeft().isPresent()) {
+      boolean early =
+          node.timeLeft().equals(LoadingRate.ESTIMATING) || LoadingRate.rough(node.timeLeft());
+      if (early && node.logsLeft().isPresent()) {
         return Optional.of(
             "%d: %s left; estimating can take 3 min"
                 .formatted(node.broker(), Words.count(node.logsLeft().getAsInt(), "log")));
@@ -300,17 +303,20 @@ final class BrokersPane {
     if (!lost && needsSource.test(broker) && hintFits(row, canvas.width())) {
       canvas.put(x, y, NEEDS_SOURCE, Role.NOTICE);
     }
-    int width = canvas.width() < 86 ? 10 : 20;
+
     if (coming) {
       BrokerRecovery progress = row.progress().orElseThrow();
       double loaded = progress.loaded();
       if (loaded >= 0) {
-        gauge(canvas.part(x, y, width, 1), loaded);
-        canvas.put(x + width + 1, y, "%3d %%".formatted((int) (loaded * 100)), Role.TEXT);
+        gauge(canvas.part(x, y, GAUGE_WIDTH, 1), loaded);
+        canvas.put(x + GAUGE_WIDTH + 1, y, "%3d %%".formatted((int) (loaded * 100)), Role.TEXT);
       }
       int end =
           canvas.put(
-              loaded < 0 ? x : x + width + 8, y, LogRecoveryText.timeLeft(progress), Role.WAITING);
+              loaded < 0 ? x : x + GAUGE_WIDTH + 8,
+              y,
+              LogRecoveryText.timeLeft(progress),
+              Role.WAITING);
       int room = canvas.width() - end - 2;
       if (Text.width(benefit) > room) {
         // The step names the gain too, and only this row has the time.

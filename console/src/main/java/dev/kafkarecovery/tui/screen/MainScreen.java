@@ -46,7 +46,7 @@ final class MainScreen extends Screen {
     this.app = app;
     this.session = session;
     this.state = session.state();
-    this.table = new PartitionTable(state);
+    this.table = new PartitionTable(state, session::salvages);
     this.down = new DownBrokersPane(app, session);
     this.partitions = new TablePane(state, table);
     this.steps = new StepsPane(session);
@@ -181,7 +181,8 @@ final class MainScreen extends Screen {
                 "import leaders and notes from a plan file",
                 () -> session.files().importPlan(table::select))
             .unless(this::noneOffline),
-        Binding.of('v', "", "group by cause, by topic, or not at all", table::nextView)
+        Binding.of(
+                'v', "", "group by cause, by topic (wait or elect), or not at all", table::nextView)
             .unless(this::noneOffline),
         Binding.of('t', "", "sort by name, loss or size", table::nextOrder)
             .unless(this::noneOffline),
@@ -222,6 +223,10 @@ final class MainScreen extends Screen {
         && !session.saved()
         && DownBrokerQuestion.applies(state.advice(), step)) {
       app.open(new DownBrokerQuestion(app, session, step.nodes()));
+    } else if (step != null && StepKeys.opensTopics(state.advice(), step)) {
+      table.showTopics();
+      cursor.toPartitions();
+      app.say("To elect a topic now, select it with space, and press c.");
     } else {
       Optional<Key> key =
           item.step().flatMap(taken -> StepKeys.of(state.advice(), taken)).map(Key::of);

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.tui.screen;
 
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.OfflineCase;
@@ -14,6 +15,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -33,6 +35,7 @@ final class PartitionTable {
 
   private final ConsoleState state;
   private final Selection selection;
+  private final WaitOrElectCells waitOrElect;
 
   /** The groups that the operator opened or closed. The others share the room that is left. */
   private final Map<PartitionGroup.Key, Boolean> opened = new HashMap<>();
@@ -46,11 +49,17 @@ final class PartitionTable {
   private Optional<TableRows.Row> cursor = Optional.empty();
   private int position;
   private int lines;
+  private boolean anyOffline;
+  private boolean comparesWaiting;
 
   /** Kept while partitions stay offline, so that the columns stay where they are. */
   private PartitionIndex.Extent extent;
 
-  PartitionTable(ConsoleState state) {
+  /**
+   * @param saves whether an election saves the records that it truncates
+   */
+  PartitionTable(ConsoleState state, BooleanSupplier saves) {
+    waitOrElect = new WaitOrElectCells(state, saves);
     this.state = state;
     index = new PartitionIndex(state);
     selection = new Selection(index);
@@ -89,7 +98,19 @@ final class PartitionTable {
   }
 
   List<Column> columns() {
-    return TableColumns.of(order, extent);
+    return comparesWaiting ? waitOrElect.columns(order) : TableColumns.of(order, extent);
+  }
+
+  /** Whether each topic has one row, with the outcomes of waiting and of electing. */
+  boolean comparesWaiting() {
+    return comparesWaiting;
+  }
+
+  void showTopics() {
+    if (!comparesWaiting) {
+      view = View.TOPIC;
+      restart();
+    }
   }
 
   PartitionIndex.Order order() {
@@ -133,6 +154,11 @@ final class PartitionTable {
   }
 
   private void regroup() {
+    anyOffline = index.profiles().stream().anyMatch(PartitionIndex.Profile::offline);
+    comparesWaiting =
+        view == View.TOPIC
+            && anyOffline
+            && state.recovery().values().stream().anyMatch(BrokerRecovery::comingBack);
     groups = group(view, index.matching(filter, order));
     if (order != PartitionIndex.Order.NAME) {
       groups.sort(
@@ -277,9 +303,8 @@ final class PartitionTable {
     if (chosen == null && group.key().alarming()) {
       return Optional.of(true);
     }
-    return chosen == null && group.key().online()
-        ? Optional.of(false)
-        : Optional.ofNullable(chosen);
+    boolean folded = group.key().online() ? anyOffline : comparesWaiting;
+    return chosen == null && folded ? Optional.of(false) : Optional.ofNullable(chosen);
   }
 
   List<TableRows.Row> rows() {

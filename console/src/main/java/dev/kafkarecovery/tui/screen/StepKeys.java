@@ -55,13 +55,18 @@ final class StepKeys {
     };
   }
 
+  /** Whether this is a wait beside which an election is offered. */
+  static boolean opensTopics(Advice advice, Step step) {
+    return step.action() == Action.WAIT && advice.steps().stream().anyMatch(Step::insteadOfWaiting);
+  }
+
   /** A sentence after a blank, if the step needs a disk that was not read. */
   static String hint(Advice advice, Step step) {
     if (step.insteadOfWaiting()) {
-      return " For one topic, group the table with v, and select it with space.";
+      return " v shows the cost for each topic, and space selects one.";
     }
-    if (step.action() == Action.WAIT && advice.steps().stream().anyMatch(Step::insteadOfWaiting)) {
-      return " If you cannot wait, see the steps below.";
+    if (opensTopics(advice, step)) {
+      return " If you cannot wait, c shows the cost for each topic.";
     }
     if (advice.needsReaders(step)) {
       return " R adds one.";

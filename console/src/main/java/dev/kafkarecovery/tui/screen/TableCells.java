@@ -66,9 +66,9 @@ final class TableCells {
       return place < others.size() ? others.get(place) : ReplicaCells.NONE;
     }
 
-    /** How many other replicas there are from this place on. */
+    /** Marks that there are other replicas from this place on. */
     Cell hidden(int place) {
-      return place < others.size() ? new Cell("+" + (others.size() - place), Role.DIM) : Cell.EMPTY;
+      return place < others.size() ? new Cell("…", Role.DIM) : Cell.EMPTY;
     }
 
     String phraseText() {
@@ -102,7 +102,11 @@ final class TableCells {
     } else {
       Cells heading = group(new TableRows.Row(row.group(), Optional.empty(), 0));
       String loss = heading.loss().text();
-      lines.add(heading.phraseText() + (loss.isEmpty() ? "" : ". Truncated if elected: " + loss));
+      if (heading.phrases().isEmpty()) {
+        rows.add(heading);
+      } else {
+        lines.add(heading.phraseText() + (loss.isEmpty() ? "" : ". Truncated if elected: " + loss));
+      }
       for (PartitionIndex.Entry entry : row.group().entries()) {
         rows.add(of(new TableRows.Row(row.group(), Optional.of(entry), 0)));
       }
@@ -133,6 +137,20 @@ final class TableCells {
       List<Cell> phrases = List.of(new Cell(name, Role.STRONG));
       return Cells.across(row, Cell.EMPTY, phrases, Cell.EMPTY, Cell.EMPTY);
     }
+    Cell size = size(group.size() == 0 && group.entries().get(0).size < 0 ? -1 : group.size());
+    if (table.comparesWaiting()) {
+      Cell topic = new Cell(group.key().title(), Role.STRONG);
+      return new Cells(
+          row,
+          Cell.EMPTY,
+          topic,
+          List.of(),
+          ReplicaCells.NONE,
+          List.of(),
+          size,
+          Cell.EMPTY,
+          failures(group));
+    }
     DataLoss loss = group.loss();
     List<Cell> phrases =
         new ArrayList<>(
@@ -144,7 +162,7 @@ final class TableCells {
         row,
         Cell.EMPTY,
         phrases,
-        size(group.size() == 0 && group.entries().get(0).size < 0 ? -1 : group.size()),
+        size,
         group.count(profile -> profile.cause().step() != OfflineCase.Recommendation.RECREATE) == 0
             ? ALL_RECORDS
             : loss(group.count(profile -> profile.leader().isPresent()) == 0, loss));

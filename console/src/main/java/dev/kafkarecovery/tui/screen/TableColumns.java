@@ -60,10 +60,10 @@ final class TableColumns {
     return place == 0 ? DECIDING_REPLICA : EPOCHS - place;
   }
 
-  /** Counts the replicas from this place on. It goes when the replica before it does. */
+  /** Stands for the replicas from this place on. It goes when the replica before it does. */
   private static Column hidden(int place) {
     return Column.right(
             "", row -> row.hidden(place), place == 0 ? Column.NEVER : dropOrder(place - 1))
-        .atLeast(2);
+        .atLeast(1);
   }
 }

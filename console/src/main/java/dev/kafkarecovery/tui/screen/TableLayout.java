@@ -21,7 +21,6 @@ final class TableLayout {
 
   private static final int LEAST_NAME = 12;
   private static final int WIDEST_NAME = 54;
-  private static final int WIDEST_LOSS = 20;
 
   /** A column at its place. */
   record Placed(Column column, int x, int width) {
@@ -40,17 +39,10 @@ final class TableLayout {
     this.columns = columns;
   }
 
-  /**
-   * Takes in the cells of a row. The last column wraps what is too wide, and the groups' totals do
-   * not widen it.
-   */
+  /** Takes in the cells of a row. The last column wraps, and so never grows. */
   void measure(TableCells.Cells row) {
     for (Column column : columns.subList(0, columns.size() - 1)) {
       widest.merge(column, column.cell().apply(row).width(), Math::max);
-    }
-    if (row.row().entry().isPresent()) {
-      widest.merge(
-          columns.get(columns.size() - 1), Math.min(WIDEST_LOSS, row.loss().width()), Math::max);
     }
   }
 

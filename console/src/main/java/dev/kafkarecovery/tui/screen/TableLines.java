@@ -35,12 +35,16 @@ record TableLines(List<TableLayout.Placed> columns, int width) {
     }
     if (row.heading()) {
       blocks.add(new Block(2, 0, open ? "▾" : "▸", Role.KEY));
-      heading(cells, blocks);
+      if (cells.phrases().isEmpty()) {
+        inColumns(cells, blocks);
+      } else {
+        heading(cells, blocks);
+      }
     } else if (row.more() > 0) {
       blocks.add(new Block(MARGIN, 0, "… %s more".formatted(Words.number(row.more())), Role.DIM));
     } else {
       blocks.add(new Block(2, 0, cells.mark().text(), cells.mark().role()));
-      partition(cells, blocks);
+      inColumns(cells, blocks);
     }
     return blocks;
   }
@@ -79,7 +83,7 @@ record TableLines(List<TableLayout.Placed> columns, int width) {
     return line + lines.size() - 1;
   }
 
-  private void partition(TableCells.Cells cells, List<Block> blocks) {
+  private void inColumns(TableCells.Cells cells, List<Block> blocks) {
     int nameWidth = columns.get(0).width();
     blocks.add(
         new Block(MARGIN, 0, Text.cutMiddle(cells.name().text(), nameWidth), cells.name().role()));
@@ -99,9 +103,13 @@ record TableLines(List<TableLayout.Placed> columns, int width) {
       TableCells.Cell cell = column.column().cell().apply(cells);
       var unused = wrap(cell, column.start(cell.text()), width, 0, blocks);
     }
-    int after = columns.get(columns.size() - 1).x() + cells.loss().width() + 2;
+    TableLayout.Placed last = columns.get(columns.size() - 1);
+    int after = last.x() + last.column().cell().apply(cells).width() + 2;
     if (after + cells.remark().width() <= width) {
       blocks.add(new Block(after, 0, cells.remark().text(), cells.remark().role()));
+    } else if (cells.row().heading() && cells.remark().width() > 0) {
+      // A folded topic shows its failures nowhere else.
+      var unused = wrap(cells.remark(), last.x(), width, height(blocks), blocks);
     }
   }
 }

@@ -42,7 +42,8 @@ final class TablePane {
    * @return the lines that it used
    */
   int draw(Canvas canvas, Optional<LineInput> filter, boolean live, boolean focused) {
-    List<Object> shape = List.of(table.order(), table.extent(), canvas.width());
+    List<Object> shape =
+        List.of(table.order(), table.extent(), table.comparesWaiting(), canvas.width());
     if (!shape.equals(measured)) {
       measured = shape;
       columns = new TableLayout(table.columns());

@@ -52,7 +52,7 @@ class GoldenScreensTest {
           .append(console.window(80, 24).text())
           .append(console.window(200, 50).text());
     }
-    if (scene == Scene.MAIN) {
+    if (scene == Scene.MAIN || scene == Scene.WAIT_OR_ELECT) {
       text.append(scene.show(FOLDER, /* ascii= */ true).text());
     }
     Golden.screen(scene.name(), text.toString());
@@ -86,12 +86,20 @@ class GoldenScreensTest {
 
   /** The pictures of the documentation are the screens as they are. */
   @ParameterizedTest
-  @CsvSource({"main,MAIN,dark", "review,REVIEW_WITH_LOSS,dark", "histories,OTHER_LEADER,dark"})
-  void pictures_are_the_screens_as_they_are(String name, Scene scene, String theme)
+  @CsvSource({
+    "main,RECOVERY,160,36",
+    "review,REVIEW_WITH_LOSS,130,35",
+    "histories,OTHER_LEADER,130,35",
+    "topics,WAIT_OR_ELECT,110,19"
+  })
+  void pictures_are_the_screens_as_they_are(String name, Scene scene, int width, int height)
       throws IOException {
-    Canvas canvas = scene.show(FOLDER, /* ascii= */ false).window(130, 35).canvas();
+    ConsoleRig console = scene.show(FOLDER, /* ascii= */ false).window(width, height);
+    // The groups' commits are read once a picture has asked for them.
+    console.refresh();
+    Canvas canvas = console.canvas();
     Golden.check(
-        "docs/images/%s.svg", name, Svg.of(canvas, ThemeFile.find(HOME.resolve("themes"), theme)));
+        "docs/images/%s.svg", name, Svg.of(canvas, ThemeFile.find(HOME.resolve("themes"), "dark")));
   }
 
   @ParameterizedTest

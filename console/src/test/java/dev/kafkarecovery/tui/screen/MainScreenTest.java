@@ -49,7 +49,7 @@ final class MainScreenTest {
 
   @Test
   void c_takes_the_current_step_wherever_the_cursor_is_in_the_table() {
-    ConsoleRig console = show(Scene.BY_SIZE).press("v", "@orders.events (");
+    ConsoleRig console = show(Scene.BY_SIZE).press("v", "@orders.events ");
     console.press("c", "y");
     assertThat(console.cluster.elections().stream().flatMap(Collection::stream))
         .extracting(TopicPartition::toString)
@@ -200,7 +200,7 @@ final class MainScreenTest {
   }
 
   @Test
-  void a_narrow_window_keeps_the_replica_that_decides_the_loss_and_counts_the_others() {
+  void a_narrow_window_keeps_the_replica_that_decides_the_loss_and_marks_the_others() {
     ConsoleRig console = show(Scene.ALL_LED).window(80, 24);
     console.cluster.put(
         partition("clicks.history.of.the.last.thirty.days", 2)
@@ -210,7 +210,7 @@ final class MainScreenTest {
             .onDisk(4, "0:1000")
             .isr(4));
     console.refresh();
-    assertThat(console.row("4 disk")).contains("▲ 1,000", "+2", "950");
+    assertThat(console.row("4 disk")).contains("▲ 1,000", " … ", "950");
   }
 
   @ParameterizedTest

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The table's rows and totals must agree with a plain search through all partitions. */
 final class PartitionTableTest {
   private final ConsoleState state = new ConsoleState(new Collector(BrokerDisks.none()));
-  private final PartitionTable table = new PartitionTable(state);
+  private final PartitionTable table = new PartitionTable(state, () -> true);
 
   @BeforeEach
   void see_four_topics() {

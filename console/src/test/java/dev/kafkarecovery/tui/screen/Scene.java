@@ -3,13 +3,21 @@ package dev.kafkarecovery.tui.screen;
 import static dev.kafkarecovery.fake.Partitions.partition;
 
 import dev.kafkarecovery.cluster.AffectedClients;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster.Call;
 import dev.kafkarecovery.fake.FakeRepairs;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -30,6 +38,8 @@ enum Scene {
   BY_TOPIC("v"),
   NO_GROUPS("v", "v", "t"),
   BY_SIZE("t", "t"),
+  RECOVERY(console -> recovery(console).press("@payments.ledger-0")),
+  WAIT_OR_ELECT(console -> recovery(console).press("v")),
   LAST_SEEN(
       console -> {
         console
@@ -132,6 +142,58 @@ enum Scene {
 
   Scene(Consumer<ConsoleRig> script) {
     this.script = script;
+  }
+
+  /** Broker 3 was last in sync and recovers its logs, which are read meanwhile. */
+  static ConsoleRig recovery(ConsoleRig console) {
+    console.salvage = Optional.of(Path.of("/var/lib/salvage"));
+    for (int i = 0; i < 2; i++) {
+      console.cluster.put(
+          partition("catalog.prices", i)
+              .alive(1, "4:52000")
+              .alive(2, "4:51900")
+              .onDisk(3, "4:52000")
+              .isr(3),
+          partition("payments.ledger", i)
+              .alive(1, "5:89000 7:89173")
+              .alive(2, "5:89240")
+              .onDisk(3, "5:89000 7:89940")
+              .isr(3),
+          partition("__consumer_offsets", i).alive(2, "2:900").onDisk(3, "2:906").isr(3),
+          partition("billing.invoices", i).onDisk(3, "0:4100").isr(3));
+    }
+    console.cluster.commit(
+        new AffectedClients(
+            Map.of(new TopicPartition("payments.ledger", 0), Map.of("ledger-audit", 89_800L)),
+            Map.of(),
+            /* complete= */ true,
+            Map.of()));
+    console.coming(3, BrokerRecovery.State.RECOVERING, 1_148, Duration.ofMinutes(130));
+    ClusterSnapshot snapshot = console.cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO);
+    StartVerdict saved =
+        new StartVerdict(
+                List.of(StartRisk.of(StartRisk.Kind.RUNNING, "")),
+                List.of(),
+                StartVerdict.offlineOn(3, snapshot.partitions()),
+                snapshot.liveIds())
+            .whileRunning();
+    console.recovery.put(
+        3,
+        console
+            .recovery
+            .get(3)
+            .with(
+                new BrokerStart(
+                    List.of(),
+                    Map.of(),
+                    List.of(),
+                    /* diskChecked= */ false,
+                    /* pending= */ false,
+                    Optional.of(saved),
+                    Optional.empty(),
+                    Optional.empty())));
+    console.refresh();
+    return console;
   }
 
   private static void electWithTwoLost(ConsoleRig console) {

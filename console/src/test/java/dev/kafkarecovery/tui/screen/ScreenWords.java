@@ -16,7 +16,8 @@ public final class ScreenWords {
         count += Stream.of(line.split(" ")).filter(word -> word.matches(".*\\w.*")).count();
       }
       // A table of partitions that are all back online has no headings.
-      inTable |= line.contains("PARTITION ") || line.contains("Back online");
+      inTable |=
+          line.contains("PARTITION ") || line.contains("TOPIC ") || line.contains("Back online");
     }
     return count;
   }

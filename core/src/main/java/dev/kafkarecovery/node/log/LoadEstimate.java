@@ -58,10 +58,7 @@ final class LoadEstimate {
     if (times.isEmpty() || !run.loading().allCounted()) {
       return LoadingRate.ESTIMATING;
     }
-    return times.stream()
-        .reduce(
-            (longest, other) -> longest.flatMap(a -> other.map(b -> a.compareTo(b) > 0 ? a : b)))
-        .orElseThrow();
+    return times.stream().reduce(LoadingRate::slower).orElseThrow();
   }
 
   private static Observed<Duration> weighed(

@@ -6,6 +6,9 @@ import dev.kafkarecovery.node.progress.RecoveryGauges.LogDir;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 
 /**
  * How long one log directory still takes to load: what is left, at the recent rate. All times are
@@ -15,6 +18,23 @@ public final class LoadingRate {
   /** Too little was seen yet for an estimate. */
   public static final Observed<Duration> ESTIMATING =
       Observed.unknown(Reason.RECOVERING, "estimating");
+
+  /** What an early estimate of up to so many minutes is shown as. No step relies on these. */
+  private static final NavigableMap<Double, Observed<Duration>> RANGES =
+      new TreeMap<>(
+          Map.of(
+              5.0,
+              range("1-10 min"),
+              20.0,
+              range("2-30 min"),
+              60.0,
+              range("5-90 min"),
+              180.0,
+              range("15 min-4 h"),
+              Double.POSITIVE_INFINITY,
+              range("hours")));
+
+  private static final double WATCHED_FOR_RANGE = 20;
 
   /** Without any change for so long there is no progress. */
   private static final double STUCK = 300;
@@ -89,13 +109,46 @@ public final class LoadingRate {
 
   /**
    * An estimate counts once a fifth of its time was watched, or three minutes. A JVM starts slowly,
-   * so an earlier one is far too long, and invites a needless election.
+   * so an earlier one is far too long, and invites a needless election. It gives only a wide range.
    */
   public static Observed<Duration> unlessGuess(double secondsLeft, double secondsWatched) {
     if (secondsWatched < Math.min(secondsLeft / 5, 180)) {
-      return ESTIMATING;
+      return secondsWatched < WATCHED_FOR_RANGE
+          ? ESTIMATING
+          : RANGES.ceilingEntry(secondsLeft / 60).getValue();
     }
     return Observed.known(Duration.ofMillis(Math.round(secondsLeft * 1000)));
+  }
+
+  private static Observed<Duration> range(String words) {
+    return Observed.unknown(Reason.RECOVERING, "maybe " + words);
+  }
+
+  /** Whether only a rough range is known of this time. */
+  public static boolean rough(Observed<Duration> left) {
+    return RANGES.containsValue(left);
+  }
+
+  /** Returns the time until both have ended, which is unknown if either is. */
+  public static Observed<Duration> slower(Observed<Duration> one, Observed<Duration> other) {
+    if (rough(one) && other.isKnown()) {
+      return withinRange(other, one);
+    }
+    if (rough(other) && one.isKnown()) {
+      return withinRange(one, other);
+    }
+    for (Observed<Duration> range : RANGES.values()) {
+      if (range.equals(one) || range.equals(other)) {
+        return range.equals(one) ? other : one;
+      }
+    }
+    return one.flatMap(first -> other.map(second -> first.compareTo(second) > 0 ? first : second));
+  }
+
+  private static Observed<Duration> withinRange(
+      Observed<Duration> known, Observed<Duration> range) {
+    double minutes = known.asOptional().orElseThrow().toSeconds() / 60.0;
+    return slower(RANGES.ceilingEntry(minutes).getValue(), range);
   }
 
   /** Such as {@code no progress for 5 min}; empty if it is too early to say so. */

@@ -71,9 +71,7 @@ final class LogRecoveryHistory {
       for (LogDir dir : dirs) {
         LoadingRate rate = rates.computeIfAbsent(dir.path(), path -> new LoadingRate());
         rate.add(second, dir);
-        Observed<Duration> next = rate.timeLeft();
-        longest =
-            longest.flatMap(time -> next.map(other -> time.compareTo(other) > 0 ? time : other));
+        longest = LoadingRate.slower(longest, rate.timeLeft());
       }
       return longest;
     }

@@ -112,7 +112,7 @@ final class LogRecoveryHistoryTest {
   @Test
   void fifty_logs_a_minute_with_1750_left_take_35_minutes_and_then_none_is_no_progress() {
     assertNoTime(see(0, 1900), "estimating");
-    assertNoTime(see(60, 1850), "estimating");
+    assertNoTime(see(60, 1850), "maybe 5-90 min");
     assertTimeLeft(see(180, 1750), 35 * 60);
     for (int second = 240; second < 480; second += 60) {
       see(second, 1750);
@@ -137,6 +137,12 @@ final class LogRecoveryHistoryTest {
       see(second, 21 - second);
     }
     assertTimeLeft(see(80, 1), 60);
+  }
+
+  @Test
+  void an_early_range_is_that_of_the_slowest_directory() {
+    see(0, gauges(dir("/a", 210), dir("/b", 1110), dir("/c", 30)));
+    assertNoTime(see(30, gauges(dir("/a", 190), dir("/b", 1090), dir("/c", 10))), "maybe 5-90 min");
   }
 
   @Test
