@@ -34,7 +34,7 @@ final class SalvageConsoleTest {
     assertThat(console.press("c")).containsPattern("pay-0 +3 +10 +12");
     console.press("y");
 
-    assertThat(console.select("2 saved records")).contains("Records: 2 saved");
+    assertThat(console.select("2 saved records")).contains("▒ 2 saved");
     assertThat(console.press("c", "enter"))
         .containsPattern("pay-0 +10 +11:04:31 +restore +k +first")
         .contains("0x1b5b324a");
@@ -144,6 +144,6 @@ final class SalvageConsoleTest {
 
     Files.move(folder.resolve("saved"), folder.resolve("elsewhere"));
 
-    assertThat(console.settled()).contains("1 at risk;");
+    assertThat(console.settled()).contains("1 at risk ");
   }
 }

@@ -13,16 +13,27 @@ import java.util.Optional;
 
 /** The net result in words, the same on the last screen, in the report and in the tools. */
 public record RecordTotalsText(RecordTotals net) {
+  public static final String NO_LOSS_SEEN = "no loss seen";
+
   /**
    * One term of the sum.
    *
-   * @param amount a number, with its bound if it is not exact; or {@code unknown}
+   * @param count 0 if it is unknown
+   * @param amount a number, with its bound if it is not exact; or words
    */
-  public record Part(String amount, String name, String detail, Kind kind) {
+  public record Part(long count, String amount, String name, String detail, Kind kind) {
     /** What became of its records. */
     public enum Kind {
-      SAFE,
-      MISSING
+      PUT_BACK,
+      LEFT_OUT,
+      SAVED,
+      AT_RISK,
+      LOST,
+      UNKNOWN
+    }
+
+    public String brief() {
+      return amount + " " + name;
     }
 
     /** What follows the amount. */
@@ -83,7 +94,7 @@ public record RecordTotalsText(RecordTotals net) {
     }
     List<String> terms = new ArrayList<>();
     for (Part part : counted()) {
-      terms.add(part.amount() + " " + part.name());
+      terms.add(part.brief());
     }
     if (allSaved() && !onlyByDisks()) {
       terms.add(
@@ -97,33 +108,65 @@ public record RecordTotalsText(RecordTotals net) {
 
   /** The sum on one line, with Kafka's own topics and the partitions that are still offline. */
   public String brief(RecordTotals internal, RecordsAtRisk offline) {
-    List<String> terms = new ArrayList<>();
+    List<Part> terms = terms(internal, offline);
+    return terms.isEmpty()
+        ? NO_LOSS_SEEN
+        : String.join(", ", terms.stream().map(Part::brief).toList());
+  }
+
+  /** Returns the terms of {@link #brief}. */
+  public List<Part> terms(RecordTotals internal, RecordsAtRisk offline) {
+    List<Part> terms = new ArrayList<>();
     long atRisk = net.atRisk() + offline.unsaved();
     if (atRisk > 0) {
       boolean bound = offline.upperBound() || (net.atRisk() > 0 && net.upperBound());
-      terms.add(amount(atRisk, bound) + (offline.unknown() ? " + unknown" : "") + " at risk");
-    } else if (offline.unknown()) {
-      terms.add("an unknown number at risk");
-    }
-    addTerm(terms, offline.abandoned(), offline.upperBound(), "abandoned");
-    addTerm(terms, net.restorable() + offline.saved(), net.interrupted(), "saved");
-    if (net.restored() > 0) {
       terms.add(
-          (net.interrupted() ? "at least " : "") + Words.number(net.restored()) + " put back");
+          new Part(
+              atRisk,
+              amount(atRisk, bound) + (offline.unknown() ? " + unknown" : ""),
+              "at risk",
+              "",
+              Part.Kind.AT_RISK));
+    } else if (offline.unknown()) {
+      terms.add(new Part(0, "an unknown number", "at risk", "", Part.Kind.UNKNOWN));
     }
-    addTerm(terms, net.leftOut() + offline.leftOut(), /* bound= */ false, "left out");
-    addTerm(terms, net.lost(), net.upperBound(), "lost");
-    addTerm(terms, internal.truncated(), internal.upperBound(), "lost in internal topics");
-    addTerm(terms, net.untracked(), net.upperBound(), "not journalled");
+    addTerm(terms, offline.abandoned(), offline.upperBound(), "abandoned", Part.Kind.AT_RISK);
+    addTerm(terms, net.restorable() + offline.saved(), net.interrupted(), "saved", Part.Kind.SAVED);
+    if (net.restored() > 0) {
+      terms.add(putBack());
+    }
+    addTerm(
+        terms,
+        net.leftOut() + offline.leftOut(),
+        /* bound= */ false,
+        "left out",
+        Part.Kind.LEFT_OUT);
+    addTerm(terms, net.lost(), net.upperBound(), "lost", Part.Kind.LOST);
+    addTerm(
+        terms,
+        internal.truncated(),
+        internal.upperBound(),
+        "lost in internal topics",
+        Part.Kind.LOST);
+    addTerm(terms, net.untracked(), net.upperBound(), "not journalled", Part.Kind.UNKNOWN);
     if (net.unknown() || internal.unknown()) {
-      terms.add(net.lost() + internal.truncated() > 0 ? "perhaps more" : "unknown how many lost");
+      terms.add(
+          net.lost() + internal.truncated() > 0
+              ? new Part(0, "perhaps", "more", "", Part.Kind.UNKNOWN)
+              : new Part(0, "unknown", "how many lost", "", Part.Kind.UNKNOWN));
     }
-    return terms.isEmpty() ? "no loss seen" : String.join(", ", terms);
+    return terms;
   }
 
-  private static void addTerm(List<String> terms, long count, boolean bound, String name) {
+  private Part putBack() {
+    String amount = (net.interrupted() ? "at least " : "") + Words.number(net.restored());
+    return new Part(net.restored(), amount, "put back", ", at new offsets", Part.Kind.PUT_BACK);
+  }
+
+  private static void addTerm(
+      List<Part> terms, long count, boolean bound, String name, Part.Kind kind) {
     if (count > 0) {
-      terms.add(amount(count, bound) + " " + name);
+      terms.add(new Part(count, amount(count, bound), name, "", kind));
     }
   }
 
@@ -163,7 +206,8 @@ public record RecordTotalsText(RecordTotals net) {
   public List<Part> parts() {
     List<Part> parts = counted();
     if (!parts.isEmpty() && net.unknown()) {
-      parts.add(new Part("unknown", "how many more were lost", unknownCause(), Part.Kind.MISSING));
+      parts.add(
+          new Part(0, "unknown", "how many more were lost", unknownCause(), Part.Kind.UNKNOWN));
     }
     return parts;
   }
@@ -185,18 +229,18 @@ public record RecordTotalsText(RecordTotals net) {
       places.put("may still be in remote storage", net.count(RecordTotals.Term.IN_REMOTE_STORAGE));
       parts.add(
           new Part(
+              net.atRisk(),
               upTo + Words.number(net.atRisk()),
               "at risk",
               ": " + shares(places),
-              Part.Kind.MISSING));
+              Part.Kind.AT_RISK));
     }
     if (net.restorable() > 0) {
       String amount = (net.interrupted() ? "up to " : "") + Words.number(net.restorable());
-      parts.add(new Part(amount, "saved", ", and not put back", Part.Kind.MISSING));
+      parts.add(new Part(net.restorable(), amount, "saved", ", and not put back", Part.Kind.SAVED));
     }
     if (net.restored() > 0) {
-      String amount = (net.interrupted() ? "at least " : "") + Words.number(net.restored());
-      parts.add(new Part(amount, "put back", ", at new offsets", Part.Kind.SAFE));
+      parts.add(putBack());
     }
     if (net.leftOut() > 0) {
       Map<String, Long> reasons = new LinkedHashMap<>();
@@ -204,7 +248,9 @@ public record RecordTotalsText(RecordTotals net) {
           .forEach((status, count) -> reasons.put(BalanceText.status(status), count));
       String detail =
           ", and still saved: " + (reasons.size() == 1 ? "records " : "") + shares(reasons);
-      parts.add(new Part(Words.number(net.leftOut()), "left out", detail, Part.Kind.SAFE));
+      parts.add(
+          new Part(
+              net.leftOut(), Words.number(net.leftOut()), "left out", detail, Part.Kind.LEFT_OUT));
     }
     if (net.lost() > 0) {
       String detail =
@@ -214,13 +260,18 @@ public record RecordTotalsText(RecordTotals net) {
                   ? ""
                   : "; %s were of an older history"
                       .formatted(Words.number(net.count(RecordTotals.Term.ABANDONED))));
-      parts.add(new Part(upTo + Words.number(net.lost()), "lost", detail, Part.Kind.MISSING));
+      parts.add(
+          new Part(net.lost(), upTo + Words.number(net.lost()), "lost", detail, Part.Kind.LOST));
     }
     if (net.untracked() > 0) {
       String detail = ": an earlier release may have saved and restored them";
       parts.add(
           new Part(
-              upTo + Words.number(net.untracked()), "not journalled", detail, Part.Kind.MISSING));
+              net.untracked(),
+              upTo + Words.number(net.untracked()),
+              "not journalled",
+              detail,
+              Part.Kind.UNKNOWN));
     }
     return parts;
   }

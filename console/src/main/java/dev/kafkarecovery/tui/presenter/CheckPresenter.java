@@ -187,6 +187,7 @@ public final class CheckPresenter {
     RecordTotals net = report.net();
     ReportText text = new ReportText(report, "");
     List<String> remarks = text.limits(net);
+    text.uncounted().ifPresent(topics -> remarks.add(0, topics));
     text.reminders(net).forEach(reminder -> remarks.add("To do: " + reminder));
     return new Result(net, RecordTotals.of(report.topics(/* internal= */ true)), remarks);
   }
@@ -196,11 +197,11 @@ public final class CheckPresenter {
     return last.flatMap(Checked::result);
   }
 
-  /** The account of the records on one line; empty if there is nothing to count. */
-  public String sum(RecordsAtRisk offline) {
+  /** Returns the account of the records; {@link RecordSum#NONE} if there is nothing to count. */
+  public RecordSum sum(RecordsAtRisk offline) {
     boolean firstCheckRuns = last.isEmpty() && checking;
     if (!firstCheckRuns && result().isEmpty() && console.state().decisions().isEmpty()) {
-      return "";
+      return RecordSum.NONE;
     }
     // Records that have just left the table are in no term until the next check.
     if (console.connection().live().isPresent()
@@ -208,12 +209,17 @@ public final class CheckPresenter {
                 checked ->
                     checked.count(ReplicaCheck.OFFLINE) <= console.state().decisions().size())
             .isEmpty()) {
-      return "counting ...";
+      return RecordSum.COUNTING;
     }
 
-    return new RecordTotalsText(result().map(Result::net).orElse(RecordTotals.NONE))
-            .brief(result().map(Result::internal).orElse(RecordTotals.NONE), offline)
-        + (last.filter(Checked::salvageMissing).isPresent() ? "; A SALVAGE FOLDER IS MISSING" : "");
+    RecordTotals net = result().map(Result::net).orElse(RecordTotals.NONE);
+    RecordTotals internal = result().map(Result::internal).orElse(RecordTotals.NONE);
+    List<RecordTotalsText.Part> terms = new RecordTotalsText(net).terms(internal, offline);
+    String remark = terms.isEmpty() ? RecordTotalsText.NO_LOSS_SEEN : "";
+    if (last.filter(Checked::salvageMissing).isPresent()) {
+      remark = "A SALVAGE FOLDER IS MISSING";
+    }
+    return new RecordSum(terms, offline.unknown() || net.unknown() || internal.unknown(), remark);
   }
 
   /** Empty before the first check. */

@@ -27,7 +27,9 @@ final class ResultLines {
     int digits = Text.widest(parts, RecordTotalsText.Part::amount);
     for (RecordTotalsText.Part part : parts) {
       String amount = " ".repeat(digits - part.amount().length()) + part.amount() + " ";
-      boolean alarm = part.kind() == RecordTotalsText.Part.Kind.MISSING;
+      boolean alarm =
+          part.kind() != RecordTotalsText.Part.Kind.PUT_BACK
+              && part.kind() != RecordTotalsText.Part.Kind.LEFT_OUT;
       add(
           lines,
           (alarm ? "▲ " : "  ") + amount,

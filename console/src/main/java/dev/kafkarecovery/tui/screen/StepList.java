@@ -17,6 +17,7 @@ import dev.kafkarecovery.text.steps.AdviceStepText;
 import dev.kafkarecovery.text.steps.RecoveringText;
 import dev.kafkarecovery.tui.presenter.CheckPresenter;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
+import dev.kafkarecovery.tui.presenter.RecordSum;
 import dev.kafkarecovery.tui.presenter.StepRow;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -121,7 +122,7 @@ final class StepList {
                 "Done",
                 session.state().decisions().isEmpty() && advice.findings().isPresent()
                     ? ""
-                    : "more steps may come first",
+                    : "not yet",
                 checked)));
     rows.stream()
         .filter(row -> row.state() == StepRow.State.OPTIONAL)
@@ -261,9 +262,9 @@ final class StepList {
   }
 
   /** See {@link CheckPresenter#sum}. */
-  String sum() {
+  RecordSum sum() {
     boolean changing =
         session.operations().awaitsCheck() || session.operations().running(SaveOperation.class);
-    return changing ? "counting ..." : session.checks().sum(atRisk);
+    return changing ? RecordSum.COUNTING : session.checks().sum(atRisk);
   }
 }

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.tui.screen;
 
 import dev.kafkarecovery.tui.presenter.CheckPresenter;
+import dev.kafkarecovery.tui.presenter.RecordSum;
 import dev.kafkarecovery.tui.presenter.StepRow;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Role;
@@ -86,11 +87,11 @@ final class StepsPane {
         list.done()
             ? session.checks().result().map(known -> ResultLines.of(known, width)).orElse(List.of())
             : List.of();
-    List<String> sum =
-        list.done() || list.sum().isEmpty()
-            ? List.of()
-            : Text.wrap("Records: " + list.sum(), width - 2);
-    int beside = result.size() + Math.max(0, sum.size() - 1);
+    RecordSum sum = list.sum();
+    boolean saidAbove = list.done() && sum.terms().stream().noneMatch(term -> term.count() > 0);
+    RecordBar bar = new RecordBar(saidAbove ? RecordSum.NONE : sum);
+    int barLines = bar.height(width);
+    int beside = result.size() + Math.max(0, barLines - 1);
     int own = 1 + below(list.items().get(cursor), width).size();
     int worthShowing = list.items().size() - (lines > FEW ? 0 : list.last());
     int wanted = list.done() ? Math.min(lines, worthShowing) : lines;
@@ -142,9 +143,7 @@ final class StepsPane {
       }
       y += row.height();
     }
-    for (int i = 0; i < sum.size(); i++) {
-      box.put(2, box.height() - sum.size() + i, " " + sum.get(i) + " ", Role.STRONG);
-    }
+    var unused = bar.draw(box.part(2, box.height() - barLines, width, barLines));
     return box.height();
   }
 

@@ -6,7 +6,7 @@ import dev.kafkarecovery.text.Sanitizer;
 final class Glyphs {
   /** Pairs: what is drawn, and what stands for it in ASCII. */
   private static final String ASCII =
-      "─-│|┬+╭+╮+╰+╯+✖x▲^▼v↻~✔+✎e▴^●o▶>▸>▾v•*→>←<↑^↓v…~·.≥>█#░.▌_▏.▎.▍-▊-▋-▉#–-━=╌-┳+┗\\┫|";
+      "─-│|┬+╭+╮+╰+╯+✖x▲^▼v↻~✔+✎e▴^●o▶>▸>▾v•*→>←<↑^↓v…~·.≥>█#░.▌_▏.▎.▍-▊-▋-▉#–-━=╌-┳+┗\\┫|▄_▒=╳x";
 
   private Glyphs() {}
 
