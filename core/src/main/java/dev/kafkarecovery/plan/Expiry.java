@@ -39,10 +39,8 @@ public record Expiry(Optional<TopicPolicy> retention, Instant now) {
 
   private Replica withoutExpired(PartitionState partition, Replica disk) {
 
-    if (!disk.onDisk()
-        || disk.damaged()
-        || !disk.flaws().isEmpty()
-        || deletedTimestamp(disk).isEmpty()) {
+    long newest = deletedTimestamp(disk).orElse(-1);
+    if (!disk.onDisk() || disk.damaged() || !disk.flaws().isEmpty() || newest < 0) {
       return disk;
     }
     ReplicaLog log = disk.log().asOptional().orElseThrow();
@@ -54,12 +52,16 @@ public record Expiry(Optional<TopicPolicy> retention, Instant now) {
     long start = log.startOffset();
     for (Replica replica : live) {
       ReplicaLog later = replica.latestLog().orElseThrow();
-      boolean tooOld = tooOldBefore(disk, later.startOffset());
+      // The live broker has judged these very records, so only a newer timestamp that was read
+      // refutes it, as in a start verdict.
       boolean expiredInPart =
-          (tooOld || bySize(replica))
+          (byAge(newest) || bySize(replica))
               && later.startOffset() < ReplicaDifferences.sharedEnd(later, log);
       // An empty log is elected only if no live replica has records.
-      boolean expiredWhole = allEmpty && tooOld && later.startOffset() <= log.endOffset();
+      boolean expiredWhole =
+          allEmpty
+              && tooOldBefore(disk, later.startOffset())
+              && later.startOffset() <= log.endOffset();
       if (expiredInPart || expiredWhole) {
         start = Math.max(start, later.startOffset());
       }

@@ -129,6 +129,16 @@ final class ExpiryTest {
   }
 
   @Test
+  void what_a_live_replica_had_and_deleted_is_no_loss_without_a_time_index() throws Exception {
+    PartitionState partition =
+        partition("t", 0).alive(1, 199_000, "0:200000").dead(3).isr(3).build();
+    new DiskFolder(folder, 3, "cluster").log(partition).fill(0, 200_000);
+
+    assertThat(DataLoss.of(at(999_999).applyToDisks(read(partition)), 1, Set.of()).lost())
+        .hasValue(0);
+  }
+
+  @Test
   void a_log_whose_timestamps_were_not_read_is_as_new_as_its_last_write() throws Exception {
     Replica disk =
         withDisk(partition("t", 0).dead(1).dead(3).isr(1).build()).replica(3).orElseThrow();

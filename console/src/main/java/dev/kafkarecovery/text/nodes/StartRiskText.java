@@ -157,7 +157,7 @@ public final class StartRiskText {
           "what is truncated of %s lies above a former leader's high watermark. It may have been acknowledged with acks=1, and with acks=all only if an election was unclean."
               .formatted(partitions);
       case DELETED_EARLY ->
-          "it has older records of %s that the leader has deleted, although the present retention would keep them. The incident's sum counts those only if an election dropped them."
+          "it has older records of %s that the leader has deleted, although the present retention would keep them. The incident's sum may not count those."
               .formatted(partitions);
       case TRUNCATES_IN_FLIGHT ->
           "as after any controlled shutdown, it truncates only the writes to %s that were under way and never committed. Producers with acks=1 may have taken them for written."
