@@ -193,7 +193,7 @@ final class RecordTotalsTest {
             Stream.of(incident.report(), repair("check").out(), String.join("\n", console.brief()))
                 .map(RecordTotalsTest::sums))
         .containsOnly("6 records were truncated: 3 at risk, 2 put back, 1 left out");
-    assertThat(console.inWindow(80, 24)).contains("3 at risk, 2 put back, 1 left out");
+    assertThat(console.inWindow(80, 24)).contains("░ 3 at risk  █ 2 put back  ▄ 1 left out");
     assertThat(console.brief()).hasSizeLessThan(8);
   }
 

@@ -87,7 +87,7 @@ final class RepairCommandTest {
     OperationRig console = broken("console");
     HeadlessConsole screen = console.console("--lost-brokers", "3,4");
     assertThat(screen.press("c", "elect 2", "enter", "escape"))
-        .contains("2 NOT WRITABLE", "Rewind, after the move")
+        .contains("2 NOT WRITABLE", "Rewind offsets, after the move")
         .doesNotContain("no repair is left");
     screen.press("c", "y", "enter", "escape");
     assertThat(console.cluster.state(ORDERS).assignment()).hasSize(3);

@@ -53,7 +53,8 @@ public record BrokerRow(
         advice.filter(node -> node.outcome().kind() == StartVerdict.Kind.SAFE).isPresent();
     int bringsBack = bringsBack();
     int better = gain.map(StartBenefit::better).orElse(0);
-    boolean startNow = advice.filter(node -> node.step() == StartAdvice.Need.START).isPresent();
+    boolean startNow =
+        !starting && advice.filter(node -> node.step() == StartAdvice.Need.START).isPresent();
     if (bringsBack > 0) {
       boolean flawed =
           advice.filter(node -> node.outcome().has(StartRisk.Kind.UNUSUAL_LOG)).isPresent();

@@ -33,6 +33,16 @@ public record CostText(ElectionCost cost) {
     return parts.isEmpty() ? "none" : String.join(", plus ", parts);
   }
 
+  /** Returns {@link #lost} for a narrow column. */
+  public String briefLost() {
+    long counted = cost.lost() + cost.older();
+    boolean more = cost.unknown() || cost.remote();
+    if (counted == 0) {
+      return more ? Words.UNKNOWN : "none";
+    }
+    return records(counted) + (more ? " + unknown" : "");
+  }
+
   public String saved() {
     return records(cost.saved());
   }

@@ -54,7 +54,7 @@ public final class OfflineCaseText {
                   || offlineCase.cause() == OfflineCase.Cause.DIVERGED
                   || offlineCase.cause() == OfflineCase.Cause.STARTING_WITH_MORE
               ? cause
-              : cause + ", log read";
+              : cause + ", disk was read";
       case DAMAGED -> cause + ", log damaged";
       case NOT_SUPPLIED -> cause + ", log not found";
       case NOT_LOADABLE -> cause + ", log not loadable";

@@ -183,7 +183,7 @@ public final class SaveText {
   public static Review review(SaveProposal proposal, Path directory) {
     List<String> remarks = new ArrayList<>();
     remarks.add(
-        "Copies the records that the leaders lack to %s. The cluster and the disks are not changed. No offline broker may return meanwhile: that truncates logs."
+        "Copies the records that the leaders lack to %s. The cluster and the disks are not changed. A broker that rejoins before the save ends truncates the rest."
             .formatted(Words.place(directory)));
     afterElections(proposal).ifPresent(remarks::add);
     if (proposal.saved() > 0) {

@@ -215,7 +215,7 @@ public final class ResultText {
               ? result.detail()
               : result.newlyUnread().stream()
                   .findFirst()
-                  .map(ResultText::unreadable)
+                  .map(replica -> unreadable(replica) + ", so it could lose unsaved records")
                   .orElse("it would now lose more than you approved");
       case OTHER_LEADER -> "another broker than %d was elected".formatted(designated);
       case CAME_BACK_WITH_LOSS -> "Kafka elected a leader by itself, with a loss";

@@ -296,7 +296,7 @@ public record AdviceStepText(Advice advice, Step step) {
       case SAVE_DIFFERENCES -> DifferencesText.STEP;
       case START -> "start " + brokers;
       case START_AT_RISK, START_UNCOMPARED ->
-          "start %s, at the risk that %s verdict names".formatted(brokers, its());
+          "start %s, although that is not proven safe".formatted(brokers);
       case SAVE ->
           "save %s before %s %s"
               .formatted(

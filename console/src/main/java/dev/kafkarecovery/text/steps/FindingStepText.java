@@ -68,7 +68,7 @@ public final class FindingStepText {
     return step.after().isEmpty() ? now : verb + ", after " + earlier(step);
   }
 
-  /** {@code rewind, after the move}. */
+  /** {@code rewind offsets, after the move}. */
   public String label() {
     return words.label();
   }
@@ -220,7 +220,7 @@ public final class FindingStepText {
       case SET_OFFSETS -> new StepWords("tell the owners", "", Optional.empty());
 
       // Consumer groups.
-      case REWIND -> new StepWords(label(step, "rewind offsets", "rewind"), next(step));
+      case REWIND -> new StepWords(label(step, "rewind offsets", "rewind offsets"), next(step));
       case STOP_AND_REWIND ->
           new StepWords(
               "stop them, then rewind",
@@ -228,7 +228,7 @@ public final class FindingStepText {
                   + Words.few(GroupFindingText.active(all.evidence(GroupCheck.WILL_SKIP))));
       case REWIND_OR_KEEP ->
           new StepWords(
-              "rewind or keep",
+              "rewind or keep offsets",
               "If repeating records is better than skipping them (else --uncertain keep)");
       case ACCEPT ->
           new StepWords(
@@ -247,9 +247,12 @@ public final class FindingStepText {
       case TELL_OWNERS -> new StepWords("tell their owners", "", Optional.empty());
 
       // Transactions.
-      case ABORT -> new StepWords(label(step, "abort", "abort"), next(step));
+      case ABORT ->
+          new StepWords(label(step, "abort transactions", "abort transactions"), next(step));
       case FENCE ->
-          new StepWords(label(step, "wait, or fence", "end"), "Only if their producers are gone");
+          new StepWords(
+              label(step, "wait, or fence producers", "end transactions"),
+              "Only if their producers are gone");
       case AWAIT_TRANSACTIONS ->
           new StepWords(
               "see details",

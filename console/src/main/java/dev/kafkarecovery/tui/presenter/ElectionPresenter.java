@@ -176,7 +176,7 @@ public final class ElectionPresenter {
       options.add(
           instead(
               ReviewKey.OFFSETS_FIRST.key(),
-              lossy == 0 ? "" : "offsets first",
+              lossy == 0 ? "" : "offsets topic only",
               ReviewKey.OFFSETS_FIRST.help(),
               () -> offsets));
     }

@@ -6,7 +6,7 @@ import dev.kafkarecovery.plan.ElectionCost;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.text.Notice;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.text.partitions.LossText;
+import dev.kafkarecovery.text.partitions.CostText;
 import dev.kafkarecovery.text.results.RunText;
 import dev.kafkarecovery.text.reviews.ProposalNotices;
 import dev.kafkarecovery.text.reviews.ProposalText;
@@ -209,13 +209,16 @@ public final class ElectionPage implements Page {
   @Override
   public Canvas draw(Canvas canvas) {
     Duration age = Duration.between(proposal.snapshot().takenAt(), app.clock().instant());
-    String title = text.action() + " on " + cluster + (harmless ? "" : ". This cannot be undone");
+    String old = age.compareTo(OLD) > 0 ? Words.duration(age) + " old" : "";
+    String warning = harmless ? "" : ". This cannot be undone";
+    String action = text.action() + " on ";
+    int room = Frame.titleWidth(canvas, old) - Text.width(action + warning);
     Canvas inside =
         Frame.draw(
             canvas,
             Role.BORDER_ACTIVE,
-            title,
-            age.compareTo(OLD) > 0 ? Words.duration(age) + " old" : "");
+            action + Text.cut(cluster, Math.max(1, room)) + warning,
+            old);
     Role role = harmless ? Role.DONE : Role.LOSS;
     int y = 0;
     for (String sentence : decision) {
@@ -285,7 +288,9 @@ public final class ElectionPage implements Page {
       canvas.put(
           loss,
           y + 1,
-          Text.width(cost) <= canvas.width() - loss ? cost : LossText.briefLoss(election.loss()),
+          Text.width(cost) <= canvas.width() - loss
+              ? cost
+              : new CostText(proposal.cost(election)).briefLost(),
           role(election));
       canvas.put(
           loss + losses + 2,

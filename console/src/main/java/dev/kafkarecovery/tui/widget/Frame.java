@@ -12,12 +12,17 @@ public final class Frame {
   /** A box over the whole canvas; gives the part inside it, with a blank at either side. */
   public static Canvas draw(Canvas canvas, Role border, String title, String right) {
     Canvas inside = canvas.frame(border);
-    int room = canvas.width() - 4 - (right.isEmpty() ? 0 : Text.width(right) + 3);
-    canvas.put(2, 0, " " + Text.cutMiddle(title, room - 2) + " ", Role.TITLE);
+
+    canvas.put(2, 0, " " + Text.cutMiddle(title, titleWidth(canvas, right)) + " ", Role.TITLE);
     if (!right.isEmpty()) {
       canvas.putRight(canvas.width() - 2, 0, " " + right + " ", Role.DIM);
     }
     return inside.part(1, 0, inside.width() - 2, inside.height());
+  }
+
+  /** Returns the columns that a box has for its title. */
+  public static int titleWidth(Canvas canvas, String right) {
+    return canvas.width() - 6 - (right.isEmpty() ? 0 : Text.width(right) + 3);
   }
 
   /**

@@ -253,7 +253,7 @@ class KeysTest {
     console.refresh();
     console.window(80, 24).press(" ", "@102 was last", " ", "c");
     assertThat(console.text())
-        .contains("enter elect", "^d lossless only", "^o offsets first")
+        .contains("enter elect", "^d lossless only", "^o offsets topic only")
         .contains("^e export", "esc cancel");
     assertThat(console.press("^o").text())
         .contains("__consumer_offsets-7")
