@@ -237,9 +237,7 @@ final class UnknownLossTest extends RestoreFixture {
     incident.leaveRecordsOnDisk();
     sum("save @saved --log-dirs @disk");
     HeadlessConsole console = rig.console();
-    console.select("Back online");
-
-    assertThat(console.press("enter")).containsPattern("pay-0 .*up to 2 records");
+    assertThat(console.select("Back online")).containsPattern("pay-0 .*up to 2 records");
   }
 
   @Test

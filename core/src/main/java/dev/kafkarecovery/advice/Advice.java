@@ -23,6 +23,8 @@ import dev.kafkarecovery.journal.file.UnfinishedRun;
 import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.operation.UnsavedCheck;
 import dev.kafkarecovery.operation.election.ElectionProposal;
+import dev.kafkarecovery.plan.AutomaticElections;
+import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionCost;
 import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.PlannedElection;
@@ -380,12 +382,25 @@ public final class Advice {
     return peers;
   }
 
+  /** Whether Kafka will not wait for an in-sync replica of this partition. */
+  public boolean electedByKafka(Decision decision) {
+    return AutomaticElections.imminent(decision, evidence.policies());
+  }
+
+  public List<TopicPartition> electedByKafka(Step step) {
+    return step.groups().stream()
+        .flatMap(group -> group.decisions().stream())
+        .filter(this::electedByKafka)
+        .map(Decision::id)
+        .toList();
+  }
+
   /**
    * How many of a step's partitions lose nothing once the brokers that they await are back. A
    * verdict can know of damage that the snapshot does not show.
    */
   public int returnWhole(Step step) {
-    Set<TopicPartition> flawed = new HashSet<>();
+    Set<TopicPartition> flawed = new HashSet<>(electedByKafka(step));
     for (StartAdvice node : nodes.values()) {
       if (step.nodes().contains(node.node())) {
         node.outcome()

@@ -100,6 +100,7 @@ public final class Advisor {
                     .isPresent());
         steps.addAll(ofNodes.bringBack());
         steps.addAll(PartitionSteps.of(evidence, nodes, partitions.groups()));
+        PartitionSteps.joinDiskReads(steps);
         RestartSteps.addTo(evidence, steps);
         addCleanUp(evidence, partitions, steps);
         new ClosingSteps(evidence, choices.lost()).addTo(steps);

@@ -12,6 +12,7 @@ import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.salvage.RemoteMetadata;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -75,6 +76,29 @@ final class PartitionSteps {
       }
     }
     return harmed;
+  }
+
+  /** Gives the partitions that need a stopped broker's logs to the step that reads its disk. */
+  static void joinDiskReads(List<Step> steps) {
+    for (Step repair : List.copyOf(steps)) {
+      if (repair.action() != Action.REPAIR_DIRS) {
+        continue;
+      }
+      Optional<Step> read =
+          steps.stream()
+              .filter(
+                  step ->
+                      step.action() == Action.READ_DISK && step.nodes().containsAll(repair.nodes()))
+              .findFirst();
+      if (read.isPresent()) {
+        List<OfflineGroup> groups = new ArrayList<>(read.get().groups());
+        groups.removeAll(repair.groups());
+        groups.addAll(repair.groups());
+        Stage stage = Collections.min(List.of(repair.stage(), read.get().stage()));
+        steps.removeAll(List.of(repair, read.get()));
+        steps.add(Step.of(stage, Action.READ_DISK, read.get().nodes(), groups));
+      }
+    }
   }
 
   /** Adds a step, or joins it with the one that asks for the same on the same brokers. */

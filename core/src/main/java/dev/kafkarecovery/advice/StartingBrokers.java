@@ -41,8 +41,10 @@ public final class StartingBrokers {
    * a second log recovery.
    */
   public boolean savesWhileLoading(StartAdvice node) {
-    return onlyNeedsSave(node)
-        && (node.outcome().ofProcess().onlyUncommitted() || leavesTimeToSave(node));
+    boolean compared = evidence.starting(node.node()) && evidence.start(node.node()).logsCompared();
+    boolean uncommitted =
+        node.step() == StartAdvice.Need.SAVE && node.outcome().ofProcess().onlyUncommitted();
+    return (compared && uncommitted) || (onlyNeedsSave(node) && leavesTimeToSave(node));
   }
 
   private boolean leavesTimeToSave(StartAdvice node) {
@@ -142,19 +144,23 @@ public final class StartingBrokers {
         .isPresent();
   }
 
+  /** Whether a partition has too few live replicas for acks=all writes. */
+  boolean belowMinIsr(PartitionState partition) {
+    return partition.tooFewOnline(
+        evidence.findings().asOptional().map(found -> found.offline().minIsr()).orElse(Map.of()));
+  }
+
   /**
    * Returns the partitions of an election that would reject acks=all writes until a starting broker
    * is back.
    */
   public List<TopicPartition> stillBelowMinIsr(Step election) {
-    Map<String, Integer> minIsr =
-        evidence.findings().asOptional().map(found -> found.offline().minIsr()).orElse(Map.of());
     List<TopicPartition> ids = new ArrayList<>();
     for (OfflineGroup group : election.groups()) {
       for (Decision decision : group.decisions()) {
         PartitionState partition = decision.partition();
         if (partition.assignment().stream().anyMatch(evidence::starting)
-            && partition.tooFewOnline(minIsr)) {
+            && belowMinIsr(partition)) {
           ids.add(decision.id());
         }
       }

@@ -216,8 +216,8 @@ final class Verdicts {
   }
 
   /**
-   * Whether the leaders of the node's partitions, or the live brokers, have changed since its disk
-   * was compared.
+   * Whether the leaders of the node's partitions, the live brokers or the disks that were read have
+   * changed since its disk was compared.
    */
   private static boolean outOfDate(int node, StartVerdict verdict, Evidence evidence) {
     Optional<ClusterSnapshot> cluster = evidence.cluster().asOptional();
@@ -227,7 +227,28 @@ final class Verdicts {
     boolean otherBrokers =
         !verdict.live().isEmpty() && !verdict.live().equals(cluster.get().liveIds());
     return otherBrokers
+        || peerReadSince(verdict, cluster.get())
         || !StartVerdict.offlineOn(node, cluster.get().partitions()).equals(verdict.offline());
+  }
+
+  private static boolean peerReadSince(StartVerdict verdict, ClusterSnapshot cluster) {
+    for (StartRisk risk : verdict.risks()) {
+      if (risk.kind() != StartRisk.Kind.REPLICAS_UNREAD) {
+        continue;
+      }
+      Set<TopicPartition> unread = new HashSet<>(risk.partitions());
+      for (PartitionState partition : cluster.partitions()) {
+        if (partition
+            .brokers(replica -> replica.onDisk() && replica.flaws().isEmpty() && !replica.guessed())
+            .containsAll(risk.brokers())) {
+          unread.remove(partition.id());
+        }
+      }
+      if (unread.isEmpty() && !risk.partitions().isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static StartVerdict withLimits(

@@ -12,66 +12,92 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/**
- * Both ways out for some offline partitions, while a broker recovers its logs.
- *
- * @param awaited the starting brokers whose return gives any of them a leader
- * @param returning how many get one in that way
- * @param waitHarms whether that return may truncate unsaved records, unless a step is taken
- * @param electable how many can be elected now
- * @param cost of those elections, after a salvage
- * @param abandoned those of the saved records that an earlier election had dropped
- */
-public record WaitOrElect(
-    int partitions,
-    Set<Integer> awaited,
-    int returning,
-    boolean waitHarms,
-    int electable,
-    ElectionCost cost,
-    long abandoned) {
+/** Both ways out for some offline partitions, while a broker recovers its logs. */
+public record WaitOrElect(int partitions, Waiting waiting, Electing electing) {
+
+  /**
+   * What follows if nobody elects.
+   *
+   * @param awaited the starting brokers that any of the partitions gains from
+   * @param returning how many partitions then get a leader without an election
+   * @param stopped the brokers that they wait for, and that are not seen to start
+   * @param harms whether committed records may be truncated unsaved, unless a step is taken
+   */
+  public record Waiting(Set<Integer> awaited, int returning, Set<Integer> stopped, boolean harms) {}
+
+  /**
+   * What follows from elections now.
+   *
+   * @param count of the partitions that can be elected
+   * @param cost after a salvage
+   * @param abandoned those of the saved records that an earlier election had dropped
+   * @param belowMinIsr whether any partition would still reject acks=all writes
+   */
+  public record Electing(int count, ElectionCost cost, long abandoned, boolean belowMinIsr) {}
 
   /** Compares both for these decisions, with the leaders that the operator has chosen. */
   public static WaitOrElect of(
       Advice advice, List<Decision> decisions, Predicate<Decision> electable) {
+    return new WaitOrElect(
+        decisions.size(),
+        ifWaiting(advice, decisions),
+        ifElected(advice, decisions.stream().filter(electable).toList()));
+  }
+
+  private static Waiting ifWaiting(Advice advice, List<Decision> decisions) {
     Set<Integer> starting = new HashSet<>();
     Set<TopicPartition> unsaved = new HashSet<>();
     for (StartAdvice node : advice.nodes().values()) {
       if (advice.evidence().starting(node.node())) {
         starting.add(node.node());
-        node.outcome().unsaved().forEach(tail -> unsaved.add(tail.id()));
+        if (!node.outcome().onlyUncommitted()) {
+          node.outcome().unsaved().forEach(tail -> unsaved.add(tail.id()));
+        }
       }
     }
 
     Set<Integer> awaited = new TreeSet<>();
+    Set<Integer> stopped = new TreeSet<>();
     int returning = 0;
     boolean harms = false;
     for (Decision decision : decisions) {
       List<Integer> inSync = new ArrayList<>(decision.partition().lastInSync());
       inSync.retainAll(starting);
       awaited.addAll(inSync);
-      returning += inSync.isEmpty() ? 0 : 1;
+      if (inSync.isEmpty()) {
+        awaited.addAll(decision.brokers());
+        awaited.addAll(decision.better());
+        stopped.addAll(decision.brokers());
+      } else {
+        returning++;
+      }
       harms |=
           inSync.stream().anyMatch(broker -> returnsShort(decision, broker))
               || unsaved.contains(decision.id())
-              || !Collections.disjoint(starting, decision.keepDown());
+              || !Collections.disjoint(starting, decision.keepDown())
+              || advice.electedByKafka(decision);
     }
-
-    List<Decision> elected = decisions.stream().filter(electable).toList();
-    ElectionCost cost = ElectionCost.NONE;
-    long abandoned = 0;
-    for (Decision decision : elected) {
-      ElectionCost own = advice.partitions().cost(decision, advice.evidence().salvage());
-      cost = cost.plus(own);
-      abandoned += Math.min(own.saved(), advice.partitions().loss(decision).abandoned());
-    }
-    return new WaitOrElect(
-        decisions.size(), awaited, returning, harms, elected.size(), cost, abandoned);
+    awaited.retainAll(starting);
+    stopped.removeAll(starting);
+    return new Waiting(awaited, returning, stopped, harms);
   }
 
   private static boolean returnsShort(Decision decision, int broker) {
     return !decision.returnsWhole()
         || decision.lostRecords().contains(broker)
         || decision.behindLeader(broker);
+  }
+
+  private static Electing ifElected(Advice advice, List<Decision> elected) {
+    ElectionCost cost = ElectionCost.NONE;
+    long abandoned = 0;
+    boolean belowMinIsr = false;
+    for (Decision decision : elected) {
+      ElectionCost own = advice.partitions().cost(decision, advice.evidence().salvage());
+      cost = cost.plus(own);
+      abandoned += Math.min(own.saved(), advice.partitions().loss(decision).abandoned());
+      belowMinIsr |= advice.starting().belowMinIsr(decision.partition());
+    }
+    return new Electing(elected.size(), cost, abandoned, belowMinIsr);
   }
 }

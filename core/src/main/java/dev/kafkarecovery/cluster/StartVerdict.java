@@ -159,6 +159,17 @@ public record StartVerdict(
         .with(List.of(StartRisk.of(StartRisk.Kind.COMPARED_WHILE_RUNNING, "")));
   }
 
+  /**
+   * Whether a later verdict is about the same state of the cluster, and names no harm that this one
+   * lacks.
+   */
+  public boolean covers(StartVerdict later) {
+    return offline.equals(later.offline)
+        && live.equals(later.live)
+        && Set.copyOf(unsaved).containsAll(later.unsaved)
+        && risks.containsAll(later.warnings().risks);
+  }
+
   /** Whether the disk has a fault that keeps the node from starting. */
   public boolean unrepaired() {
     return has(StartRisk.Kind.NOT_REPAIRED);

@@ -35,7 +35,8 @@ public record RecordsAtRisk(
     long current = all - (after.abandonedUnsaved() - before.abandonedUnsaved());
     // What earlier elections of the incident have dropped is restored too, but no choice of a
     // leader loses it.
-    long unsaved = Math.max(0, Math.min(current, loss.lost().orElse(0)));
+    long most = loss.unreadBrokers().isEmpty() ? loss.lost().orElse(0) : Long.MAX_VALUE;
+    long unsaved = Math.max(0, Math.min(current, most));
     return new RecordsAtRisk(
         unsaved,
         Math.max(0, all - unsaved),

@@ -10,6 +10,7 @@ import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.common.Ticker;
 import dev.kafkarecovery.node.causes.Cause;
 import dev.kafkarecovery.node.causes.Causes;
 import dev.kafkarecovery.node.causes.ClusterView;
@@ -46,6 +47,7 @@ final class DiskInspection {
   private final BrokerDisks disks;
   private final StartInspector.Clusters clusters;
   private final LiveMetadata live;
+  private final LastComparison comparison = new LastComparison();
   private Optional<NodeDisk> last = Optional.empty();
   private Optional<Deadline> readWhole = Optional.empty();
 
@@ -248,7 +250,7 @@ final class DiskInspection {
       }
       ProbeInput evidence = new ProbeInput(disk, view, logged, ownerOnHost(disk, log), suffix);
       if (loading) {
-        judged = DiskVerdict.ofPartitions(evidence);
+        judged = comparison.update(DiskVerdict.ofPartitions(evidence), Ticker.SYSTEM);
         return Diagnosis.ofRunning(log.faults());
       }
       Diagnosis found = Diagnosis.of(evidence.withGap(metadataGap(disk, view)), log.faults());

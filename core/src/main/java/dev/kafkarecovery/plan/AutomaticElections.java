@@ -2,6 +2,8 @@ package dev.kafkarecovery.plan;
 
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +19,16 @@ public final class AutomaticElections {
   private static final int NAMED = 3;
 
   private AutomaticElections() {}
+
+  /** Whether Kafka is about to elect a live replica that may lack records. */
+  public static boolean imminent(Decision decision, Map<String, TopicPolicy> policies) {
+    TopicPolicy topic = policies.get(decision.id().topic());
+    PartitionState partition = decision.partition();
+    return topic != null
+        && topic.uncleanElections()
+        && partition.offline()
+        && !partition.lastInSync().containsAll(partition.brokers(Replica::online));
+  }
 
   /** A gap for each stale broker that Kafka would elect if it came first. */
   public static List<MissingEvidence> gaps(

@@ -175,6 +175,66 @@ final class StartingBrokersTest {
   }
 
   @Test
+  void uncommitted_writes_do_not_stop_it_before_it_loads_its_logs_either() {
+    Advice loading =
+        advise(
+            LONG,
+            partition("pay", 0)
+                .alive(1, "0:10 1:20")
+                .killed(3, "0:14")
+                .highWatermark(3, 10)
+                .leader(1)
+                .isr(1));
+    BrokerRecovery node =
+        Advised.node(3, BrokerRecovery.State.STARTING, loading.start(3).verdict().orElseThrow());
+
+    Advice advice =
+        Advised.advice(
+            loading.cluster().orElseThrow(), Map.of(3, node), UnsavedRecords.NONE, Set.of());
+
+    assertThat(advice.steps().get(0).action()).isEqualTo(Action.SAVE);
+  }
+
+  @Test
+  void a_verdict_is_renewed_once_the_disk_that_it_lacked_is_read() {
+    StartVerdict early =
+        StartRisks.of(4, snapshot(partition("pay", 0).dead(3).onDisk(4, "0:20").isr(4)), Map.of());
+    ClusterSnapshot now = snapshot(partition("pay", 0).onDisk(3, "0:10").onDisk(4, "0:20").isr(4));
+
+    Advice advice =
+        Advised.advice(
+            now,
+            Map.of(4, Advised.node(4, BrokerRecovery.State.UNKNOWN, early)),
+            UnsavedRecords.NONE,
+            Set.of());
+
+    assertThat(advice.nodesTo(Action.AWAIT_VERDICT)).containsExactly(4);
+  }
+
+  @Test
+  void waiting_promises_nothing_for_a_topic_that_kafka_elects_uncleanly(@TempDir Path folder)
+      throws InterruptedException {
+    Partitions[] partitions = {waiting("auto", "0:15"), waiting("pay", "0:15")};
+    RepairRig rig = new RepairRig(folder);
+    rig.cluster.put(partitions);
+    rig.cluster
+        .topicPolicies()
+        .put(
+            "auto",
+            new TopicPolicy(false, false, true, OptionalLong.empty(), OptionalLong.empty()));
+    Collector collector = Advised.collector(rig.context());
+    collector.takeNodes(advise(LONG, partitions).recovery());
+    collector.readAll(null, Collector.Scope.ONCE);
+
+    Advice advice = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(Set.of()));
+
+    assertThat(advice.returnWhole(advice.steps().get(0))).isEqualTo(1);
+    assertThat(advice.partitions().decisions().values())
+        .map(one -> WaitOrElect.of(advice, List.of(one), any -> true).waiting().harms())
+        .containsExactly(true, false);
+  }
+
+  @Test
   void no_time_is_ample_if_others_would_truncate_to_it() {
     assertThat(advise(LONG, waiting("short", "0:5")).toStop()).containsExactly(3);
   }

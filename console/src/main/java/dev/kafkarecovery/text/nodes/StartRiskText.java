@@ -24,6 +24,9 @@ public final class StartRiskText {
    * disk.
    */
   public static String costOfVerifying(long bytes) {
+    if (bytes < 10_000_000) {
+      return Words.size(bytes) + " of reading";
+    }
     return "%s of reading: %s at 10 MB/s, %s at 200 MB/s"
         .formatted(
             Words.size(bytes),

@@ -118,6 +118,12 @@ public final class DecisionText {
     return VoterText.restartWarning(cluster, brokers);
   }
 
+  /** For topics whose partitions Kafka is about to elect uncleanly. */
+  public static String forbidUnclean(List<String> topics) {
+    return "First set unclean.leader.election.enable to false for %s, or Kafka elects a stale replica within 5 minutes."
+        .formatted(Words.few(topics));
+  }
+
   static String stopFirst(int broker) {
     return "Broker %d was the last leader and restarted without its records. Take the step that stops it before you start another replica: Kafka may elect it then, and the others would truncate to its log."
         .formatted(broker);

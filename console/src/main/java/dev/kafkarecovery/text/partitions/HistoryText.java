@@ -71,11 +71,22 @@ public final class HistoryText {
       if (!ReplicaRanking.hasMore(leader.replica(), log)) {
         return "as new as broker " + other.broker();
       }
-      return log.empty() || log.lastEpoch() < led.lastEpoch()
+      if (log.empty()) {
+        return "broker %d is empty".formatted(other.broker());
+      }
+      return log.lastEpoch() < led.lastEpoch()
           ? "newest live epoch"
           : "longer than broker " + other.broker();
     }
     return "only live log read";
+  }
+
+  /** Returns {@code after 03:19:49}; empty if that is unknown, or a producer's clock was ahead. */
+  public static Optional<String> writesAfter(
+      PartitionState partition, int leader, DataLoss loss, Instant now) {
+    return Impact.writesAfter(partition, leader, loss)
+        .filter(last -> !last.isAfter(now))
+        .map(last -> "after " + Words.time(last, now));
   }
 
   /** Returns what a replica whose log was never read may have. */
@@ -85,9 +96,15 @@ public final class HistoryText {
     if (leader < 0 || leader == replica.broker()) {
       return state;
     }
-    Optional<Instant> last = Impact.writesAfter(partition, leader, loss);
+    Optional<String> last = writesAfter(partition, leader, loss, now);
     if (last.isPresent() && loss.unseen().contains(replica.broker())) {
-      return state + ": may have writes after " + Words.time(last.get(), now);
+      boolean mayHaveDiverged =
+          PartitionState.hadLeaderBetween(
+              partition.log(leader).orElseThrow().lastEpoch() + 1, partition.leaderEpoch());
+      return state
+          + ": may have writes "
+          + last.get()
+          + (mayHaveDiverged ? ", or earlier if it diverged" : "");
     }
     return state + ": " + ReplicaText.ifLeads(partition, leader, loss, replica, now);
   }

@@ -40,7 +40,7 @@ public final class LossText {
   }
 
   /**
-   * All that an election removes: {@code 40 records (10 current, 30 abandoned) + unknown (broker
+   * All that an election removes: {@code 10 current, 30 abandoned (40 records) + unknown (broker
    * 4)}.
    */
   public static String truncated(DataLoss loss) {
@@ -52,11 +52,11 @@ public final class LossText {
     String counted = records(loss, all, current == 0 ? "abandoned record" : "current record");
     if (current > 0 && loss.abandoned() > 0) {
       counted =
-          "%s (%s current, %s abandoned)"
+          "%s current, %s abandoned (%s)"
               .formatted(
-                  records(loss, all, "record"),
                   Words.number(current),
-                  Words.number(loss.abandoned()));
+                  Words.number(loss.abandoned()),
+                  records(loss, all, "record"));
     }
     return plusUnread(counted, loss);
   }

@@ -18,19 +18,25 @@ public record WaitOrElectText(WaitOrElect choice) {
 
   /** {@code ~2 h 10 min}, or {@code ~12 min for 3} if only some partitions return. */
   public String ifWaiting(Map<Integer, BrokerRecovery> recovery) {
-    if (choice.waitHarms()) {
+    WaitOrElect.Waiting waiting = choice.waiting();
+    if (waiting.harms()) {
       return "unsafe: see steps";
     }
-    if (choice.returning() == 0) {
-      return "no recovery seen";
+    if (waiting.awaited().isEmpty()) {
+      return waiting.stopped().isEmpty()
+          ? "stays offline"
+          : "needs " + Words.brokers(waiting.stopped());
     }
-    boolean all = choice.returning() == choice.partitions();
-    return timeLeft(recovery) + (all ? "" : " for " + Words.number(choice.returning()));
+    if (waiting.returning() == 0) {
+      return timeLeft(recovery) + ", then elect";
+    }
+    boolean all = waiting.returning() == choice.partitions();
+    return timeLeft(recovery) + (all ? "" : " for " + Words.number(waiting.returning()));
   }
 
   private String timeLeft(Map<Integer, BrokerRecovery> recovery) {
     Observed<Duration> longest = Observed.known(Duration.ZERO);
-    for (int broker : choice.awaited()) {
+    for (int broker : choice.waiting().awaited()) {
       BrokerRecovery node = recovery.get(broker);
       longest =
           LoadingRate.slower(longest, node == null ? LoadingRate.ESTIMATING : node.timeLeft());
@@ -46,12 +52,13 @@ public record WaitOrElectText(WaitOrElect choice) {
    * @param saves whether an election saves the records that it truncates
    */
   public String ifElected(String topic, boolean saves) {
-    if (choice.electable() == 0) {
+    WaitOrElect.Electing electing = choice.electing();
+    if (electing.count() == 0) {
       return "no replica can be elected";
     }
-    ElectionCost cost = saves ? choice.cost() : choice.cost().unsaved();
+    ElectionCost cost = saves ? electing.cost() : electing.cost().unsaved();
     CostText text = new CostText(cost);
-    long abandoned = saves ? choice.abandoned() : 0;
+    long abandoned = saves ? electing.abandoned() : 0;
     long current = cost.saved() - abandoned;
     List<String> parts = new ArrayList<>();
     if (!cost.allSaved()) {
@@ -62,7 +69,7 @@ public record WaitOrElectText(WaitOrElect choice) {
           text.records(current)
               + (TopicKind.suggestsApplication(topic)
                   ? " saved, but may be left out"
-                  : " put back out of order"));
+                  : " can come back out of order"));
     }
     if (abandoned > 0) {
       parts.add(text.records(abandoned, "abandoned record") + " saved");
@@ -70,8 +77,11 @@ public record WaitOrElectText(WaitOrElect choice) {
     if (parts.isEmpty()) {
       parts.add("nothing is lost");
     }
-    if (choice.electable() < choice.partitions()) {
-      parts.add(Words.number(choice.partitions() - choice.electable()) + " cannot be elected");
+    if (electing.count() < choice.partitions()) {
+      parts.add(Words.number(choice.partitions() - electing.count()) + " cannot be elected");
+    }
+    if (electing.belowMinIsr()) {
+      parts.add("acks=all still fails");
     }
     return String.join("; ", parts);
   }

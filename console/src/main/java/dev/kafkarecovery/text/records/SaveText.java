@@ -114,7 +114,7 @@ public final class SaveText {
   public static String volume(SaveProposal.Volume volume) {
     return switch (volume) {
       case RUNNING -> "the broker is running";
-      case UNSAVED -> "keep the volume until its records are saved";
+      case UNSAVED -> "keep the volume until its records are saved or served again";
       case UNVERIFIED -> "keep the volume, not all logs could be verified";
       case OFFLINE_PARTITIONS -> "keep the volume while partitions are offline";
       case VOTER -> "keep the volume, the node is a voter";
@@ -176,7 +176,7 @@ public final class SaveText {
     return offline == 0
         ? Optional.empty()
         : Optional.of(
-            "This count includes %s of offline partitions, which are truncated if another replica is elected."
+            "A save includes %s of offline partitions, which are truncated if another replica is elected."
                 .formatted(Words.count(offline, "log")));
   }
 

@@ -61,7 +61,7 @@ public final class OverrideText {
   }
 
   public static String groupLoss(String loss, int partitions) {
-    return "%s, as leader of %s".formatted(loss, Words.count(partitions, "partition"));
+    return "in %s: %s".formatted(Words.count(partitions, "partition"), loss);
   }
 
   /** Empty if no record is known to be lost. */

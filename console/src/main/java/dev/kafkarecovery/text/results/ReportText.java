@@ -123,18 +123,6 @@ public record ReportText(IncidentReport report, String cluster) {
     return limits;
   }
 
-  /** Names the topics whose loss could not be counted; empty if there are none. */
-  public Optional<String> uncounted() {
-    List<String> names =
-        report.topics(/* internal= */ false).stream()
-            .filter(topic -> topic.totals().unknown())
-            .map(Topic::topic)
-            .toList();
-    return names.isEmpty()
-        ? Optional.empty()
-        : Optional.of("Uncounted records may be missing from %s.".formatted(Words.few(names, 3)));
-  }
-
   private Optional<String> recreated() {
     Set<String> names = new LinkedHashSet<>();
     for (Topic topic : report.topics()) {

@@ -154,7 +154,9 @@ public record AdviceStepText(Advice advice, Step step) {
       }
       String gain =
           advice.returnWhole(step) > 0 && step.action() != Action.KEEP_DOWN
-              ? (step.hasOffer() ? ": the records then stay in place" : ": it may avoid a loss")
+              ? (step.hasOffer() || advice.cost(step).allSaved()
+                  ? ": the records then stay in place"
+                  : ": it may avoid a loss")
               : "";
       notices.add(new Notice("First " + text.what() + gain, sentences, step.partitions()));
     }
@@ -330,7 +332,7 @@ public record AdviceStepText(Advice advice, Step step) {
       case DECLARE_LOST ->
           "only if %s will not come back, declare it lost".formatted(one("", "one of ") + brokers);
       case RECREATE -> "create empty replicas for " + partitions;
-      case AWAIT_LEADER -> "wait for the leaders that you chose, or choose others";
+      case AWAIT_LEADER -> "wait for the leaders that you chose or approved, or choose others";
       case AWAIT_ELECTIONS -> "wait for the elections that are under way";
       case CHECK ->
           advice.cluster().isPresent()

@@ -187,7 +187,7 @@ public final class CheckPresenter {
     RecordTotals net = report.net();
     ReportText text = new ReportText(report, "");
     List<String> remarks = text.limits(net);
-    text.uncounted().ifPresent(topics -> remarks.add(0, topics));
+
     text.reminders(net).forEach(reminder -> remarks.add("To do: " + reminder));
     return new Result(net, RecordTotals.of(report.topics(/* internal= */ true)), remarks);
   }

@@ -34,6 +34,7 @@ public final class Choices {
   private final LeaderChoices leaders = new LeaderChoices();
   private final Map<TopicPartition, PlannedElection> planned = new HashMap<>();
   private final Set<Integer> lost = new TreeSet<>();
+  private final Set<Integer> awaited = new HashSet<>();
 
   /** The brokers that were declared lost, or not lost, in this console. */
   private final Set<Integer> decidedHere = new HashSet<>();
@@ -72,6 +73,16 @@ public final class Choices {
     return lost;
   }
 
+  /** Takes note that the operator waits for these brokers without reading their disks. */
+  public void await(Collection<Integer> brokers) {
+    awaited.addAll(brokers);
+    changed();
+  }
+
+  public boolean awaits(Collection<Integer> brokers) {
+    return awaited.containsAll(brokers);
+  }
+
   /** A broker will not come back with its data; or it will, after all. */
   public void toggleLost(int broker) {
     boolean declared = !lost.remove(broker) && lost.add(broker);
@@ -83,6 +94,7 @@ public final class Choices {
 
   /** Ends the declarations of brokers that were down and serve again, and gives them. */
   List<Integer> endDeclarations(ClusterSnapshot now) {
+    awaited.removeAll(now.liveIds());
     List<Integer> back = new ArrayList<>();
     for (int broker : lost) {
       if (now.broker(broker).filter(now::responds).isEmpty()) {
@@ -132,6 +144,12 @@ public final class Choices {
           decision.partition(),
           decision.leader().orElse(-1) == leader ? OptionalInt.empty() : OptionalInt.of(leader));
     }
+    changed();
+  }
+
+  /** Lets these partitions follow the recommendation again. */
+  public void followRecommendation(Collection<Decision> decisions) {
+    decisions.forEach(decision -> leaders.override(decision.partition(), OptionalInt.empty()));
     changed();
   }
 

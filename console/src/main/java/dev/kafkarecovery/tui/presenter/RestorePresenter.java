@@ -241,8 +241,7 @@ public final class RestorePresenter {
       RestoreKeys keys) {
     Review review =
         new RestoreReview(proposal).withKeys(console.app().clock().instant(), movesGroups);
-    long saved =
-        Math.min(proposal.candidates(), step().map(open -> open.finding().count()).orElse(0L));
+    long saved = proposal.candidates();
     if (proposal.records() < saved) {
       review =
           review.titled(

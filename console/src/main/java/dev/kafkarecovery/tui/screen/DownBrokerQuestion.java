@@ -36,7 +36,7 @@ final class DownBrokerQuestion extends Screen {
             new Answer(
                 'p',
                 "Give a shell",
-                "The records on its disk can then be counted and saved.",
+                "The records on a broker's disk can then be counted and saved.",
                 session.progress()::askForShell),
             new Answer(
                 'r',
@@ -45,12 +45,15 @@ final class DownBrokerQuestion extends Screen {
                 session.disks().binding('r').action()),
             new Answer(
                 'w',
-                "Wait for it",
-                "If it returns with an empty or damaged disk, the other replicas may truncate their records too.",
-                () -> app.say("The steps go on when it serves. c asks again.")),
+                "Wait",
+                "If a broker returns with an empty or damaged disk, the other replicas may truncate their records too.",
+                () -> {
+                  session.state().choices().await(brokers);
+                  app.say("The steps go on when a broker serves. c asks again.");
+                }),
             new Answer(
                 'b',
-                "It will not return",
+                brokers.size() == 1 ? "It will not return" : "One of them will not return",
                 "An election then loses the records that only it had.",
                 () -> app.open(new LostBrokersScreen(app, session, brokers))));
   }

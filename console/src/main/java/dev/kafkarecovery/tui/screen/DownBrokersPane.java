@@ -68,6 +68,7 @@ record DownBrokersPane(App app, Session session) {
       List<Binding> bindings = new ArrayList<>(reading());
       bindings.addAll(session.readers().bindings());
       bindings.add(session.verification().binding());
+      bindings.add(session.progress().binding());
       if (session.state().snapshot().isPresent()) {
         bindings.add(session.disks().binding('r').labelled("read a disk").ifRoom());
         bindings.add(

@@ -28,7 +28,7 @@ import java.util.TreeSet;
 
 /** Chooses another leader, for one partition or for many at once. */
 final class LeaderScreen extends Screen {
-  private static final int WIDTH = 96;
+  private static final int WIDTH = 112;
   private static final int COST_COLUMN = 11;
 
   private final App app;
@@ -41,6 +41,9 @@ final class LeaderScreen extends Screen {
 
   /** What each broker loses as a leader, or why it cannot be one; as far as it was shown. */
   private final Map<Integer, String> costs = new HashMap<>();
+
+  /** What the recommended leaders truncate together. */
+  private final DataLoss recommendedLoss;
 
   private int cursor;
   private int first;
@@ -59,6 +62,12 @@ final class LeaderScreen extends Screen {
       }
     }
     brokers = List.copyOf(all);
+    recommendedLoss =
+        DataLoss.sum(
+            decisions.stream()
+                .filter(decision -> decision.leader().isPresent())
+                .map(Decision::loss)
+                .toList());
     cursor =
         decisions.isEmpty()
             ? 0
@@ -69,6 +78,7 @@ final class LeaderScreen extends Screen {
   public List<Binding> bindings() {
     return List.of(
         Binding.of(Key.Kind.ENTER, "choose", "choose this broker", this::choose),
+        Binding.of('r', "recommended", "take the recommended leaders", this::followRecommendation),
         Binding.move(Key.Kind.DOWN, () -> move(1)).or(Key.of('j')),
         Binding.move(Key.Kind.UP, () -> move(-1)).or(Key.of('k')),
         Binding.of(Key.Kind.ESCAPE, "cancel", "change nothing", () -> app.close(this))
@@ -86,6 +96,12 @@ final class LeaderScreen extends Screen {
   /** Why a broker cannot lead a partition now; empty if it can. */
   private static String blocker(PartitionState partition, int broker) {
     return ConsoleState.blocker(partition, broker).map(ResultText::clause).orElse("");
+  }
+
+  private void followRecommendation() {
+    state.choices().followRecommendation(decisions);
+    app.close(this);
+    app.say("The recommendation applies again.");
   }
 
   private void choose() {
@@ -119,6 +135,14 @@ final class LeaderScreen extends Screen {
     if (single && !possible(brokers.get(cursor)).isEmpty()) {
       below.addAll(Text.wrap(warning(decisions.get(0)), width));
     }
+    int warnings = below.size();
+    if (!single && decisions.stream().anyMatch(decision -> decision.leader().isPresent())) {
+      below.addAll(
+          Text.wrap(
+              "With the recommended leaders (r): %s."
+                  .formatted(LossText.truncated(recommendedLoss)),
+              width));
+    }
     int rest = pictureLines + Math.max(2, below.size()) + 1;
     Canvas inside = Frame.dialog(canvas, WIDTH, brokers.size() + rest + 3, title);
     int height = Math.max(Math.min(2, brokers.size()), inside.height() - rest - 1);
@@ -127,8 +151,8 @@ final class LeaderScreen extends Screen {
     int shown = Math.max(0, Math.min(pictureLines, inside.height() - height - 2 - below.size()));
     picture.ifPresent(drawn -> drawn.draw(inside.part(0, height + 2, width, shown)));
     int y = height + 2 + shown;
-    for (String line : below) {
-      inside.put(0, y++, line, Role.LOSS);
+    for (int i = 0; i < below.size(); i++) {
+      inside.put(0, y + i, below.get(i), i < warnings ? Role.LOSS : Role.STRONG);
     }
   }
 

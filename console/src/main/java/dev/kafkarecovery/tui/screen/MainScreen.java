@@ -436,14 +436,18 @@ final class MainScreen extends Screen {
     }
   }
 
-  /** A heading shows its group's first partition, and the line for the rest the first of those. */
+  /** A heading shows its group's largest loss, and the line for the rest the first of those. */
   private Optional<Decision> partitionUnderCursor() {
     if (!cursor.onTable() || table.underCursor().isEmpty()) {
       return Optional.empty();
     }
     List<PartitionIndex.Entry> entries = table.underCursor();
-    int more = table.cursor().orElseThrow().more();
-    return state.shown(entries.get(more == 0 ? 0 : entries.size() - more).decision.id());
+    TableRows.Row row = table.cursor().orElseThrow();
+    PartitionIndex.Entry entry =
+        row.more() > 0
+            ? entries.get(entries.size() - row.more())
+            : row.entry().orElseGet(row.group()::worst);
+    return state.shown(entry.decision.id());
   }
 
   private static Canvas below(Canvas canvas, int y) {

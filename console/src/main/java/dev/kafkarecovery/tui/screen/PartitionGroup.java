@@ -43,6 +43,7 @@ final class PartitionGroup {
   private long abandoned;
   private long size;
   private int selected;
+  private int worst;
   private @Nullable List<Part> parts;
 
   PartitionGroup(Key key, List<PartitionIndex.Profile> profiles) {
@@ -51,6 +52,9 @@ final class PartitionGroup {
   }
 
   void add(PartitionIndex.Entry entry) {
+    if (entry.lost > (entries.isEmpty() ? 0 : worst().lost)) {
+      worst = entries.size();
+    }
     entries.add(entry);
     lost += entry.lost;
     abandoned += entry.abandoned;
@@ -64,6 +68,11 @@ final class PartitionGroup {
 
   List<PartitionIndex.Entry> entries() {
     return entries;
+  }
+
+  /** Returns the first of the partitions that lose the most current records. */
+  PartitionIndex.Entry worst() {
+    return entries.get(worst);
   }
 
   /** The counted records that elections remove, current or abandoned. */

@@ -103,6 +103,9 @@ final class PartitionPane {
       boolean past = state.isPast(failure.get(), decision);
       y = draw(canvas, y, RunText.lastElection(failure.get(), past), past ? Role.DIM : Role.LOSS);
     }
+    if (state.advice().electedByKafka(decision)) {
+      y = draw(canvas, y, DecisionText.forbidUnclean(List.of(id.topic())), Role.LOSS);
+    }
     Optional<String> choice = state.choice(decision);
     if (choice.isPresent()) {
       y = draw(canvas, y, choice.get(), Role.OVERRIDE);

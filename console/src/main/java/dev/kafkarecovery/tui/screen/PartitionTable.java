@@ -300,10 +300,10 @@ final class PartitionTable {
     if (group.key().equals(PartitionGroup.Key.ALL) || (!filter.isEmpty() && groups.size() == 1)) {
       return Optional.of(true);
     }
-    if (chosen == null && group.key().alarming()) {
+    if (chosen == null && (group.key().alarming() || !anyOffline)) {
       return Optional.of(true);
     }
-    boolean folded = group.key().online() ? anyOffline : comparesWaiting;
+    boolean folded = group.key().online() || comparesWaiting;
     return chosen == null && folded ? Optional.of(false) : Optional.ofNullable(chosen);
   }
 

@@ -17,9 +17,6 @@ record RecordBar(RecordSum sum) {
   private static final int NARROWEST = 12;
   private static final int WIDEST = 40;
 
-  /** An unknown number has no share, and takes this many cells. */
-  private static final int UNKNOWN_CELLS = 3;
-
   private static String mark(RecordTotalsText.Part.Kind kind) {
     return switch (kind) {
       case PUT_BACK -> "█";
@@ -36,7 +33,8 @@ record RecordBar(RecordSum sum) {
       case PUT_BACK -> Role.GAUGE_DONE;
       case LEFT_OUT -> Role.TEXT;
       case SAVED -> Role.KEY;
-      case AT_RISK, UNKNOWN -> Role.NOTICE;
+      case AT_RISK -> Role.WAITING;
+      case UNKNOWN -> Role.NOTICE;
       case LOST -> Role.LOSS;
     };
   }
@@ -49,7 +47,8 @@ record RecordBar(RecordSum sum) {
   private void drawBar(Canvas line) {
     List<RecordTotalsText.Part> terms = counted();
     double total = terms.stream().mapToLong(RecordTotalsText.Part::count).sum();
-    int unknown = sum.unknown() ? UNKNOWN_CELLS : 0;
+    // An unknown number may be the largest.
+    int unknown = sum.unknown() ? Math.min(line.width() / 2, line.width() - terms.size()) : 0;
     int shared = Math.max(0, line.width() - unknown - terms.size());
     long passed = 0;
     int x = 0;

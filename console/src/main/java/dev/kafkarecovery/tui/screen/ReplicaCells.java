@@ -12,6 +12,7 @@ import dev.kafkarecovery.plan.ReplicaRanking;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.partitions.ReplicaText;
 import dev.kafkarecovery.tui.terminal.Role;
+import dev.kafkarecovery.tui.terminal.Text;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -91,16 +92,12 @@ record ReplicaCells(TableCells.Cell broker, TableCells.Cell end, TableCells.Cell
     if (!leads && elected.isPresent()) {
       boolean ahead = ahead(replica, elected);
       boolean longer = log.endOffset() > elected.get().endOffset();
-      boolean diverged = diverged(replica, elected);
-      if (ahead != longer || (ahead && diverged)) {
-        // The log ends alone do not tell, and a narrow window has no epochs.
+      if (ahead != longer && (longer || source.isEmpty())) {
+        // The log ends alone would say the opposite, and a narrow window has no epochs.
         source = ahead ? "newer" : "older";
       }
-      if (diverged) {
-        end = "┗ " + end;
-      } else if (ahead) {
-        end = "▲ " + end;
-      }
+      String marks = (ahead ? "▲" : "") + (diverged(replica, elected) ? "┗" : "");
+      end = marks.isEmpty() ? end : Text.left(marks, 2) + end;
       if (ahead) {
         role = Role.STRONG;
       } else if (log.endsBefore(elected.get().lastEpoch(), elected.get().endOffset())) {

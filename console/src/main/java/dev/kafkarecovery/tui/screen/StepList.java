@@ -120,9 +120,7 @@ final class StepList {
                 DONE,
                 done() ? StepRow.State.FINISHED : StepRow.State.OPEN,
                 "Done",
-                session.state().decisions().isEmpty() && advice.findings().isPresent()
-                    ? ""
-                    : "not yet",
+                done() ? "" : "not yet",
                 checked)));
     rows.stream()
         .filter(row -> row.state() == StepRow.State.OPTIONAL)
@@ -167,15 +165,22 @@ final class StepList {
               StepRow.of(
                   key,
                   StepRow.State.OPEN,
-                  unsaved && step.insteadOfWaiting()
-                      ? RecoveringText.withoutSave(step)
-                      : text.what(),
+                  title(text, unsaved),
                   cost,
                   step.action() == Action.READ_SOURCES ? text.failures() : examples(step)),
               Optional.of(step),
               caveat.strip()));
     }
     return words;
+  }
+
+  private String title(AdviceStepText text, boolean unsaved) {
+    Step step = text.step();
+    if (DownBrokerQuestion.applies(text.advice(), step)
+        && session.state().choices().awaits(step.nodes())) {
+      return "wait for " + Words.brokers(step.nodes());
+    }
+    return unsaved && step.insteadOfWaiting() ? RecoveringText.withoutSave(step) : text.what();
   }
 
   /** The reasons for one partition of each cause. */

@@ -73,7 +73,7 @@ final class WaitOrElectCells {
     WaitOrElect choice = choice(row);
     return new TableCells.Cell(
         new WaitOrElectText(choice).ifWaiting(state.recovery()),
-        choice.waitHarms() ? Role.LOSS : Role.WAITING);
+        choice.waiting().harms() ? Role.LOSS : Role.WAITING);
   }
 
   private TableCells.Cell ifElected(TableRows.Row row) {
@@ -87,11 +87,13 @@ final class WaitOrElectCells {
   }
 
   private Role role(WaitOrElect choice) {
-    ElectionCost cost = saves.getAsBoolean() ? choice.cost() : choice.cost().unsaved();
+    WaitOrElect.Electing electing = choice.electing();
+    ElectionCost cost = saves.getAsBoolean() ? electing.cost() : electing.cost().unsaved();
     if (!cost.allSaved()) {
       return Role.LOSS;
     }
-    return cost.saved() == 0 && choice.electable() == choice.partitions() ? Role.DONE : Role.TEXT;
+    boolean allServe = electing.count() == choice.partitions() && !electing.belowMinIsr();
+    return cost.saved() == 0 && allServe ? Role.DONE : Role.TEXT;
   }
 
   private WaitOrElect choice(TableRows.Row row) {

@@ -4,6 +4,7 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,5 +35,20 @@ final class AddressOnlyTest {
     assertThat(console.row("lagging-0"))
         .doesNotContain("┗")
         .containsPattern("\\d\\d:\\d\\d:\\d\\d");
+  }
+
+  @Test
+  void the_step_follows_the_answer_to_wait() {
+    assertThat(outage().press("c", "w").step()).contains("Wait for broker 4");
+  }
+
+  @Test
+  void a_timestamp_in_the_future_bounds_nothing() {
+    ConsoleRig console = new ConsoleRig(folder, true, "", false);
+    console.now = console.now.minus(Duration.ofHours(4));
+    console.cluster.put(partition("early", 0).alive(1, "0:100").dead(4).isr(4));
+    console.refresh();
+
+    assertThat(console.row("early-0")).endsWith("unknown");
   }
 }

@@ -51,7 +51,7 @@ final class RecordBarTest {
   void a_narrow_window_cuts_no_count_and_hides_no_unknown_part() {
     assertThat(draw(new RecordsAtRisk(7, 0, 0, 0, false, true), 76))
         .contains(
-            " .==####_x??? ",
+            " .=##_x?????? ",
             ". 7 ",
             "= 1,000,000,000,000 ",
             "# 3,000,000,000,000 ",

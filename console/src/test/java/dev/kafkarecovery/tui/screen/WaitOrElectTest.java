@@ -3,7 +3,13 @@ package dev.kafkarecovery.tui.screen;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,5 +56,52 @@ final class WaitOrElectTest {
 
     assertThat(console.press("v").row("▸ catalog.prices"))
         .contains(" 3 ", "10 min for 2", "unknown");
+  }
+
+  @Test
+  void a_starting_replica_with_more_records_is_worth_the_wait_although_it_was_not_in_sync() {
+    ConsoleRig console = recovery();
+    console.cluster.put(partition("better", 0).alive(1, "0:100").onDisk(3, "0:150").dead(4).isr(4));
+    console.refresh();
+
+    assertThat(console.press("v").row("▸ better")).contains("2 h 10 min, ");
+  }
+
+  @Test
+  void one_key_takes_back_the_choice_for_many_partitions() {
+    ConsoleRig console = recovery().press("v", "@catalog.prices", "o", "down", "enter", "o", "r");
+
+    assertThat(console.row("catalog.prices")).doesNotContain("200");
+  }
+
+  @RepeatedTest(20)
+  void a_topic_and_the_bar_count_what_the_review_saves(RepetitionInfo repetition) {
+    Random random = new Random(repetition.getCurrentRepetition());
+    ConsoleRig console = new ConsoleRig(folder, true, "", false).window(200, 50);
+    console.salvage = Optional.of(folder.resolve("saved"));
+    int current = 0;
+    int abandoned = 0;
+    for (int i = random.nextInt(4); i >= 0; i--) {
+      int fork = 1 + random.nextInt(1_000_000);
+      int ahead = 2 + random.nextInt(99);
+      int dropped = 2 + random.nextInt(99);
+      console.cluster.put(
+          partition("pay", i)
+              .alive(1, "0:%d 2:%d".formatted(fork, fork + 5))
+              .alive(2, "0:" + (fork + dropped))
+              .onDisk(3, "0:%d 2:%d".formatted(fork, fork + 5 + ahead))
+              .isr(3));
+      current += ahead;
+      abandoned += dropped;
+    }
+    console.coming(3, BrokerRecovery.State.RECOVERING, 1_000, Duration.ofHours(1));
+    console.refresh();
+
+    assertThat(console.press("v").row("▸ pay"))
+        .contains(" " + current + " records", " " + abandoned + " abandoned");
+    assertThat(console.row("Records:"))
+        .contains(" " + current + " at risk", " " + abandoned + " abandoned");
+    assertThat(console.press("a", "c").row("Saved first"))
+        .contains(" " + (current + abandoned) + " records");
   }
 }

@@ -62,6 +62,13 @@ final class DiskReader {
   private final int broker;
   private final ForkJoinPool threads = new ForkJoinPool(THREADS);
   private volatile StoppedBroker stopped;
+
+  /**
+   * Stands for the logs that a second reading of some partitions has left out, until they are read
+   * too.
+   */
+  private volatile Optional<StoppedBroker> earlier = Optional.empty();
+
   private volatile boolean outdated;
   private final SegmentCaches caches;
 
@@ -119,6 +126,7 @@ final class DiskReader {
   }
 
   synchronized void add(DirectoryLogs disk) {
+    earlier = Optional.empty();
     stopped = stopped.with(disk);
     owned = true;
   }
@@ -188,6 +196,7 @@ final class DiskReader {
   }
 
   private void reopen() {
+    earlier = Optional.empty();
     stopped = stopped.reopened(caches);
     outdated = false;
     notReadAgain = Optional.empty();
@@ -232,6 +241,7 @@ final class DiskReader {
       StoppedBroker before = stopped;
       StoppedBroker again = before.reopened(caches);
       again.scan(partitions, hints);
+      earlier = Optional.of(before).filter(again::idleSince);
       synchronized (this) {
         stopped = stopped.equals(before) ? again : stopped;
       }
@@ -318,7 +328,10 @@ final class DiskReader {
   }
 
   Replica describe(Replica replica, PartitionState partition, DiskHints hints) {
-    Replica read = stopped.describe(replica, partition, hints);
+    StoppedBroker latest = stopped;
+    Replica read =
+        (latest.scanned(partition.id()) ? latest : earlier.orElse(latest))
+            .describe(replica, partition, hints);
     if (replica.state() == Replica.State.LOG_DIR_OFFLINE) {
       read = inFailedDirectory(replica, read);
     }

@@ -47,6 +47,20 @@ record StoppedBroker(List<DirectoryLogs> disks) {
         .forEach(log -> log.scan(topicId, Optional.ofNullable(hints.tiered().get(id.topic()))));
   }
 
+  /** Whether the directories show that their broker has not served since that reading of them. */
+  boolean idleSince(StoppedBroker earlier) {
+    return disks.stream().noneMatch(DirectoryLogs::mayServe)
+        && lastServed().equals(earlier.lastServed());
+  }
+
+  private List<Long> lastServed() {
+    return disks.stream().map(disk -> disk.servedAtSecond()).toList();
+  }
+
+  boolean scanned(TopicPartition id) {
+    return folders(id).stream().allMatch(DiskLog::scanned);
+  }
+
   /** The current folders first. */
   private List<DiskLog> folders(TopicPartition id) {
     List<DiskLog> all = new ArrayList<>(1);
@@ -75,7 +89,7 @@ record StoppedBroker(List<DirectoryLogs> disks) {
 
   /** The replica with what the disks hold of it; unchanged while a folder is not scanned. */
   Replica describe(Replica replica, PartitionState partition, DiskHints hints) {
-    if (!folders(partition.id()).stream().allMatch(DiskLog::scanned)) {
+    if (!scanned(partition.id())) {
       return replica;
     }
     for (DiskLog folder : folders(partition.id())) {
