@@ -93,7 +93,7 @@ final class PlanReviewTest {
     assertThat(console.clipboard().lines().skip(1))
         .singleElement()
         .asString()
-        .matches("pay-25 +2 +725 +0 +3 +unknown +1 +425 +0 +after .*00:53:20");
+        .matches("pay-25 +2 +725 +0 +3 +unknown +1 +425 +0 +unknown");
   }
 
   @Test

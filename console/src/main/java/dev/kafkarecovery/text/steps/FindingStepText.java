@@ -54,7 +54,7 @@ public final class FindingStepText {
   /** What a step that has to wait is waiting for. */
   public static String earlier(FindingStep step) {
     return switch (step.after().get(0)) {
-      case ELECTIONS -> "the outage";
+      case ELECTIONS -> "the leaders are back";
       case COORDINATORS -> "all groups are checked";
       case REWINDS -> "the rewind";
       case TRANSACTIONS -> "the abort";
