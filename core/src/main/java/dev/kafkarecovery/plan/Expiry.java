@@ -38,7 +38,6 @@ public record Expiry(Optional<TopicPolicy> retention, Instant now) {
   }
 
   private Replica withoutExpired(PartitionState partition, Replica disk) {
-
     long newest = deletedTimestamp(disk).orElse(-1);
     if (!disk.onDisk() || disk.damaged() || !disk.flaws().isEmpty() || newest < 0) {
       return disk;

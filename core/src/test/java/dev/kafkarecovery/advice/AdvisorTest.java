@@ -3,6 +3,7 @@ package dev.kafkarecovery.advice;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
@@ -10,6 +11,7 @@ import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
@@ -18,6 +20,7 @@ import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.file.JournalStore;
@@ -34,6 +37,7 @@ import dev.kafkarecovery.store.SnapshotFile;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -510,5 +514,27 @@ final class AdvisorTest {
           throw failure;
         });
     return Advisor.advise(collector.evidence(), NO_CHOICES).toStop();
+  }
+
+  @Test
+  void one_step_asks_for_the_disk_of_a_stopped_broker() {
+    List<PartitionState> partitions =
+        List.of(
+            partition("known", 0).alive(1, "0:10").dead(3).isr(3).build(),
+            partition("erased", 0).alive(1, "0:10").dead(3).build());
+    List<Broker> brokers =
+        List.of(
+            new Broker(1, "b1", 9092, "", Broker.State.LIVE),
+            new Broker(3, "b3", 9092, "", Broker.State.FENCED));
+
+    Advice advice =
+        Advised.advice(
+            Snapshots.of("cluster", Instant.EPOCH, brokers, 2, partitions, List.of()),
+            Map.of(),
+            UnsavedRecords.NONE,
+            Set.of());
+
+    assertThat(advice.steps().get(0).action()).isEqualTo(Action.READ_DISK);
+    assertThat(advice.steps().get(0).partitionCount()).isEqualTo(2);
   }
 }
