@@ -387,20 +387,15 @@ public final class Advice {
     return AutomaticElections.imminent(decision, evidence.policies());
   }
 
-  public List<TopicPartition> electedByKafka(Step step) {
-    return step.groups().stream()
-        .flatMap(group -> group.decisions().stream())
-        .filter(this::electedByKafka)
-        .map(Decision::id)
-        .toList();
-  }
-
   /**
    * How many of a step's partitions lose nothing once the brokers that they await are back. A
    * verdict can know of damage that the snapshot does not show.
    */
   public int returnWhole(Step step) {
-    Set<TopicPartition> flawed = new HashSet<>(electedByKafka(step));
+    Set<TopicPartition> flawed = new HashSet<>();
+    steps.stream()
+        .filter(Step::forbidsUncleanElections)
+        .forEach(first -> flawed.addAll(first.partitions()));
     for (StartAdvice node : nodes.values()) {
       if (step.nodes().contains(node.node())) {
         node.outcome()

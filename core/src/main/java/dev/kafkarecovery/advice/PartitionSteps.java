@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.journal.SalvageLedger;
+import dev.kafkarecovery.plan.AutomaticElections;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.RemoteRange;
@@ -48,9 +49,16 @@ final class PartitionSteps {
         }
       } else {
         beforeElection(alike, nodes.keySet()).ifPresent(step -> addOnce(step, steps));
-        election(alike).or(() -> electionForVerdict(alike, nodes)).ifPresent(steps::add);
+        election(alike)
+            .or(() -> electionForVerdict(alike, nodes))
+            .ifPresent(step -> addOnce(step, steps));
       }
     }
+    List<OfflineGroup> automatic = electedByKafka(groups, evidence.policies());
+    if (!automatic.isEmpty()) {
+      steps.add(Step.of(Stage.STOPS, Action.INSPECT, List.of(), automatic));
+    }
+
     List<OfflineGroup> offered = groups.stream().filter(OfflineGroup::offered).toList();
     if (!offered.isEmpty()) {
       steps.add(Step.of(Stage.ELECTIONS, Action.ELECT, List.of(), offered));
@@ -76,6 +84,23 @@ final class PartitionSteps {
       }
     }
     return harmed;
+  }
+
+  private static List<OfflineGroup> electedByKafka(
+      List<OfflineGroup> groups, Map<String, TopicPolicy> policies) {
+    if (policies.values().stream().noneMatch(TopicPolicy::uncleanElections)) {
+      return List.of();
+    }
+    Set<TopicPartition> ids = new HashSet<>();
+    for (OfflineGroup group : groups) {
+      for (Decision decision : group.decisions()) {
+        if (group.state() != OfflineGroup.State.ELECTING
+            && AutomaticElections.imminent(decision, policies)) {
+          ids.add(decision.id());
+        }
+      }
+    }
+    return OfflineGroup.only(ids, groups);
   }
 
   /** Gives the partitions that need a stopped broker's logs to the step that reads its disk. */
@@ -105,7 +130,7 @@ final class PartitionSteps {
   private static void addOnce(Step step, List<Step> steps) {
     for (int i = 0; i < steps.size(); i++) {
       Step other = steps.get(i);
-      if (!step.nodes().isEmpty()
+      if ((!step.nodes().isEmpty() || step.action() == Action.AWAIT_LEADER)
           && other.action() == step.action()
           && other.nodes().equals(step.nodes())) {
         List<OfflineGroup> both = new ArrayList<>(other.groups());

@@ -93,6 +93,11 @@ public record Step(
     return DataLoss.sum(groups.stream().map(OfflineGroup::loss).toList());
   }
 
+  /** Whether it keeps Kafka from electing stale replicas by itself. */
+  public boolean forbidsUncleanElections() {
+    return action == Action.INSPECT && stage == Stage.STOPS;
+  }
+
   /** Whether it is the election that is offered beside the wait for a log recovery. */
   public boolean insteadOfWaiting() {
     return action == Action.ELECT && groups.get(0).offered();

@@ -228,7 +228,8 @@ final class StartingBrokersTest {
 
     Advice advice = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(Set.of()));
 
-    assertThat(advice.returnWhole(advice.steps().get(0))).isEqualTo(1);
+    assertThat(advice.steps().get(0).partitions()).hasToString("[auto-0]");
+    assertThat(advice.returnWhole(advice.steps().get(1))).isEqualTo(1);
     assertThat(advice.partitions().decisions().values())
         .map(one -> WaitOrElect.of(advice, List.of(one), any -> true).waiting().harms())
         .containsExactly(true, false);

@@ -65,7 +65,7 @@ public record BrokerRow(
           + (safe || starting ? "" : doubt);
     }
     if (better > 0) {
-      return "may have more in " + Words.count(better, "partition");
+      return "may be best for " + Words.count(better, "partition");
     }
     return startNow ? "safe to start" : "";
   }

@@ -144,7 +144,7 @@ public final class StartRiskText {
           "%s, so its logs were not compared with the leaders'. A start truncates records that an unclean election left only on its disk. If the cluster needs this broker to come back, copy its disk first if there may have been one."
               .formatted(risk.detail());
       case REPLICAS_UNREAD ->
-          "the logs of %s on %s were not read, and may have records that the next leader lacks. Do not start or restart %s before its own verdict. To rule this out, add its disk, or declare it lost (b in the console)."
+          "the logs of %s on %s were not read, and may have records that the next leader lacks. Do not start or restart %s before its own verdict. To rule this out, let its disk be read, or declare it lost (b in the console)."
               .formatted(partitions, brokers, brokers);
       case HOLE_BESIDE_UNREAD ->
           "records are missing within its logs of %s, and %s, which was not read, may have them. Add that disk, or declare it lost (b in the console). If you start this broker without, consumers skip those records, and no later check can tell."

@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.ControllerRule;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
@@ -22,6 +23,9 @@ import java.util.TreeSet;
 
 /** What a decision means, in a few words for tables and in sentences for details. */
 public final class DecisionText {
+
+  public static final String KAFKA_ELECTS =
+      "otherwise Kafka elects a stale replica within 5 minutes";
 
   private DecisionText() {}
 
@@ -118,10 +122,10 @@ public final class DecisionText {
     return VoterText.restartWarning(cluster, brokers);
   }
 
-  /** For topics whose partitions Kafka is about to elect uncleanly. */
-  public static String forbidUnclean(List<String> topics) {
-    return "First set unclean.leader.election.enable to false for %s, or Kafka elects a stale replica within 5 minutes."
-        .formatted(Words.few(topics));
+  /** Returns the step for partitions that Kafka is about to elect uncleanly. */
+  public static String forbidUnclean(List<TopicPartition> ids) {
+    return "set unclean.leader.election.enable to false for "
+        + Words.few(ids.stream().map(TopicPartition::topic).distinct().toList());
   }
 
   static String stopFirst(int broker) {
@@ -353,7 +357,7 @@ public final class DecisionText {
               .formatted(
                   Words.capital(Words.brokers(unread)),
                   Impact.writesAfter(decision.partition(), decision.leader().orElseThrow(), loss)
-                      .map(last -> ": writes after " + Words.moment(last))
+                      .map(last -> ", such as the writes after " + Words.moment(last))
                       .orElse("")));
     }
     if (withCounts && loss.none()) {

@@ -116,7 +116,10 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
         || lossy.get(0).loss().older() > 0) {
       return "";
     }
-    return " written after " + time(lossy.get(0).writesAfter().get());
+    boolean compared = lossy.get(0).loss().unreadBrokers().isEmpty();
+    return " written after "
+        + time(lossy.get(0).writesAfter().get())
+        + (compared ? "" : ", or earlier if the logs had diverged");
   }
 
   /** What restored records mean for consumers, and what the owners have to do. */

@@ -26,6 +26,7 @@ import dev.kafkarecovery.text.nodes.RestartText;
 import dev.kafkarecovery.text.nodes.StartRiskText;
 import dev.kafkarecovery.text.nodes.VoterText;
 import dev.kafkarecovery.text.partitions.CostText;
+import dev.kafkarecovery.text.partitions.DecisionText;
 import dev.kafkarecovery.text.partitions.LossText;
 import dev.kafkarecovery.text.partitions.OfflineCaseText;
 import dev.kafkarecovery.text.records.DifferencesText;
@@ -325,7 +326,10 @@ public record AdviceStepText(Advice advice, Step step) {
           "find out why %s %s serve".formatted(brokers, one("runs and does not", "run and do not"));
       case WAIT -> OfflineCaseText.waitFor(step.nodes(), advice.recovery()) + " for " + brokers;
       case AWAIT_ANSWER -> "wait a minute for " + brokers + " to answer";
-      case INSPECT -> "inspect " + partitions + " before electing";
+      case INSPECT ->
+          step.forbidsUncleanElections()
+              ? DecisionText.forbidUnclean(step.partitions())
+              : "inspect " + partitions + " before electing";
       case COPY_SEGMENTS -> SegmentText.STEP;
       case ELECT -> election(Words.count(step.partitionCount(), "leader"));
       case KEEP_DOWN -> "keep %s down, and do what %s verdict asks for".formatted(brokers, its());
@@ -390,7 +394,10 @@ public record AdviceStepText(Advice advice, Step step) {
       case AWAIT_ANSWER ->
           "if not, check that %s, runs, and that --bootstrap-server reaches a broker that runs, with any login in --command-config"
               .formatted(CONTROLLERS);
-      case INSPECT -> OfflineCaseText.cause(step.offlineCase().orElseThrow());
+      case INSPECT ->
+          step.forbidsUncleanElections()
+              ? DecisionText.KAFKA_ELECTS
+              : OfflineCaseText.cause(step.offlineCase().orElseThrow());
       case COPY_SEGMENTS -> "Kafka may delete them after an election";
       case ELECT -> cost(step.loss());
       case KEEP_DOWN -> "a start would lose records, or harm the quorum";

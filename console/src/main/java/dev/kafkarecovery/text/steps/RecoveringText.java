@@ -11,7 +11,6 @@ import dev.kafkarecovery.salvage.topics.TopicKind;
 import dev.kafkarecovery.text.Notice;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.nodes.VoterText;
-import dev.kafkarecovery.text.partitions.DecisionText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -24,10 +23,7 @@ public record RecoveringText(Advice advice) {
   /** Returns what to know before a step, as far as starting brokers concern it. */
   List<String> caveats(Step step) {
     List<String> sentences = new ArrayList<>();
-    List<String> automatic = topics(advice.electedByKafka(step));
-    if (!automatic.isEmpty() && step.action() != Action.ELECT) {
-      sentences.add(DecisionText.forbidUnclean(automatic));
-    }
+
     if (step.action() == Action.WAIT && step.partitionCount() > 0) {
       sentences.addAll(whileWaiting(step.nodes()));
     }

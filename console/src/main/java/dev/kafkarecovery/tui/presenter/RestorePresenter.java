@@ -284,7 +284,11 @@ public final class RestorePresenter {
             KEY,
             title,
             operation,
-            done -> List.of(RestoreText.result(done, total, done.complete())),
+            done ->
+                List.of(
+                    total + done.acknowledged() + done.rewritten() == 0
+                        ? "Nothing was written."
+                        : RestoreText.result(done, total, done.complete())),
             done -> RestoreText.blockers(done.blockers(), RestoreReview::advice),
             () -> {
               running = Optional.empty();

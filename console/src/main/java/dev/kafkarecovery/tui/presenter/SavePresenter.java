@@ -53,7 +53,8 @@ public final class SavePresenter {
       SaveProposal proposal,
       Map<Integer, Note> notes,
       List<String> verdicts,
-      String title) {}
+      String title,
+      long offlineLogs) {}
 
   private record Note(SaveProposal.Volume volume, boolean saved) {}
 
@@ -171,7 +172,8 @@ public final class SavePresenter {
     SaveText.afterElections(proposal).ifPresent(why -> verdicts.add(0, why));
     verdicts.addAll(SaveText.uncertainties(proposal));
 
-    return new Compared(wanted, proposal, notes, verdicts, SaveText.title(proposal));
+    return new Compared(
+        wanted, proposal, notes, verdicts, SaveText.title(proposal), proposal.offlineLogs());
   }
 
   /** What a broker's row says about its disk. */
@@ -207,8 +209,7 @@ public final class SavePresenter {
     if (running.isPresent()) {
       return List.of(running.get().get());
     }
-    boolean advised =
-        !Collections.disjoint(withDisks, console.state().advice().nodesTo(Action.SAVE));
+    boolean advised = advised();
     if (basis.isEmpty() && !advised) {
       return List.of();
     }
@@ -251,12 +252,25 @@ public final class SavePresenter {
         .orElse(List.of());
   }
 
-  private static StepRow unsavedRow(Compared comparison, Runnable action) {
+  private boolean advised() {
+    return !Collections.disjoint(withDisks, console.state().advice().nodesTo(Action.SAVE));
+  }
+
+  /** A save also copies what elections would truncate, and so can count more than a verdict. */
+  private String threat(Compared comparison) {
+    if (comparison.offlineLogs() == 0) {
+      return "a start";
+    }
+    boolean onlyOffline = comparison.offlineLogs() == comparison.proposal().unsaved().size();
+    return onlyOffline && !advised() ? "an election" : "a start or an election";
+  }
+
+  private StepRow unsavedRow(Compared comparison, Runnable action) {
     return StepRow.of(
             KEY,
             StepRow.State.OPEN,
             comparison.title(),
-            "a start may truncate them",
+            threat(comparison) + " may truncate them",
             comparison.verdicts())
         .reviewedBy(action);
   }

@@ -189,7 +189,11 @@ record DownBrokersPane(App app, Session session) {
       }
     }
     lines.addAll(text.all());
-    session.collect().volumes().forEach(volume -> lines.add(AdviceLine.of(volume)));
+    for (String volume : session.collect().volumes()) {
+      if (!lines.contains(AdviceLine.of(volume))) {
+        lines.add(AdviceLine.of(volume));
+      }
+    }
     lines.addAll(PodText.resume(advice().paused()));
     return lines.isEmpty()
         ? List.of(AdviceLine.of("Nothing is known about a broker that is down."))

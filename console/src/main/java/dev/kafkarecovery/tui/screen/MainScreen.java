@@ -200,7 +200,7 @@ final class MainScreen extends Screen {
       return row.review().isPresent()
           ? Binding.of('c', "stop", TAKE_STEP, row.review().get())
           : Binding.of(
-              'c', "", TAKE_STEP, () -> app.say("This step is under way: wait for its result."));
+              'c', "", TAKE_STEP, () -> app.say("A step was still under way, so c did nothing."));
     }
     if (steps.done() && steps.following()) {
       return Binding.of('c', "", TAKE_STEP, () -> app.say("No step is left. l shows the report."));

@@ -104,7 +104,13 @@ final class PartitionPane {
       y = draw(canvas, y, RunText.lastElection(failure.get(), past), past ? Role.DIM : Role.LOSS);
     }
     if (state.advice().electedByKafka(decision)) {
-      y = draw(canvas, y, DecisionText.forbidUnclean(List.of(id.topic())), Role.LOSS);
+      y =
+          draw(
+              canvas,
+              y,
+              "First %s: %s."
+                  .formatted(DecisionText.forbidUnclean(List.of(id)), DecisionText.KAFKA_ELECTS),
+              Role.LOSS);
     }
     Optional<String> choice = state.choice(decision);
     if (choice.isPresent()) {

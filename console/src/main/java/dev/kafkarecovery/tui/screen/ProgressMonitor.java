@@ -249,6 +249,7 @@ final class ProgressMonitor {
   boolean needsSource(Broker broker) {
     Optional<BrokerRecovery> known = state.recovery(broker.id());
     return sources.editor().isPresent()
+        && !(sources.editor().get().any() && earlier.containsKey(broker.id()))
         && (!sources.editor().get().any()
             || known.filter(node -> !node.start().pending()).isPresent())
         && known.filter(node -> node.start().diskChecked()).isEmpty()

@@ -185,11 +185,15 @@ final class StepList {
 
   /** The reasons for one partition of each cause. */
   private List<String> examples(Step step) {
+    if (step.forbidsUncleanElections()) {
+      return List.of(
+          "Change the topics' setting with kafka-configs.sh. This step then ends by itself.");
+    }
     ConsoleState state = session.state();
     List<String> lines = new ArrayList<>();
     Set<OfflineCase> told = new HashSet<>();
     for (OfflineGroup group : step.groups()) {
-      if (told.add(group.offlineCase())) {
+      if (!state.advice().electedByKafka(group.first()) && told.add(group.offlineCase())) {
         Decision example = state.decision(group.first().id()).orElse(group.first());
         lines.add(
             "For example %s: %s"

@@ -18,7 +18,7 @@ final class WaitOrElectCells {
   /** Wide enough for an estimate, so that its arrival moves no column. */
   private static final int TIME_WIDTH = 14;
 
-  private static final int COST_WIDTH = 28;
+  private static final int COST_WIDTH = 20;
 
   private final ConsoleState state;
   private final BooleanSupplier saves;

@@ -69,9 +69,11 @@ final class WaitOrElectTest {
 
   @Test
   void one_key_takes_back_the_choice_for_many_partitions() {
-    ConsoleRig console = recovery().press("v", "@catalog.prices", "o", "down", "enter", "o", "r");
+    ConsoleRig console = recovery().press("v", "@catalog.prices");
+    String recommended = console.row("catalog.prices");
 
-    assertThat(console.row("catalog.prices")).doesNotContain("200");
+    assertThat(console.press("o", "down", "enter", "o", "r").row("catalog.prices"))
+        .isEqualTo(recommended);
   }
 
   @RepeatedTest(20)
