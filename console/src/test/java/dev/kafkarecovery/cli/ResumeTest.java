@@ -233,7 +233,7 @@ final class ResumeTest {
     if (watched) {
       assertThat(console.awaitFirstReadings()).contains("broker 3 is safe to start");
     }
-    assertThat(rig.console().press())
+    assertThat(rig.console().awaitFirstReadings())
         .contains("broker 3 is safe to start")
         .doesNotContain("declared lost");
   }
@@ -243,7 +243,7 @@ final class ResumeTest {
     rig.recover("--lost-brokers", "3");
     rig.now = rig.now.plus(Duration.ofDays(2));
     rig.cluster.put(partition("later", 0).alive(1, "0:1").dead(3).isr(3));
-    assertThat(rig.console().press())
+    assertThat(rig.console().awaitFirstReadings())
         .contains("broker 3 is safe to start")
         .doesNotContain("declared lost");
   }
