@@ -87,6 +87,7 @@ final class DiskInspection {
    * @param loading whether the broker has begun to load its logs
    */
   NodeDisk read(BrokerSite site, FromLog log, boolean loading) throws IOException {
+    comparison.dropExpired();
     // A running node's metadata log grows, and would be read in full each time.
     if (!loading
         && last.isPresent()

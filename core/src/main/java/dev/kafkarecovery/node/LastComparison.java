@@ -19,12 +19,17 @@ final class LastComparison {
 
   private Optional<Complete> last = Optional.empty();
 
+  /** Call it when a reading begins, so that the reading's own duration does not count. */
+  void dropExpired() {
+    last = last.filter(known -> !known.expiry().passed());
+  }
+
   /** Returns the new verdict, unless it is incomplete and a recent one covers it. */
   StartVerdict update(StartVerdict now, Ticker ticker) {
     if (now.whileRunning().has(StartRisk.Kind.COMPARED_WHILE_RUNNING)) {
       last = Optional.of(new Complete(now, ticker.after(HOLDS)));
     }
-    last = last.filter(known -> !known.expiry().passed() && known.verdict().covers(now));
+    last = last.filter(known -> known.verdict().covers(now));
     return last.map(Complete::verdict).orElse(now);
   }
 }

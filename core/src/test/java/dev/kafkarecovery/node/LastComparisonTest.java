@@ -17,11 +17,13 @@ final class LastComparisonTest {
   private final LastComparison comparison = new LastComparison();
 
   @Test
-  void a_partial_reading_leaves_the_verdict_for_a_while() {
+  void a_partial_reading_that_began_in_time_leaves_the_verdict() {
     var unused = comparison.update(COMPLETE, ticker);
 
-    assertThat(comparison.update(PARTIAL, ticker)).isEqualTo(COMPLETE);
+    comparison.dropExpired();
     ticker.advance(LastComparison.HOLDS.plusMillis(1));
+    assertThat(comparison.update(PARTIAL, ticker)).isEqualTo(COMPLETE);
+    comparison.dropExpired();
     assertThat(comparison.update(PARTIAL, ticker)).isEqualTo(PARTIAL);
   }
 

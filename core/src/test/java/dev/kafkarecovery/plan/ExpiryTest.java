@@ -128,6 +128,19 @@ final class ExpiryTest {
     assertThat(at(999_999).tooOld(read(partition).replica(3).orElseThrow())).isEqualTo(expired);
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, true", "400, false"})
+  void segments_without_a_time_index_share_a_limit(int segments, boolean dated) throws Exception {
+    long end = 20_000 + 10L * segments;
+    PartitionState partition = partition("t", 0).alive(1, end, "").dead(3).isr(3).build();
+    var log = new DiskFolder(folder, 3, "cluster").log(partition).fill(0, 20_000);
+    for (long next = 20_010; next <= end; next += 10) {
+      log.roll().fill(0, next);
+    }
+
+    assertThat(at(999_999).tooOld(read(partition).replica(3).orElseThrow())).isEqualTo(dated);
+  }
+
   @Test
   void what_a_live_replica_had_and_deleted_is_no_loss_without_a_time_index() throws Exception {
     PartitionState partition =

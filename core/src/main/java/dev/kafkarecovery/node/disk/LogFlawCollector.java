@@ -25,6 +25,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.IntConsumer;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
 
@@ -102,14 +103,14 @@ final class LogFlawCollector {
 
   /**
    * Returns a reading for each segment whose newest timestamp between two offsets was not looked
-   * for yet.
+   * for yet. Each takes a {@link TimeIndex#scanLimit}.
    */
-  List<Runnable> undated(long from, long to) {
-    List<Runnable> readings = new ArrayList<>();
+  List<IntConsumer> undated(long from, long to) {
+    List<IntConsumer> readings = new ArrayList<>();
     for (Map.Entry<Long, DiskFile> file : between(from, to).entrySet()) {
       long end = Math.min(to, nextBase(file.getKey()));
       if (!dated.containsKey(end)) {
-        readings.add(() -> date(file.getKey(), file.getValue(), end));
+        readings.add(scanLimit -> date(file.getKey(), file.getValue(), end, scanLimit));
       }
     }
     return readings;
@@ -141,12 +142,12 @@ final class LogFlawCollector {
     return Objects.requireNonNullElse(present.higherKey(base), Long.MAX_VALUE);
   }
 
-  private void date(long base, DiskFile file, long end) {
+  private void date(long base, DiskFile file, long end, int scanLimit) {
     try (Segment segment = Segment.forEnds(base, file)) {
       long[] known = cache.get(SegmentCache.Fact.NEWEST_TIMESTAMP_BEFORE, file).orElse(null);
       if (known == null || known[0] != end) {
         TimeIndex.Newest newest =
-            new TimeIndex(segment, base).upTo(end - 1, flushed(nextBase(base)));
+            new TimeIndex(segment, base).upTo(end - 1, flushed(nextBase(base)), scanLimit);
         if (segment.damaged()) {
           damage(segment.firstDamage(), file + " is damaged");
           return;

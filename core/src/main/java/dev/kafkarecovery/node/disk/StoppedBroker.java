@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 /** The supplied log directories of one broker, and what they hold together. */
@@ -270,13 +271,12 @@ record StoppedBroker(List<DirectoryLogs> disks) {
     for (PartitionState partition : partitions) {
       for (DiskLog folder : folders(partition.id())) {
         if (folder.log(partition.topicId()) instanceof Observed.Known<ReplicaLog> log) {
-          for (Runnable reading :
-              folder
-                  .plain()
-                  .undated(log.value().startOffset(), deletedEnd(partition, log.value()))) {
-            readings
-                .computeIfAbsent(folder.folder().host(), host -> new ArrayList<>())
-                .add(reading);
+          long end = deletedEnd(partition, log.value());
+          for (IntConsumer reading : folder.plain().undated(log.value().startOffset(), end)) {
+            List<Runnable> ofHost =
+                readings.computeIfAbsent(folder.folder().host(), host -> new ArrayList<>());
+            // The list is complete before any of its readings runs.
+            ofHost.add(() -> reading.accept(TimeIndex.scanLimit(ofHost.size())));
           }
         }
       }

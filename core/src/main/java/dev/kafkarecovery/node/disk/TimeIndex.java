@@ -14,6 +14,8 @@ record TimeIndex(Segment segment, long baseOffset) {
   /** Older followers index one batch of each fetch, which has 1 MiB by default. */
   private static final int MOST_SCANNED_BYTES = 4 << 20;
 
+  private static final int MOST_SCANNED_BYTES_IN_ALL = 64 << 20;
+
   /** No record before the offset is newer than the one at it. */
   private record Entry(long timestampMs, long offset) {}
 
@@ -24,13 +26,18 @@ record TimeIndex(Segment segment, long baseOffset) {
    */
   record Newest(long timestampMs, boolean exact) {}
 
+  /** Returns how many bytes beyond its index may be read of each of so many segments. */
+  static int scanLimit(int segments) {
+    return Math.min(MOST_SCANNED_BYTES, MOST_SCANNED_BYTES_IN_ALL / segments);
+  }
+
   /**
    * Returns the newest timestamp up to and including an offset.
    *
    * @param flushed whether the index is complete. Otherwise an entry counts only if its batch
    *     confirms it
    */
-  Newest upTo(long offset, boolean flushed) throws IOException {
+  Newest upTo(long offset, boolean flushed, int scanLimit) throws IOException {
     Optional<Entry> entry = search(offset);
     long newest = -1;
     Segment.ValidBatch batch = null;
@@ -52,7 +59,7 @@ record TimeIndex(Segment segment, long baseOffset) {
       if (batch.batch().lastOffset() >= offset) {
         break;
       }
-      if (batch.end() - from > MOST_SCANNED_BYTES) {
+      if (batch.end() - from > scanLimit) {
         Segment.ValidBatch last = segment.find(offset);
         return new Newest(
             Math.max(newest, last == null ? -1 : last.batch().maxTimestamp()), /* exact= */ false);
