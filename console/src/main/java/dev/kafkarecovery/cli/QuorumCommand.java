@@ -131,7 +131,7 @@ final class QuorumCommand extends VerbCommand {
     }
     QuorumAdvice advice = reading.decide(general.map(QuorumPrecautions::verdicts).orElse(Map.of()));
     QuorumStepText text = new QuorumStepText(advice, general, options, /* inConsole= */ false);
-    List<String> lines = AdviceLine.plain(text.lines());
+    List<String> lines = connection.kafkaTools().complete(AdviceLine.plain(text.lines()));
     output.verbatim(lines);
     QuorumStep step = advice.plan().step();
     boolean whole =

@@ -89,7 +89,10 @@ final class ReportCommand extends VerbCommand {
           context.report().map(incidentReport -> incidentReport.checked(found.asCheck()));
       int status = print(context.log(), report, run.name(), context.readOnly().isEmpty());
       if (!advice.steps().isEmpty() || !environment.released()) {
-        AdviceStepText.afterReport(advice, sources.options()).forEach(output::error);
+        run.connection
+            .kafkaTools()
+            .complete(AdviceStepText.afterReport(advice, sources.options()))
+            .forEach(output::error);
       }
       return status;
     } catch (ClusterException e) {

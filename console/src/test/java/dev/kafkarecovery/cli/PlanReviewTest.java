@@ -5,11 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.text.results.RunText;
+import dev.kafkarecovery.text.shell.KafkaTools;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -108,5 +111,33 @@ final class PlanReviewTest {
     assertThat(console.settled()).contains("✖").doesNotContain("LOG_UNKNOWN");
     rig.cluster.thaw(2);
     assertThat(console.settled()).contains(RunText.FAILED_EARLIER).doesNotContain("✖ orders");
+  }
+
+  @Test
+  void the_command_against_unclean_elections_names_every_topic_and_the_cluster() {
+    for (String topic : List.of("orders", "pay")) {
+      rig.cluster
+          .topicPolicies()
+          .put(
+              topic,
+              new TopicPolicy(false, false, true, OptionalLong.empty(), OptionalLong.empty()));
+    }
+    HeadlessConsole console = rig.console();
+    console.awaitFirstReadings();
+    console.settled();
+    console.press("y");
+
+    String command =
+        rig.tools
+            .verb("check", "--output", "json")
+            .tree()
+            .at("/steps/0/instructions/0/command")
+            .asText();
+
+    assertThat(command)
+        .startsWith("for topic in orders pay; do kafka-configs.sh")
+        .doesNotContain(KafkaTools.CONNECTION);
+    assertThat(console.clipboard()).endsWith(command);
+    assertThat(rig.tools.verb("check").out()).contains(command);
   }
 }

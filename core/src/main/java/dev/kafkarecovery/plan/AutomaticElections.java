@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The elections that Kafka makes by itself where {@code unclean.leader.election.enable} is true.
@@ -27,7 +28,12 @@ public final class AutomaticElections {
     return topic != null
         && topic.uncleanElections()
         && partition.offline()
-        && !partition.lastInSync().containsAll(partition.brokers(Replica::online));
+        && stale(partition).anyMatch(Replica::online);
+  }
+
+  private static Stream<Replica> stale(PartitionState partition) {
+    return partition.replicas().stream()
+        .filter(replica -> !partition.lastInSync().contains(replica.broker()));
   }
 
   /** A gap for each stale broker that Kafka would elect if it came first. */
@@ -36,8 +42,7 @@ public final class AutomaticElections {
     Map<String, List<PartitionState>> byStale = new TreeMap<>();
     for (PartitionState partition : partitions) {
       if (partition.offline() && uncleanTopics.contains(partition.id().topic())) {
-        partition.replicas().stream()
-            .filter(replica -> !partition.lastInSync().contains(replica.broker()))
+        stale(partition)
             .map(replica -> replica.online() ? "" : String.valueOf(replica.broker()))
             .distinct()
             .forEach(

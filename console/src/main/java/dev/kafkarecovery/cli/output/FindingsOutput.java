@@ -136,7 +136,7 @@ public record FindingsOutput(
       FindingText.limit(findings).ifPresent(output::line);
       FindingText.leftOut(findings).ifPresent(output::line);
     }
-    AdviceStepText.lines(advice, connection).forEach(output::line);
+    tools.complete(AdviceStepText.lines(advice, connection)).forEach(output::line);
   }
 
   private void printDetails(Output output, FindingText text) {
@@ -162,7 +162,7 @@ public record FindingsOutput(
   public List<String> sentences() {
     List<String> sentences = new ArrayList<>();
     texts().forEach(text -> sentences.add("%s: %s.".formatted(text.problem(), text.effect())));
-    sentences.addAll(AdviceStepText.lines(advice, connection));
+    sentences.addAll(tools.complete(AdviceStepText.lines(advice, connection)));
     return sentences;
   }
 

@@ -20,6 +20,7 @@ import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.nodes.VerdictText;
 import dev.kafkarecovery.text.results.RecordTotalsText;
+import dev.kafkarecovery.text.shell.KafkaTools;
 import dev.kafkarecovery.text.steps.AdviceStepText;
 import dev.kafkarecovery.text.steps.StepCommands;
 import java.util.ArrayList;
@@ -105,6 +106,7 @@ public final class JsonEnvelope {
 
   private Optional<Advice> advice = Optional.empty();
   private Supplier<String> connection = () -> "";
+  private KafkaTools tools = new KafkaTools(() -> "", Optional.empty());
   private Optional<IncidentReport> report = Optional.empty();
   private Optional<Object> result = Optional.empty();
 
@@ -127,7 +129,8 @@ public final class JsonEnvelope {
    *
    * @param options that the steps' commands need
    */
-  public synchronized void advised(Advice latest, Supplier<String> options) {
+  public synchronized void advised(Advice latest, Supplier<String> options, KafkaTools kafkaTools) {
+    tools = kafkaTools;
     advice = Optional.of(latest);
     connection = options;
   }
@@ -199,7 +202,7 @@ public final class JsonEnvelope {
               step.nodes(),
               new AdviceStepText(known, step).sentence(),
               instructed
-                  ? new StepCommands(known, step, connection.get()).instructions()
+                  ? new StepCommands(known, step, connection.get()).instructions(tools)
                   : List.of()));
     }
     return rows;

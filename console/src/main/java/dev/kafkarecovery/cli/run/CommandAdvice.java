@@ -245,7 +245,9 @@ public final class CommandAdvice {
     if (last.cluster().isPresent()) {
       connection.stillStopped(last.nodes().keySet());
     }
-    environment.envelope().ifPresent(json -> json.advised(last, this::options));
+    environment
+        .envelope()
+        .ifPresent(json -> json.advised(last, this::options, connection.kafkaTools()));
     return last;
   }
 
@@ -345,7 +347,7 @@ public final class CommandAdvice {
   }
 
   public List<String> next(Advice advice) {
-    return AdviceStepText.lines(advice, options());
+    return connection.kafkaTools().complete(AdviceStepText.lines(advice, options()));
   }
 
   /** Ends a command with the next steps, unless it was told to stop. */

@@ -271,7 +271,9 @@ public final class ElectionOutput {
     Advice advice = sources.advice();
     if (printsSteps() && !environment.stop().requested()) {
       Advice checked = advice.findings().isPresent() ? advice : sources.withFindings();
-      AdviceStepText.lines(checked, sources.options(), hasPlan).forEach(output::error);
+      tools
+          .complete(AdviceStepText.lines(checked, sources.options(), hasPlan))
+          .forEach(output::error);
     }
   }
 

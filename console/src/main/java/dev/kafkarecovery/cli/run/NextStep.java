@@ -61,7 +61,10 @@ public record NextStep(
     }
     try {
       Advice advice = readCluster();
-      AdviceStepText.lines(advice, connection.withAllSources(journal())).forEach(output::error);
+      connection
+          .kafkaTools()
+          .complete(AdviceStepText.lines(advice, connection.withAllSources(journal())))
+          .forEach(output::error);
     } catch (ClusterException e) {
       if (e.kind() == ClusterException.Kind.CONNECTION) {
         printWithoutCluster(byDisks);

@@ -5,7 +5,6 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
-import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.ControllerRule;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
@@ -23,9 +22,6 @@ import java.util.TreeSet;
 
 /** What a decision means, in a few words for tables and in sentences for details. */
 public final class DecisionText {
-
-  public static final String KAFKA_ELECTS =
-      "otherwise Kafka elects a stale replica within 5 minutes";
 
   private DecisionText() {}
 
@@ -120,12 +116,6 @@ public final class DecisionText {
       }
     }
     return VoterText.restartWarning(cluster, brokers);
-  }
-
-  /** Returns the step for partitions that Kafka is about to elect uncleanly. */
-  public static String forbidUnclean(List<TopicPartition> ids) {
-    return "set unclean.leader.election.enable to false for "
-        + Words.few(ids.stream().map(TopicPartition::topic).distinct().toList());
   }
 
   static String stopFirst(int broker) {

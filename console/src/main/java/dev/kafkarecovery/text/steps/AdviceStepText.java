@@ -26,7 +26,6 @@ import dev.kafkarecovery.text.nodes.RestartText;
 import dev.kafkarecovery.text.nodes.StartRiskText;
 import dev.kafkarecovery.text.nodes.VoterText;
 import dev.kafkarecovery.text.partitions.CostText;
-import dev.kafkarecovery.text.partitions.DecisionText;
 import dev.kafkarecovery.text.partitions.LossText;
 import dev.kafkarecovery.text.partitions.OfflineCaseText;
 import dev.kafkarecovery.text.records.DifferencesText;
@@ -328,7 +327,7 @@ public record AdviceStepText(Advice advice, Step step) {
       case AWAIT_ANSWER -> "wait a minute for " + brokers + " to answer";
       case INSPECT ->
           step.forbidsUncleanElections()
-              ? DecisionText.forbidUnclean(step.partitions())
+              ? new UncleanElectionText(step.partitions()).step()
               : "inspect " + partitions + " before electing";
       case COPY_SEGMENTS -> SegmentText.STEP;
       case ELECT -> election(Words.count(step.partitionCount(), "leader"));
@@ -396,7 +395,7 @@ public record AdviceStepText(Advice advice, Step step) {
               .formatted(CONTROLLERS);
       case INSPECT ->
           step.forbidsUncleanElections()
-              ? DecisionText.KAFKA_ELECTS
+              ? UncleanElectionText.REASON
               : OfflineCaseText.cause(step.offlineCase().orElseThrow());
       case COPY_SEGMENTS -> "Kafka may delete them after an election";
       case ELECT -> cost(step.loss());

@@ -23,6 +23,7 @@ import dev.kafkarecovery.text.nodes.StartRiskText;
 import dev.kafkarecovery.text.nodes.VerdictText;
 import dev.kafkarecovery.text.partitions.JournalText;
 import dev.kafkarecovery.text.partitions.LossText;
+import dev.kafkarecovery.text.shell.KafkaTools;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -80,6 +81,13 @@ public record StepCommands(Advice advice, Step step, String connection) {
   /** As they are printed below the step. */
   public List<String> lines() {
     return instructions().stream().map(Instruction::line).toList();
+  }
+
+  /** Returns the instructions with the connection in the commands of Kafka's own tools too. */
+  public List<Instruction> instructions(KafkaTools tools) {
+    return instructions().stream()
+        .map(one -> new Instruction(one.text(), one.command().map(tools::complete)))
+        .toList();
   }
 
   public List<Instruction> instructions() {
@@ -153,7 +161,11 @@ public record StepCommands(Advice advice, Step step, String connection) {
       case FIX -> fix();
       case SETTLE_VERDICT -> settle();
       case START_AT_RISK, START_UNCOMPARED, CHECK_PROCESS, KEEP_DOWN -> byVerdict();
-      case INSPECT, FIX_LOG -> reasons();
+      case INSPECT ->
+          step.forbidsUncleanElections()
+              ? thenCheck(new UncleanElectionText(step.partitions()).instructions())
+              : reasons();
+      case FIX_LOG -> reasons();
       case REPAIR_DIRS -> repairDirectories();
       case COPY_SEGMENTS ->
           List.of(

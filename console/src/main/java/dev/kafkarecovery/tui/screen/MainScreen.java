@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.text.nodes.MissingEvidenceText;
 import dev.kafkarecovery.text.partitions.StatusText;
+import dev.kafkarecovery.text.steps.UncleanElectionText;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.presenter.ReviewKey;
 import dev.kafkarecovery.tui.presenter.StepRow;
@@ -223,6 +224,8 @@ final class MainScreen extends Screen {
         && !session.saved()
         && DownBrokerQuestion.applies(state.advice(), step)) {
       app.open(new DownBrokerQuestion(app, session, step.nodes()));
+    } else if (step != null && step.forbidsUncleanElections()) {
+      Copying.showScript(app, script(item).orElseThrow());
     } else if (step != null && StepKeys.opensTopics(state.advice(), step)) {
       table.showTopics();
       cursor.toPartitions();
@@ -288,14 +291,20 @@ final class MainScreen extends Screen {
     if (cursor.onTable()) {
       return prose(new TableCells(state, table).text(table.cursor().orElseThrow()));
     }
-    Optional<List<String>> advice =
-        session.checks().command(steps.cursor().row().key(), session.options());
+    Optional<List<String>> advice = script(steps.cursor());
     if (advice.isEmpty()) {
       return prose(inFull(steps.cursor()));
     }
     // A step without a command is one sentence; a command comes below its comment.
     boolean hasCommand = advice.get().size() > 1;
     return advice.get().stream().map(line -> new Copying.Paragraph(line, hasCommand)).toList();
+  }
+
+  private Optional<List<String>> script(StepList.Item item) {
+    return item.step()
+        .filter(Step::forbidsUncleanElections)
+        .map(step -> new UncleanElectionText(step.partitions()).script(session.kafkaTools()))
+        .or(() -> session.checks().command(item.row().key(), session.options()));
   }
 
   private static List<Copying.Paragraph> prose(List<String> lines) {

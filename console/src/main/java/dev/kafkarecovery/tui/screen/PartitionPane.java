@@ -12,6 +12,7 @@ import dev.kafkarecovery.text.partitions.DecisionText;
 import dev.kafkarecovery.text.partitions.LossText;
 import dev.kafkarecovery.text.partitions.ReplicaText;
 import dev.kafkarecovery.text.results.RunText;
+import dev.kafkarecovery.text.steps.UncleanElectionText;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.presenter.RecoveredPartition;
 import dev.kafkarecovery.tui.terminal.Canvas;
@@ -109,7 +110,8 @@ final class PartitionPane {
               canvas,
               y,
               "First %s: %s."
-                  .formatted(DecisionText.forbidUnclean(List.of(id)), DecisionText.KAFKA_ELECTS),
+                  .formatted(
+                      new UncleanElectionText(List.of(id)).step(), UncleanElectionText.REASON),
               Role.LOSS);
     }
     Optional<String> choice = state.choice(decision);

@@ -13,6 +13,7 @@ import dev.kafkarecovery.text.nodes.ConnectionText;
 import dev.kafkarecovery.text.nodes.MissingEvidenceText;
 import dev.kafkarecovery.text.results.ResultText;
 import dev.kafkarecovery.text.results.RunText;
+import dev.kafkarecovery.text.shell.KafkaTools;
 import dev.kafkarecovery.tui.presenter.CheckPresenter;
 import dev.kafkarecovery.tui.presenter.Connection;
 import dev.kafkarecovery.tui.presenter.ConsoleContext;
@@ -355,6 +356,10 @@ final class Session {
   /** The options that reach this cluster, for printed commands. */
   String options() {
     return setup.options().get();
+  }
+
+  KafkaTools kafkaTools() {
+    return setup.kafkaTools();
   }
 
   /** Leaves, after a question if something would be lost by it. */

@@ -186,8 +186,7 @@ final class StepList {
   /** The reasons for one partition of each cause. */
   private List<String> examples(Step step) {
     if (step.forbidsUncleanElections()) {
-      return List.of(
-          "Change the topics' setting with kafka-configs.sh. This step then ends by itself.");
+      return List.of("c shows the command, and y copies it. This step ends by itself afterwards.");
     }
     ConsoleState state = session.state();
     List<String> lines = new ArrayList<>();

@@ -1,0 +1,62 @@
+package dev.kafkarecovery.text.steps;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.shell.KafkaTools;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The step that keeps Kafka from electing stale replicas of these partitions by itself. */
+public record UncleanElectionText(List<TopicPartition> partitions) {
+  public static final String REASON = "otherwise Kafka elects a stale replica within 5 minutes";
+
+  private static final String SETTING = "unclean.leader.election.enable";
+
+  /** Kafka's tool takes seconds for each topic. */
+  private static final int MANY_TOPICS = 10;
+
+  private List<String> topics() {
+    return partitions.stream().map(TopicPartition::topic).distinct().sorted().toList();
+  }
+
+  public String step() {
+    return "set %s to false for %s".formatted(SETTING, Words.few(topics()));
+  }
+
+  /** Returns the commands, with {@link KafkaTools#CONNECTION}. */
+  List<StepCommands.Instruction> instructions() {
+    List<String> topics = topics().stream().map(Words::shell).toList();
+    List<StepCommands.Instruction> all = new ArrayList<>();
+    if (topics.size() > MANY_TOPICS) {
+      all.add(
+          new StepCommands.Instruction(
+              "At once for all topics of the cluster that do not set it themselves",
+              Optional.of(alter("--entity-type brokers --entity-default"))));
+    }
+    String each =
+        topics.size() == 1
+            ? alter("--topic=" + topics.get(0))
+            : "for topic in %s; do %s; done"
+                .formatted(String.join(" ", topics), alter("--topic=\"$topic\""));
+    all.add(
+        new StepCommands.Instruction(
+            all.isEmpty() ? "Run" : "If this step is still listed then", Optional.of(each)));
+    return all;
+  }
+
+  /** Returns the instructions as comments and commands. */
+  public List<String> script(KafkaTools tools) {
+    List<String> lines = new ArrayList<>();
+    for (StepCommands.Instruction instruction : instructions()) {
+      lines.add("# " + instruction.text() + ":");
+      lines.add(tools.complete(instruction.command().orElseThrow()));
+    }
+    return lines;
+  }
+
+  private static String alter(String entity) {
+    return "kafka-configs.sh %s --alter %s --add-config %s=false"
+        .formatted(KafkaTools.CONNECTION, entity, SETTING);
+  }
+}
