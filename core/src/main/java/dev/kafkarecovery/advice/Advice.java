@@ -67,6 +67,7 @@ public final class Advice {
   private final Map<Integer, StartAdvice> nodes;
   private final OfflinePartitions partitions;
   private final List<Step> steps;
+  private final ReturnRisks returnRisks;
 
   Advice(
       Evidence evidence,
@@ -79,6 +80,11 @@ public final class Advice {
     this.nodes = nodes;
     this.partitions = partitions;
     this.steps = steps;
+    returnRisks = new ReturnRisks(evidence, nodes);
+  }
+
+  ReturnRisks returnRisks() {
+    return returnRisks;
   }
 
   Evidence evidence() {
@@ -387,23 +393,9 @@ public final class Advice {
     return AutomaticElections.imminent(decision, evidence.policies());
   }
 
-  /**
-   * How many of a step's partitions lose nothing once the brokers that they await are back. A
-   * verdict can know of damage that the snapshot does not show.
-   */
+  /** How many of a step's partitions lose nothing once the brokers that they await are back. */
   public int returnWhole(Step step) {
-    Set<TopicPartition> flawed = new HashSet<>();
-    steps.stream()
-        .filter(Step::forbidsUncleanElections)
-        .forEach(first -> flawed.addAll(first.partitions()));
-    for (StartAdvice node : nodes.values()) {
-      if (step.nodes().contains(node.node())) {
-        node.outcome()
-            .risk(StartRisk.Kind.UNUSUAL_LOG)
-            .ifPresent(risk -> flawed.addAll(risk.partitions()));
-      }
-    }
-    return step.returnWhole(flawed);
+    return step.returnWhole(returnRisks);
   }
 
   /**

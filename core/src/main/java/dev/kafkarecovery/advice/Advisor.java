@@ -99,8 +99,7 @@ public final class Advisor {
                     .filter(finding -> finding.is(ControllerCheck.REBUILD_UNFINISHED))
                     .isPresent());
         steps.addAll(ofNodes.bringBack());
-        steps.addAll(PartitionSteps.of(evidence, nodes, partitions.groups()));
-        PartitionSteps.joinDiskReads(steps);
+        PartitionSteps.addTo(evidence, nodes, partitions.groups(), steps);
         RestartSteps.addTo(evidence, steps);
         addCleanUp(evidence, partitions, steps);
         new ClosingSteps(evidence, choices.lost()).addTo(steps);

@@ -25,15 +25,18 @@ import java.util.Set;
 final class PartitionSteps {
   private PartitionSteps() {}
 
-  static List<Step> of(
-      Evidence evidence, Map<Integer, StartAdvice> nodes, List<OfflineGroup> groups) {
+  static void addTo(
+      Evidence evidence,
+      Map<Integer, StartAdvice> nodes,
+      List<OfflineGroup> groups,
+      List<Step> steps) {
     Map<List<Object>, List<OfflineGroup>> byCase = new LinkedHashMap<>();
     for (OfflineGroup group : groups) {
       byCase
           .computeIfAbsent(List.of(group.offlineCase(), group.state()), unused -> new ArrayList<>())
           .add(group);
     }
-    List<Step> steps = new ArrayList<>();
+
     for (List<OfflineGroup> alike : byCase.values()) {
       OfflineCase offlineCase = alike.get(0).offlineCase();
       Set<TopicPartition> harmed = harmedByRestart(offlineCase, evidence);
@@ -67,7 +70,6 @@ final class PartitionSteps {
     if (!remote.isEmpty() || evidence.remoteSegmentsOpen()) {
       steps.add(Step.of(Stage.REMOTE_SEGMENTS, Action.COPY_SEGMENTS, List.of(), remote));
     }
-    return steps;
   }
 
   /**
@@ -103,39 +105,24 @@ final class PartitionSteps {
     return OfflineGroup.only(ids, groups);
   }
 
-  /** Gives the partitions that need a stopped broker's logs to the step that reads its disk. */
-  static void joinDiskReads(List<Step> steps) {
-    for (Step repair : List.copyOf(steps)) {
-      if (repair.action() != Action.REPAIR_DIRS) {
-        continue;
-      }
-      Optional<Step> read =
-          steps.stream()
-              .filter(
-                  step ->
-                      step.action() == Action.READ_DISK && step.nodes().containsAll(repair.nodes()))
-              .findFirst();
-      if (read.isPresent()) {
-        List<OfflineGroup> groups = new ArrayList<>(read.get().groups());
-        groups.removeAll(repair.groups());
-        groups.addAll(repair.groups());
-        Stage stage = Collections.min(List.of(repair.stage(), read.get().stage()));
-        steps.removeAll(List.of(repair, read.get()));
-        steps.add(Step.of(stage, Action.READ_DISK, read.get().nodes(), groups));
-      }
-    }
-  }
-
-  /** Adds a step, or joins it with the one that asks for the same on the same brokers. */
+  /** Adds a step, or gives its partitions to the one that includes it. */
   private static void addOnce(Step step, List<Step> steps) {
     for (int i = 0; i < steps.size(); i++) {
       Step other = steps.get(i);
-      if ((!step.nodes().isEmpty() || step.action() == Action.AWAIT_LEADER)
-          && other.action() == step.action()
-          && other.nodes().equals(step.nodes())) {
+      boolean same =
+          (!step.nodes().isEmpty() || step.action() == Action.AWAIT_LEADER)
+              && other.action() == step.action()
+              && other.nodes().equals(step.nodes());
+      boolean readsItsDisks =
+          step.action() == Action.REPAIR_DIRS
+              && other.action() == Action.READ_DISK
+              && other.nodes().containsAll(step.nodes());
+      if (same || readsItsDisks) {
         List<OfflineGroup> both = new ArrayList<>(other.groups());
+        both.removeAll(step.groups());
         both.addAll(step.groups());
-        steps.set(i, Step.of(step.stage(), step.action(), step.nodes(), both));
+        Stage stage = same ? step.stage() : Collections.min(List.of(step.stage(), other.stage()));
+        steps.set(i, Step.of(stage, other.action(), other.nodes(), both));
         return;
       }
     }

@@ -60,16 +60,14 @@ public record Step(
   }
 
   /** See {@link Advice#returnWhole}. */
-  int returnWhole(Set<TopicPartition> flawed) {
+  int returnWhole(ReturnRisks risks) {
     int count = 0;
     for (OfflineGroup group : groups) {
       boolean returns =
           group.offlineCase().returnsWhole() && nodes.stream().anyMatch(group::awaits);
       if (returns || group.lossless()) {
         for (Decision decision : group.decisions()) {
-          boolean mayLack =
-              flawed.contains(decision.id()) || nodes.stream().anyMatch(decision::behindLeader);
-          count += mayLack ? 0 : 1;
+          count += risks.mayLack(decision, nodes) ? 0 : 1;
         }
       }
     }

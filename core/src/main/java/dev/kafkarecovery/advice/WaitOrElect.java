@@ -1,12 +1,8 @@
 package dev.kafkarecovery.advice;
 
-import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionCost;
-import dev.kafkarecovery.plan.StartAdvice;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -44,18 +40,16 @@ public record WaitOrElect(int partitions, Waiting waiting, Electing electing) {
         ifElected(advice, decisions.stream().filter(electable).toList()));
   }
 
-  private static Waiting ifWaiting(Advice advice, List<Decision> decisions) {
-    Set<Integer> starting = new HashSet<>();
-    Set<TopicPartition> unsaved = new HashSet<>();
-    for (StartAdvice node : advice.nodes().values()) {
-      if (advice.evidence().starting(node.node())) {
-        starting.add(node.node());
-        if (!node.outcome().onlyUncommitted()) {
-          node.outcome().unsaved().forEach(tail -> unsaved.add(tail.id()));
-        }
-      }
-    }
+  /** Returns the same choice where an election saves nothing. */
+  public WaitOrElect withoutSave() {
+    return new WaitOrElect(
+        partitions,
+        waiting,
+        new Electing(electing.count(), electing.cost().unsaved(), 0, electing.belowMinIsr()));
+  }
 
+  private static Waiting ifWaiting(Advice advice, List<Decision> decisions) {
+    Set<Integer> starting = advice.returnRisks().starting();
     Set<Integer> awaited = new TreeSet<>();
     Set<Integer> stopped = new TreeSet<>();
     int returning = 0;
@@ -71,21 +65,11 @@ public record WaitOrElect(int partitions, Waiting waiting, Electing electing) {
       } else {
         returning++;
       }
-      harms |=
-          inSync.stream().anyMatch(broker -> returnsShort(decision, broker))
-              || unsaved.contains(decision.id())
-              || !Collections.disjoint(starting, decision.keepDown())
-              || advice.electedByKafka(decision);
+      harms |= advice.returnRisks().waitingHarms(decision, inSync);
     }
     awaited.retainAll(starting);
     stopped.removeAll(starting);
     return new Waiting(awaited, returning, stopped, harms);
-  }
-
-  private static boolean returnsShort(Decision decision, int broker) {
-    return !decision.returnsWhole()
-        || decision.lostRecords().contains(broker)
-        || decision.behindLeader(broker);
   }
 
   private static Electing ifElected(Advice advice, List<Decision> elected) {

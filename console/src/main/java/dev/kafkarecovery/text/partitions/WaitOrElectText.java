@@ -46,19 +46,15 @@ public record WaitOrElectText(WaitOrElect choice) {
         : "time unknown";
   }
 
-  /**
-   * Returns the worst part first.
-   *
-   * @param saves whether an election saves the records that it truncates
-   */
-  public String ifElected(String topic, boolean saves) {
+  /** Returns the worst part first. */
+  public String ifElected(String topic) {
     WaitOrElect.Electing electing = choice.electing();
     if (electing.count() == 0) {
       return "no replica can be elected";
     }
-    ElectionCost cost = saves ? electing.cost() : electing.cost().unsaved();
+    ElectionCost cost = electing.cost();
     CostText text = new CostText(cost);
-    long abandoned = saves ? electing.abandoned() : 0;
+    long abandoned = electing.abandoned();
     long current = cost.saved() - abandoned;
     List<String> parts = new ArrayList<>();
     if (!cost.allSaved()) {

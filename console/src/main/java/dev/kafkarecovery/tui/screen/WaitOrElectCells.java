@@ -82,13 +82,12 @@ final class WaitOrElectCells {
     }
     WaitOrElect choice = choice(row);
     return new TableCells.Cell(
-        new WaitOrElectText(choice).ifElected(row.group().key().title(), saves.getAsBoolean()),
-        role(choice));
+        new WaitOrElectText(choice).ifElected(row.group().key().title()), role(choice));
   }
 
-  private Role role(WaitOrElect choice) {
+  private static Role role(WaitOrElect choice) {
     WaitOrElect.Electing electing = choice.electing();
-    ElectionCost cost = saves.getAsBoolean() ? electing.cost() : electing.cost().unsaved();
+    ElectionCost cost = electing.cost();
     if (!cost.allSaved()) {
       return Role.LOSS;
     }
@@ -107,9 +106,11 @@ final class WaitOrElectCells {
   }
 
   private WaitOrElect compare(List<PartitionIndex.Entry> entries) {
-    return WaitOrElect.of(
-        state.advice(),
-        entries.stream().map(entry -> entry.decision).toList(),
-        decision -> state.leader(decision).isPresent() && state.blocker(decision).isEmpty());
+    WaitOrElect choice =
+        WaitOrElect.of(
+            state.advice(),
+            entries.stream().map(entry -> entry.decision).toList(),
+            decision -> state.leader(decision).isPresent() && state.blocker(decision).isEmpty());
+    return saves.getAsBoolean() ? choice : choice.withoutSave();
   }
 }

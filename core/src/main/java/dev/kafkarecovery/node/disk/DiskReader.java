@@ -236,7 +236,7 @@ final class DiskReader {
   /**
    * If this fails the earlier reading stands, so that an election still has to save its records.
    */
-  private void readAgain(List<PartitionState> partitions, DiskHints hints) {
+  void readAgain(List<PartitionState> partitions, DiskHints hints) {
     try {
       StoppedBroker before = stopped;
       StoppedBroker again = before.reopened(caches);

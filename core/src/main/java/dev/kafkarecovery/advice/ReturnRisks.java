@@ -1,0 +1,72 @@
+package dev.kafkarecovery.advice;
+
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.AutomaticElections;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.StartAdvice;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** What speaks against the promise that a partition loses nothing once a broker is back. */
+final class ReturnRisks {
+  private final Evidence evidence;
+
+  /** By node. A verdict can know of damage that the snapshot does not show. */
+  private final Map<Integer, Set<TopicPartition>> flawed = new HashMap<>();
+
+  private final Set<Integer> starting = new HashSet<>();
+  private final Set<TopicPartition> unsaved = new HashSet<>();
+
+  ReturnRisks(Evidence evidence, Map<Integer, StartAdvice> nodes) {
+    this.evidence = evidence;
+    for (StartAdvice node : nodes.values()) {
+      StartVerdict outcome = node.outcome();
+      outcome
+          .risk(StartRisk.Kind.UNUSUAL_LOG)
+          .ifPresent(risk -> flawed.put(node.node(), new HashSet<>(risk.partitions())));
+      if (evidence.starting(node.node())) {
+        starting.add(node.node());
+        if (!outcome.onlyUncommitted()) {
+          outcome.unsaved().forEach(tail -> unsaved.add(tail.id()));
+        }
+      }
+    }
+  }
+
+  /** Returns the brokers that come back unless they are stopped. */
+  Set<Integer> starting() {
+    return starting;
+  }
+
+  /** Whether a partition may lack records although these brokers return. */
+  boolean mayLack(Decision decision, List<Integer> brokers) {
+    for (int broker : brokers) {
+      if (decision.behindLeader(broker)
+          || flawed.getOrDefault(broker, Set.of()).contains(decision.id())) {
+        return true;
+      }
+    }
+    return AutomaticElections.imminent(decision, evidence.policies());
+  }
+
+  /**
+   * Whether committed records may be truncated unsaved if nobody acts.
+   *
+   * @param inSync the starting brokers that were in sync
+   */
+  boolean waitingHarms(Decision decision, List<Integer> inSync) {
+    boolean returnsShort =
+        !inSync.isEmpty()
+            && (!decision.returnsWhole() || !Collections.disjoint(inSync, decision.lostRecords()));
+    return returnsShort
+        || mayLack(decision, inSync)
+        || unsaved.contains(decision.id())
+        || !Collections.disjoint(starting, decision.keepDown());
+  }
+}
