@@ -11,6 +11,7 @@ import dev.kafkarecovery.text.shell.KafkaTools;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
@@ -91,12 +92,13 @@ final class PlanReviewTest {
 
   @Test
   void a_row_is_copied_with_its_replicas() {
+    rig.now = rig.now.plus(Duration.ofDays(1));
     HeadlessConsole console = rig.console();
     console.press("/", "pay-25", "enter", "end", "y");
     assertThat(console.clipboard().lines().skip(1))
         .singleElement()
         .asString()
-        .matches("pay-25 +2 +725 +0 +3 +unknown +1 +425 +0 +unknown");
+        .matches("pay-25 +2 +725 +0 +3 +unknown +1 +425 +0 +after 00:53:20");
   }
 
   @Test

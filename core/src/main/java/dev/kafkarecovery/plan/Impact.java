@@ -100,7 +100,7 @@ public record Impact(
   }
 
   /** Returns the time of a leader's last record, if all that it lacks was written afterwards. */
-  public static Optional<Instant> writesAfter(PartitionState partition, int leader, DataLoss loss) {
+  static Optional<Instant> writesAfter(PartitionState partition, int leader, DataLoss loss) {
     // The last record of an abandoned history says nothing about when the lost one began.
     boolean onlyTail = losesTail(loss) && loss.revived() == 0 && loss.older() == 0;
     return onlyTail ? partition.log(leader).flatMap(Impact::lastWrite) : Optional.empty();

@@ -8,8 +8,8 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.plan.ControllerRule;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.KeepDown;
+import dev.kafkarecovery.plan.LostWrites;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.nodes.VoterText;
@@ -346,8 +346,12 @@ public final class DecisionText {
           "%s cannot be read in full, so an election would lose an unknown number of records%s."
               .formatted(
                   Words.capital(Words.brokers(unread)),
-                  Impact.writesAfter(decision.partition(), decision.leader().orElseThrow(), loss)
-                      .map(last -> ", such as the writes after " + Words.moment(last))
+                  LostWrites.of(decision.partition(), decision.leader().orElseThrow(), loss)
+                      .map(
+                          writes ->
+                              ": writes after "
+                                  + Words.moment(writes.after())
+                                  + ImpactText.orEarlier(writes))
                       .orElse("")));
     }
     if (withCounts && loss.none()) {

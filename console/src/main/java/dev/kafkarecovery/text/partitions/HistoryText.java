@@ -6,7 +6,7 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.plan.LostWrites;
 import dev.kafkarecovery.plan.ReplicaHistory;
 import dev.kafkarecovery.plan.ReplicaRanking;
 import dev.kafkarecovery.text.TextTable;
@@ -81,14 +81,6 @@ public final class HistoryText {
     return "only live log read";
   }
 
-  /** Returns {@code after 03:19:49}; empty if that is unknown, or a producer's clock was ahead. */
-  public static Optional<String> writesAfter(
-      PartitionState partition, int leader, DataLoss loss, Instant now) {
-    return Impact.writesAfter(partition, leader, loss)
-        .filter(last -> !last.isAfter(now))
-        .map(last -> "after " + Words.time(last, now));
-  }
-
   /** Returns what a replica whose log was never read may have. */
   public static String unread(
       PartitionState partition, int leader, DataLoss loss, Replica replica, Instant now) {
@@ -96,15 +88,9 @@ public final class HistoryText {
     if (leader < 0 || leader == replica.broker()) {
       return state;
     }
-    Optional<String> last = writesAfter(partition, leader, loss, now);
+    Optional<LostWrites> last = LostWrites.before(now, partition, leader, loss);
     if (last.isPresent() && loss.unseen().contains(replica.broker())) {
-      boolean mayHaveDiverged =
-          PartitionState.hadLeaderBetween(
-              partition.log(leader).orElseThrow().lastEpoch() + 1, partition.leaderEpoch());
-      return state
-          + ": may have writes "
-          + last.get()
-          + (mayHaveDiverged ? ", or earlier if it diverged" : "");
+      return state + ": may have writes " + ImpactText.after(last.get(), now);
     }
     return state + ": " + ReplicaText.ifLeads(partition, leader, loss, replica, now);
   }

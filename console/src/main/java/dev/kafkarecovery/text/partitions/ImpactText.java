@@ -3,6 +3,7 @@ package dev.kafkarecovery.text.partitions;
 import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.plan.LostWrites;
 import dev.kafkarecovery.text.Words;
 import java.time.Instant;
 import java.util.List;
@@ -33,17 +34,23 @@ public final class ImpactText {
   }
 
   /** {@code 665 records}, {@code unknown: writes after 03:19:49}. */
-  public static String bounded(Impact impact, Instant now) {
+  public static String bounded(Impact impact, Optional<LostWrites> writes, Instant now) {
     DataLoss loss = impact.loss();
-    if (loss.unreadBrokers().isEmpty()
-        || impact.writesAfter().isEmpty()
-        || loss.lost().orElse(0) > 0) {
+    if (loss.unreadBrokers().isEmpty() || writes.isEmpty() || loss.lost().orElse(0) > 0) {
       return amount(impact);
     }
-    return "%s: writes after %s"
+    return "%s: writes %s"
         .formatted(
-            impact.atLeast().isPresent() ? amount(impact) : "unknown",
-            Words.time(impact.writesAfter().get(), now));
+            impact.atLeast().isPresent() ? amount(impact) : "unknown", after(writes.get(), now));
+  }
+
+  /** Returns {@code after 03:19:49}, with the date if it is not of this day. */
+  public static String after(LostWrites writes, Instant day) {
+    return "after " + Words.time(writes.after(), day) + orEarlier(writes);
+  }
+
+  static String orEarlier(LostWrites writes) {
+    return writes.orEarlier() ? ", or earlier if diverged" : "";
   }
 
   /** {@code 100-129}, or {@code from 100} where the end is unknown. */
@@ -80,7 +87,7 @@ public final class ImpactText {
   public static String written(Impact impact, Instant day) {
     String span =
         Stream.concat(
-                impact.writesAfter().map(time -> "after " + Words.time(time, day)).stream(),
+                LostWrites.of(impact).map(writes -> after(writes, day)).stream(),
                 impact.writesUntil().map(time -> "until " + Words.time(time, day)).stream())
             .collect(Collectors.joining(", "));
     return !span.isEmpty() ? span : impact.loss().none() ? "-" : "unknown";

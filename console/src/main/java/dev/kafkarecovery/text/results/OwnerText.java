@@ -7,10 +7,12 @@ import dev.kafkarecovery.journal.RecordTotals;
 import dev.kafkarecovery.journal.SalvageBalance;
 import dev.kafkarecovery.journal.WriteAccess;
 import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.plan.LostWrites;
 import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.StatusRange;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.partitions.BalanceText;
+import dev.kafkarecovery.text.partitions.ImpactText;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -111,15 +113,12 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
     for (Outage outage : outages) {
       outage.impact().filter(impact -> !impact.loss().none()).ifPresent(lossy::add);
     }
-    if (lossy.size() != 1
-        || lossy.get(0).writesAfter().isEmpty()
-        || lossy.get(0).loss().older() > 0) {
+    if (lossy.size() != 1) {
       return "";
     }
-    boolean compared = lossy.get(0).loss().unreadBrokers().isEmpty();
-    return " written after "
-        + time(lossy.get(0).writesAfter().get())
-        + (compared ? "" : ", or earlier if the logs had diverged");
+    return LostWrites.of(lossy.get(0))
+        .map(writes -> " written " + ImpactText.after(writes, day))
+        .orElse("");
   }
 
   /** What restored records mean for consumers, and what the owners have to do. */

@@ -193,7 +193,8 @@ public final class ProposalText {
       CostText text = new CostText(cost);
       return "%s; %s saved first".formatted(text.lost(), text.saved());
     }
-    return ImpactText.bounded(proposal.impact(election), proposal.snapshot().takenAt());
+    return ImpactText.bounded(
+        proposal.impact(election), proposal.lostWrites(election), proposal.snapshot().takenAt());
   }
 
   /** A line for each election. */

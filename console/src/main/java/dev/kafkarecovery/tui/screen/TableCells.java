@@ -6,10 +6,10 @@ import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.LeaderChoice;
+import dev.kafkarecovery.plan.LostWrites;
 import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.text.TextTable;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.text.partitions.HistoryText;
 import dev.kafkarecovery.text.partitions.LossText;
 import dev.kafkarecovery.text.partitions.StatusText;
 import dev.kafkarecovery.text.results.OverrideText;
@@ -209,8 +209,12 @@ final class TableCells {
       return new Cell(LossText.withoutUnit(loss.withAbandoned()), Role.LOSS);
     }
     Instant now = state.snapshot().orElseThrow().takenAt();
-    return HistoryText.writesAfter(decision.partition(), leader.getAsInt(), loss, now)
-        .map(last -> new Cell(last, Role.LOSS))
+    return LostWrites.before(now, decision.partition(), leader.getAsInt(), loss)
+        .map(
+            writes ->
+                new Cell(
+                    "after " + Words.time(writes.after(), now) + (writes.orEarlier() ? "?" : ""),
+                    Role.LOSS))
         .orElseGet(() -> loss(/* noLeader= */ false, loss));
   }
 

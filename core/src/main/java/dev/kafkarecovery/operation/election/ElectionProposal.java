@@ -18,6 +18,7 @@ import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.LeaderChoices;
+import dev.kafkarecovery.plan.LostWrites;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecordSaver.Removal;
 import dev.kafkarecovery.plan.RecoveryPlan;
@@ -295,5 +296,10 @@ public record ElectionProposal(
         salvageDirectory,
         earlier,
         copied);
+  }
+
+  public Optional<LostWrites> lostWrites(PlannedElection election) {
+    return LostWrites.before(
+        snapshot().takenAt(), state(election), election.leader(), election.loss());
   }
 }
