@@ -157,7 +157,7 @@ final class DebugLogTest {
     RestoreRig incident = new RestoreRig(Files.createDirectory(folder.resolve("console")));
     incident.leaveRecordsOnDisk();
     HeadlessConsole console = incident.rig.console("--log-dirs", "@disk");
-    console.select("from broker 3");
+    console.select("Save up to");
     console.press("c");
     incident.rig.cluster.before(
         FakeCluster.Call.SNAPSHOT,

@@ -83,7 +83,7 @@ final class FailureTest {
   void console_outlives_a_fault_in_a_collect() {
     incident.leaveRecordsOnDisk();
     HeadlessConsole console = rig.console("--log-dirs", "@disk");
-    console.select("from broker 3");
+    console.select("Save up to");
     console.press("c");
     rig.cluster.before(FakeCluster.Call.SNAPSHOT, faultOnce());
 
@@ -167,7 +167,7 @@ final class FailureTest {
             .isr(1));
     rig.tools.file("disk/audit-0/partition.metadata", "");
     HeadlessConsole console = rig.console("--log-dirs", "@disk");
-    console.select("from broker 3");
+    console.select("Save up to");
     console.press("c", "y");
 
     assertThat(List.of(console.status(), collect().status())).containsExactly(1, 1);

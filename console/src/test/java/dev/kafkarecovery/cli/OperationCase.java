@@ -227,7 +227,7 @@ enum OperationCase {
   COLLECT(
       SaveOperation.class,
       "kafka-recovery save @saved/20261129T120431Z-0 --log-dirs @disk",
-      "from broker 3",
+      "Save up to",
       "y",
       RestoreRig::leaveRecordsOnDisk),
   SEGMENTS(

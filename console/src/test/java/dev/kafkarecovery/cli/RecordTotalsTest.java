@@ -451,9 +451,11 @@ final class RecordTotalsTest {
   void quitting_counts_the_elections_of_all_runs() {
     rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:10").isr(3));
     HeadlessConsole console = rig.console();
+    console.awaitFirstReadings();
     console.press("c", "y");
     rig.cluster.put(partition("other", 0).alive(1, "0:10").onDisk(3, "0:10").isr(3));
     console.settled();
+    console.awaitFirstReadings();
 
     console.press("c", "y");
 

@@ -30,7 +30,7 @@ final class SalvageConsoleTest {
   void disk_is_collected_released_previewed_and_restored() throws Exception {
     incident.leaveRecordsOnDisk();
     HeadlessConsole console = incident.rig.console("--log-dirs", "@disk");
-    assertThat(console.select("from broker 3")).doesNotContain("can be released");
+    assertThat(console.select("Save up to")).doesNotContain("can be released");
     assertThat(console.press("c")).containsPattern("pay-0 +3 +10 +12");
     console.press("y");
 
@@ -119,7 +119,7 @@ final class SalvageConsoleTest {
     incident.leaveRecordsOnDisk();
     HeadlessConsole console =
         incident.rig.console("--log-dirs", "@disk", "--salvage-dir", "/var/lib/salvage");
-    console.select("from broker 3");
+    console.select("Save up to");
     console.press("c");
     Golden.screen("collect-review", console.inWindow(100, 30) + console.inWindow(80, 24));
   }

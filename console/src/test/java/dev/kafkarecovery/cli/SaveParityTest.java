@@ -162,7 +162,7 @@ final class SaveParityTest {
 
     OperationRig console = prepare("console", offlineCase);
     HeadlessConsole screen = console.console("--log-dirs", "@disk", "--salvage-dir", "@saved");
-    screen.select("from broker 3");
+    screen.select("Save up to");
     screen.press("c", "y");
     assertThat(saved(console)).containsExactlyInAnyOrder(ranges);
   }

@@ -38,6 +38,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -549,6 +550,13 @@ public final class Advice {
   /** Whether no majority votes once these nodes are down too, and one of them is a voter. */
   public boolean quorumNeeds(Collection<Integer> stopped) {
     return votersAfterStops().filter(voters -> voters.need(stopped)).isPresent();
+  }
+
+  /** Returns how many unsaved offsets the starts of these nodes may truncate. */
+  public long unsavedOffsets(List<Integer> ids) {
+    List<LogTail> tails = new ArrayList<>();
+    ids.forEach(id -> tails.addAll(Objects.requireNonNull(nodes.get(id)).outcome().unsaved()));
+    return LogTail.offsets(tails);
   }
 
   public UnsavedRecords unsaved() {

@@ -161,6 +161,12 @@ public final class OfflinePartitions {
         for (Decision one : group.decisions()) {
           sum = sum.plus(withoutCandidate(one, group.offlineCase(), ledger));
         }
+      } else if (group.state() == OfflineGroup.State.LEADER_UNAVAILABLE) {
+        // The designated leader's loss cannot be counted, and what was seen stays at risk.
+        for (Decision one : group.decisions()) {
+          sum = sum.plus(ifLedBy(one.partition(), one.leader().orElseThrow(), ledger));
+        }
+        sum = sum.plus(RecordsAtRisk.of(DataLoss.UNKNOWN));
       } else if (ledger.isEmpty()
           || group.decisions().stream().noneMatch(one -> ledger.get().hasPast(one.id()))) {
         sum = sum.plus(RecordsAtRisk.of(group.loss()));

@@ -216,7 +216,7 @@ public record RecordTotals(
     return saved(RecordStatus.PENDING);
   }
 
-  private long saved(RecordStatus status) {
+  long saved(RecordStatus status) {
     return salvaged.getOrDefault(status, 0L);
   }
 

@@ -1,11 +1,13 @@
 package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.salvage.RecordStatus;
 
 /**
  * What electing a leader for every offline partition would add to the totals.
  *
  * @param unsaved offsets of the current history
+ * @param internal those of them that are saved, but belong to Kafka's own topics
  * @param abandoned unsaved offsets that an earlier election had dropped
  * @param saved the records that were saved ahead of that, and can be put back; negative if the
  *     leaders bring back more
@@ -14,11 +16,18 @@ import dev.kafkarecovery.plan.DataLoss;
  * @param unknown whether there may be more
  */
 public record RecordsAtRisk(
-    long unsaved, long abandoned, long saved, long leftOut, boolean upperBound, boolean unknown) {
+    long unsaved,
+    long internal,
+    long abandoned,
+    long saved,
+    long leftOut,
+    boolean upperBound,
+    boolean unknown) {
   /** For elections that truncate nothing which the journals know. */
   public static RecordsAtRisk of(DataLoss loss) {
     return new RecordsAtRisk(
         loss.lost().orElse(0),
+        0,
         loss.abandoned(),
         0,
         0,
@@ -39,6 +48,10 @@ public record RecordsAtRisk(
     long unsaved = Math.max(0, Math.min(current, most));
     return new RecordsAtRisk(
         unsaved,
+        Math.max(
+            0,
+            Math.min(
+                unsaved, after.saved(RecordStatus.INTERNAL) - before.saved(RecordStatus.INTERNAL))),
         Math.max(0, all - unsaved),
         after.restorable() - before.restorable(),
         after.leftOut() - before.leftOut(),
@@ -49,6 +62,7 @@ public record RecordsAtRisk(
   public RecordsAtRisk plus(RecordsAtRisk other) {
     return new RecordsAtRisk(
         unsaved + other.unsaved,
+        internal + other.internal,
         abandoned + other.abandoned,
         saved + other.saved,
         leftOut + other.leftOut,

@@ -324,7 +324,7 @@ public final class DecisionText {
     List<Integer> disks = decision.disksWithMore();
     if (!disks.isEmpty()) {
       sentences.add(
-          ("The disk of %s has records that the new leader lacks. The review of the election says"
+          ("The new leader lacks records that are on disk at %s. The review of the election says"
                   + " whether it salvages them first.")
               .formatted(Words.brokers(disks)));
     }

@@ -40,7 +40,7 @@ public final class LossText {
   }
 
   /**
-   * All that an election removes: {@code 10 current, 30 abandoned (40 records) + unknown (broker
+   * All that an election removes: {@code 10 current and 30 abandoned (40 records) + unknown (broker
    * 4)}.
    */
   public static String truncated(DataLoss loss) {
@@ -52,24 +52,29 @@ public final class LossText {
     String counted = records(loss, all, current == 0 ? "abandoned record" : "current record");
     if (current > 0 && loss.abandoned() > 0) {
       counted =
-          "%s current, %s abandoned (%s)"
+          "%s%s current and %s abandoned (%s)"
               .formatted(
+                  bound(loss),
                   Words.number(current),
                   Words.number(loss.abandoned()),
-                  records(loss, all, "record"));
+                  Words.count(all, "record"));
     }
     return plusUnread(counted, loss);
   }
 
   /** One of a loss's counts; with {@code up to} where offsets may outnumber records. */
   public static String records(DataLoss loss, long count, String noun) {
-    return (loss.upperBound().isPresent() ? "up to " : "") + Words.count(count, noun);
+    return bound(loss) + Words.count(count, noun);
   }
 
   /** {@link #briefLoss} of a counted loss, for a column whose total has the unit. */
   public static String withoutUnit(DataLoss loss) {
-    return (loss.upperBound().isPresent() ? "up to " : "")
+    return bound(loss)
         + Words.number(loss.lost().orElseThrow())
         + (loss.unreadBrokers().isEmpty() ? "" : " + unknown");
+  }
+
+  private static String bound(DataLoss loss) {
+    return loss.upperBound().isPresent() ? "up to " : "";
   }
 }

@@ -99,11 +99,12 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
       return Optional.empty();
     }
     return Optional.of(
-        "%s, by original offset: %s."
+        "%s%s, by original offset: %s."
             .formatted(
                 net.unknown() && (net.truncated() == 0 || net.upperBound())
                     ? "Perhaps not in the topic"
                     : "Not in the topic",
+                net.leftOut() > 0 ? ", besides any that were left out" : "",
                 Words.few(places, named)));
   }
 

@@ -117,7 +117,7 @@ public record RecordTotalsText(RecordTotals net) {
   /** Returns the terms of {@link #brief}. */
   public List<Part> terms(RecordTotals internal, RecordsAtRisk offline) {
     List<Part> terms = new ArrayList<>();
-    long atRisk = net.atRisk() + offline.unsaved();
+    long atRisk = net.atRisk() + offline.unsaved() - offline.internal();
     if (atRisk > 0) {
       boolean bound = offline.upperBound() || (net.atRisk() > 0 && net.upperBound());
       terms.add(
@@ -130,6 +130,12 @@ public record RecordTotalsText(RecordTotals net) {
     } else if (offline.unknown()) {
       terms.add(new Part(0, "an unknown number", "at risk", "", Part.Kind.UNKNOWN));
     }
+    addTerm(
+        terms,
+        offline.internal(),
+        /* bound= */ false,
+        "at risk in internal topics",
+        Part.Kind.AT_RISK);
     addTerm(terms, offline.abandoned(), offline.upperBound(), "abandoned", Part.Kind.AT_RISK);
     addTerm(terms, net.restorable() + offline.saved(), net.interrupted(), "saved", Part.Kind.SAVED);
     if (net.restored() > 0) {

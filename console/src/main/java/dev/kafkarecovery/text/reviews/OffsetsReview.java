@@ -78,8 +78,8 @@ final class OffsetsReview {
                 warnings.add(
                     "Commits on %s carry a leader epoch that ended before the histories diverge. It is taken to be stale; if an earlier unclean election is not journalled, go back further by hand."
                         .formatted(ids)));
-    return new RepairReview(
-        offsets, "Rewind " + Words.count(groups.size(), "group"), warnings, remarks);
+    String verb = uncertain.size() == rewinds.size() ? "Rewind uncertain commits of " : "Rewind ";
+    return new RepairReview(offsets, verb + Words.count(groups.size(), "group"), warnings, remarks);
   }
 
   private static String cost(String group, List<Rewind> own) {

@@ -10,7 +10,6 @@ import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
-import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.journal.UnsavedFolder;
@@ -250,6 +249,13 @@ public record AdviceStepText(Advice advice, Step step) {
         && advice.returnWhole(step) > 0
         && !advice.onlyJournalled(step)) {
       sentences.add("Afterwards a start may make elections needless.");
+    }
+    if (step.action() == Action.ELECT
+        && step.offlineCase()
+            .filter(why -> why.keepsDown() || advice.restartHarms(why))
+            .isPresent()) {
+      sentences.add(
+          "Otherwise that broker could lead without all records, and the others would truncate theirs.");
     }
     boolean truncates =
         step.action() == Action.RECREATE || (step.action() == Action.ELECT && !step.loss().none());
@@ -555,11 +561,7 @@ public record AdviceStepText(Advice advice, Step step) {
   }
 
   private String unsaved() {
-    List<LogTail> tails = new ArrayList<>();
-    for (int node : step.nodes()) {
-      tails.addAll(Objects.requireNonNull(advice.nodes().get(node)).outcome().unsaved());
-    }
-    return "up to " + Words.count(LogTail.offsets(tails), "record");
+    return "up to " + Words.count(advice.unsavedOffsets(step.nodes()), "record");
   }
 
   private String pods() {

@@ -149,14 +149,13 @@ public final class FindingStepText {
 
       // Live brokers.
       case FIX_LEADERS ->
-          new StepWords(
-              "see the probable cause", "Once you have repaired or stopped those leaders");
+          new StepWords("repair the leaders", "Once you have repaired or stopped those leaders");
       case FIX_ADDRESSES ->
           new StepWords(
               "correct the listeners", "Once each broker advertises an address of its own");
       case FIX_COORDINATORS ->
           new StepWords(
-              "see the probable cause",
+              "repair the coordinators",
               "Once you have repaired those coordinators or moved their leadership (check names the causes)");
       case REFRESH_COORDINATORS -> new StepWords("refresh their commits", "Run");
       case ADD_BROKERS ->
@@ -185,7 +184,7 @@ public final class FindingStepText {
                   : next(step));
       case FIX_FOLLOWERS ->
           new StepWords(
-              "see the probable cause",
+              "unblock the followers",
               "Once you have removed what keeps the followers from copying");
       case PROTECT_UPLOADS ->
           new StepWords(
@@ -204,7 +203,7 @@ public final class FindingStepText {
               "wait for a write",
               "Once those partitions have had a write or a new in-sync replica");
       case AWAIT_LEADERS ->
-          new StepWords("see details", "Once you have fixed what could not be read");
+          new StepWords("make the leaders answer", "Once you have fixed what could not be read");
 
       // Elections by others.
       case READ_DISKS -> readDisks(all);
@@ -243,7 +242,8 @@ public final class FindingStepText {
       case RESET_TO_LOG_START ->
           new StepWords(
               "reset to the log start", "To go on with the oldest record, once they are stopped");
-      case RESET_TO_EPOCH_END -> new StepWords("see details", "Only if records were truncated");
+      case RESET_TO_EPOCH_END ->
+          new StepWords("check their positions", "Only if records were truncated");
       case TELL_OWNERS -> new StepWords("tell their owners", "", Optional.empty());
 
       // Transactions.
@@ -255,7 +255,7 @@ public final class FindingStepText {
               "Only if their producers are gone");
       case AWAIT_TRANSACTIONS ->
           new StepWords(
-              "see details",
+              "wait for the transactions",
               "Once their producers are stopped, their partitions are writable and their coordinators respond");
       case RAISE_EPOCHS ->
           new StepWords(
@@ -323,7 +323,7 @@ public final class FindingStepText {
               "keep the settings",
               "To keep the lower min ISR (repair min-isr --restore reverts it)");
       case AWAIT_ANSWERS ->
-          new StepWords("see details", "Once you have fixed what could not be read");
+          new StepWords("fix what was not read", "Once you have fixed what could not be read");
     };
   }
 

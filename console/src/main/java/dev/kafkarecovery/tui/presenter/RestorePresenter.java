@@ -126,10 +126,10 @@ public final class RestorePresenter {
           : List.of(
               row(
                   StepRow.State.OPTIONAL,
-                  "Decide on %s left out".formatted(Words.count(leftOut, "doubtful record")),
+                  "Review %s left out".formatted(Words.count(leftOut, "doubtful record")),
                   "",
                   List.of(
-                      "Decide on these with the topics' owners. Some may have been acknowledged, but restoring them could repeat records, or bring back ones that were dropped, deleted or never committed. They stay in the salvage directory, and the review shows them."),
+                      "The review compares these with their topics. Decide on any that stay doubtful with the topics' owners. Some may have been acknowledged, but restoring them could repeat records, or bring back ones that were dropped, deleted or never committed. They stay in the salvage directory."),
                   review));
     }
     List<Unrestored> pending =

@@ -36,7 +36,7 @@ import java.util.stream.Stream;
 
 /** The step that saves what the disks of stopped brokers hold, and says when they can go. */
 public final class SavePresenter {
-  static final String KEY = "COLLECT";
+  public static final String KEY = "COLLECT";
   private static final Duration REFRESH = Duration.ofMinutes(1);
 
   /** What a comparison depends on. */
@@ -256,22 +256,26 @@ public final class SavePresenter {
     return !Collections.disjoint(withDisks, console.state().advice().nodesTo(Action.SAVE));
   }
 
-  /** A save also copies what elections would truncate, and so can count more than a verdict. */
-  private String threat(Compared comparison) {
-    if (comparison.offlineLogs() == 0) {
-      return "a start";
+  /**
+   * A save copies from all disks, also what elections would truncate, and so can count more than a
+   * verdict.
+   */
+  private String reason(Compared comparison) {
+    long all = comparison.proposal().unsavedOffsets();
+    Advice advice = console.state().advice();
+    if (advised() && all > advice.unsavedOffsets(advice.nodesTo(Action.SAVE))) {
+      return "with the other unsaved logs, it copies up to " + Words.number(all);
+    }
+    if (advised() || comparison.offlineLogs() == 0) {
+      return "a start may truncate them";
     }
     boolean onlyOffline = comparison.offlineLogs() == comparison.proposal().unsaved().size();
-    return onlyOffline && !advised() ? "an election" : "a start or an election";
+    return (onlyOffline ? "an election" : "a start or an election") + " may truncate them";
   }
 
   private StepRow unsavedRow(Compared comparison, Runnable action) {
     return StepRow.of(
-            KEY,
-            StepRow.State.OPEN,
-            comparison.title(),
-            threat(comparison) + " may truncate them",
-            comparison.verdicts())
+            KEY, StepRow.State.OPEN, comparison.title(), reason(comparison), comparison.verdicts())
         .reviewedBy(action);
   }
 

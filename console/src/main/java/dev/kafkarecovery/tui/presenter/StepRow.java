@@ -3,6 +3,7 @@ package dev.kafkarecovery.tui.presenter;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.text.Words;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -48,6 +49,13 @@ public record StepRow(
 
   public StepRow titled(String other) {
     return new StepRow(key, state, other, cost, progress, details, review);
+  }
+
+  /** Returns this row with the reason and the details of another one too. */
+  public StepRow joining(StepRow other) {
+    List<String> both = new ArrayList<>(details);
+    both.addAll(other.details);
+    return new StepRow(key, state, title, cost + "; " + other.cost, progress, both, review);
   }
 
   /** The same row in another state, with a new first part of its details. */

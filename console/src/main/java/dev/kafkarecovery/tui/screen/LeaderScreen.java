@@ -20,10 +20,12 @@ import dev.kafkarecovery.tui.widget.Frame;
 import dev.kafkarecovery.tui.widget.Screen;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /** Chooses another leader, for one partition or for many at once. */
@@ -39,8 +41,8 @@ final class LeaderScreen extends Screen {
   /** The partitions that each broker could lead. */
   private final Map<Integer, List<Decision>> possible = new HashMap<>();
 
-  /** What each broker loses as a leader, or why it cannot be one; as far as it was shown. */
-  private final Map<Integer, String> costs = new HashMap<>();
+  /** What each broker loses as a leader, as far as it was needed. */
+  private final Map<Integer, DataLoss> losses = new HashMap<>();
 
   /** What the recommended leaders truncate together. */
   private final DataLoss recommendedLoss;
@@ -68,10 +70,24 @@ final class LeaderScreen extends Screen {
                 .filter(decision -> decision.leader().isPresent())
                 .map(Decision::loss)
                 .toList());
-    cursor =
-        decisions.isEmpty()
-            ? 0
-            : Math.max(0, brokers.indexOf(state.leader(decisions.get(0)).orElse(-1)));
+    cursor = Math.max(0, brokers.indexOf(cheapestLeader()));
+  }
+
+  /**
+   * Returns the present leader that would lose the fewest current records if it led all; -1 without
+   * one.
+   */
+  private int cheapestLeader() {
+    Set<Integer> leaders = new TreeSet<>();
+    decisions.forEach(decision -> state.leader(decision).ifPresent(leaders::add));
+    return leaders.stream()
+        .min(
+            Comparator.comparingLong(
+                broker ->
+                    possible(broker).isEmpty()
+                        ? Long.MAX_VALUE
+                        : totalLoss(broker).lost().orElse(Long.MAX_VALUE)))
+        .orElse(-1);
   }
 
   @Override
@@ -128,7 +144,7 @@ final class LeaderScreen extends Screen {
         single ? Optional.of(picture(decisions.get(0))) : Optional.empty();
     int pictureLines = picture.map(drawn -> drawn.height(width)).orElse(0);
     List<String> below = new ArrayList<>();
-    String cost = brokers.isEmpty() ? "" : costs.computeIfAbsent(brokers.get(cursor), this::cost);
+    String cost = brokers.isEmpty() ? "" : cost(brokers.get(cursor));
     if (Text.width(cost) > width - COST_COLUMN) {
       below.addAll(Text.wrap(cost, width));
     }
@@ -182,8 +198,7 @@ final class LeaderScreen extends Screen {
       }
       canvas.put(2, i + 1, "" + broker, Role.STRONG);
       boolean recommended = decisions.stream().allMatch(each -> each.leader().orElse(-1) == broker);
-      String words =
-          costs.computeIfAbsent(broker, this::cost) + (recommended ? "  (recommended)" : "");
+      String words = cost(broker) + (recommended ? "  (recommended)" : "");
       canvas.put(
           COST_COLUMN,
           i + 1,
@@ -202,11 +217,18 @@ final class LeaderScreen extends Screen {
     if (possible.isEmpty()) {
       return single ? blocker(decisions.get(0).partition(), broker) : OverrideText.NOT_ELECTABLE;
     }
-    String loss =
-        LossText.truncated(
-            DataLoss.sum(
-                possible.parallelStream().map(decision -> loss(decision, broker)).toList()));
+    String loss = LossText.truncated(totalLoss(broker));
     return single ? loss : OverrideText.groupLoss(loss, possible.size());
+  }
+
+  private DataLoss totalLoss(int broker) {
+    return losses.computeIfAbsent(
+        broker,
+        any ->
+            DataLoss.sum(
+                possible(broker).parallelStream()
+                    .map(decision -> loss(decision, broker))
+                    .toList()));
   }
 
   private DataLoss loss(Decision decision, int broker) {

@@ -18,6 +18,7 @@ import dev.kafkarecovery.text.steps.RecoveringText;
 import dev.kafkarecovery.tui.presenter.CheckPresenter;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.presenter.RecordSum;
+import dev.kafkarecovery.tui.presenter.SavePresenter;
 import dev.kafkarecovery.tui.presenter.StepRow;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -40,6 +41,12 @@ final class StepList {
   record Item(StepRow row, Optional<Step> step, String caveat) {
     static Item of(StepRow row) {
       return new Item(row, Optional.empty(), "");
+    }
+
+    private boolean manualFinding() {
+      return step.flatMap(Step::finding).isPresent()
+          && row.state() == StepRow.State.OPEN
+          && row.review().isEmpty();
     }
 
     /**
@@ -100,7 +107,7 @@ final class StepList {
     // Advice from a state that may have passed is not shown.
     boolean holds = session.live() || session.saved() || advice.cluster().isEmpty();
     if (holds) {
-      advised.forEach(item -> items.add(withReview(item, rows)));
+      advised.forEach(item -> addOnce(withReview(item, rows)));
     }
     items.addAll(
         current,
@@ -125,6 +132,20 @@ final class StepList {
     rows.stream()
         .filter(row -> row.state() == StepRow.State.OPTIONAL)
         .forEach(row -> items.add(Item.of(row)));
+  }
+
+  /** Several findings can ask for the same by hand, and then share a row. */
+  private void addOnce(Item item) {
+    for (int i = current; i < items.size(); i++) {
+      Item other = items.get(i);
+      if (item.manualFinding()
+          && other.manualFinding()
+          && item.row().title().equals(other.row().title())) {
+        items.set(i, new Item(other.row().joining(item.row()), other.step(), other.caveat()));
+        return;
+      }
+    }
+    items.add(item);
   }
 
   private List<Item> word(Advice advice) {
@@ -216,8 +237,8 @@ final class StepList {
     for (int i = 0; i < rows.size(); i++) {
       if (rows.get(i).takes(step)) {
         StepRow row = rows.remove(i);
-        boolean namesBrokers =
-            step.movesReplicas() || (step.action() == Action.SAVE && row.review().isEmpty());
+        boolean saves = row.review().isEmpty() || row.key().equals(SavePresenter.KEY);
+        boolean namesBrokers = step.movesReplicas() || (step.action() == Action.SAVE && saves);
         return new Item(
             namesBrokers && row.state() != StepRow.State.RUNNING
                 ? row.titled(item.row().title())

@@ -49,7 +49,7 @@ final class RecordBarTest {
 
   @Test
   void a_narrow_window_cuts_no_count_and_hides_no_unknown_part() {
-    assertThat(draw(new RecordsAtRisk(7, 0, 0, 0, false, true), 76))
+    assertThat(draw(new RecordsAtRisk(7, 0, 0, 0, 0, false, true), 76))
         .contains(
             " .=##_x?????? ",
             ". 7 ",
@@ -57,5 +57,14 @@ final class RecordBarTest {
             "# 3,000,000,000,000 ",
             "_ 25 ",
             "x 3 ");
+  }
+
+  @Test
+  void saved_records_of_internal_topics_are_named_apart() {
+    assertThat(
+            new RecordTotalsText(RecordTotals.NONE)
+                .terms(RecordTotals.NONE, new RecordsAtRisk(50, 43, 0, 632, 0, false, false)))
+        .map(RecordTotalsText.Part::count)
+        .containsExactly(7L, 43L, 632L);
   }
 }

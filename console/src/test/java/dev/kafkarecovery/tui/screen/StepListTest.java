@@ -11,7 +11,10 @@ import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.Advised;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.journal.RecordsAtRisk;
 import dev.kafkarecovery.text.results.RepairText;
+import dev.kafkarecovery.tui.presenter.ConsoleState;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -214,5 +217,48 @@ final class StepListTest {
     console.refresh();
 
     assertThat(console.session.state().advice().atRisk().unknown()).isTrue();
+  }
+
+  private ConsoleRig showing(Partitions... partitions) {
+    ConsoleRig console =
+        new ConsoleRig(folder, /* live= */ true, "", /* ascii= */ false).window(200, 50);
+    console.cluster.put(partitions);
+    console.refresh();
+    return console;
+  }
+
+  @Test
+  void findings_that_ask_for_the_same_wait_share_a_step() {
+    ConsoleRig console =
+        showing(
+            partition("orders", 0).alive(1, "0:9").alive(2, "0:5").leader(1).isr(1),
+            partition("__consumer_offsets", 0).alive(1, "0:9").alive(2, "0:5").leader(1).isr(1));
+
+    assertThat(console.session.state().advice().outline()).hasSizeGreaterThan(1);
+    assertThat(new StepList(console.session).last()).isEqualTo(1);
+  }
+
+  @Test
+  void the_choice_for_many_begins_at_the_leader_that_loses_least() {
+    ConsoleRig console =
+        showing(
+            partition("orders", 0).alive(1, "0:11").alive(2, "0:10").dead(3).isr(3),
+            partition("orders", 1).alive(1, "0:10").alive(2, "0:90").dead(3).isr(3));
+
+    ConsoleState state = console.press("a", "o", "enter").session.state();
+
+    assertThat(state.leader(state.decision(ORDERS).orElseThrow())).hasValue(2);
+  }
+
+  @Test
+  void what_was_at_risk_stays_so_while_the_chosen_leader_is_silent() {
+    ConsoleRig console =
+        showing(partition("orders", 0).alive(1, "0:10").alive(2, "0:12").onDisk(3, "0:40").isr(3));
+    console.press("a", "o", "up", "enter").cluster.freeze(1);
+    console.refresh();
+
+    assertThat(console.session.state().advice().atRisk())
+        .returns(28L, RecordsAtRisk::unsaved)
+        .returns(true, RecordsAtRisk::unknown);
   }
 }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.node.progress;
 
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.node.progress.RecoveryGauges.LogDir;
@@ -127,6 +128,30 @@ public final class LoadingRate {
   /** Whether only a rough range is known of this time. */
   public static boolean rough(Observed<Duration> left) {
     return RANGES.containsValue(left);
+  }
+
+  /**
+   * Keeps the earlier range in place of the next shorter one, which it overlaps, so that the two do
+   * not alternate.
+   */
+  static BrokerRecovery steadied(BrokerRecovery now, Observed<Duration> earlier) {
+    List<Observed<Duration>> ranges = List.copyOf(RANGES.values());
+    if (!rough(now.timeLeft()) || ranges.indexOf(earlier) != ranges.indexOf(now.timeLeft()) + 1) {
+      return now;
+    }
+    String detail =
+        now.detail()
+            .replace(
+                now.timeLeft().why().orElseThrow().detail(), earlier.why().orElseThrow().detail());
+    return new BrokerRecovery(
+        now.broker(),
+        now.state(),
+        now.logsLeft(),
+        now.logsTotal(),
+        earlier,
+        now.restarts(),
+        detail,
+        now.start());
   }
 
   /** Returns the time until both have ended, which is unknown if either is. */

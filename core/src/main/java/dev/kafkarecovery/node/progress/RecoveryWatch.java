@@ -167,6 +167,8 @@ public final class RecoveryWatch implements AutoCloseable {
               .ifPresent(
                   recovery -> recoveries.put(broker.id(), inspector.refine(broker, recovery)));
         }
+        recoveries.replaceAll(
+            (id, now) -> LoadingRate.steadied(now, latest.getOrDefault(id, now).timeLeft()));
         inspector.retain(brokers.keySet());
         if (known.equals(latest)) {
           return;

@@ -19,6 +19,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class LogRecoveryHistoryTest {
   private static final Broker FENCED = Reports.broker(1, Broker.State.FENCED);
@@ -137,6 +139,17 @@ final class LogRecoveryHistoryTest {
       see(second, 21 - second);
     }
     assertTimeLeft(see(80, 1), 60);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"21, true", "61, false", "4, false"})
+  void a_range_stays_only_in_place_of_the_next_shorter_one(int earlierMinutes, boolean stays) {
+    see(0, 1000);
+    BrokerRecovery now = see(60, 950);
+    Observed<Duration> earlier = LoadingRate.unlessGuess(earlierMinutes * 60, 30);
+
+    assertThat(LoadingRate.steadied(now, earlier).timeLeft())
+        .isEqualTo(stays ? earlier : now.timeLeft());
   }
 
   @Test
