@@ -1,5 +1,6 @@
 package dev.kafkarecovery.advice;
 
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -46,9 +47,13 @@ final class ReturnRisks {
 
   /** Whether a partition may lack records although these brokers return. */
   boolean mayLack(Decision decision, List<Integer> brokers) {
-    for (int broker : brokers) {
-      if (decision.behindLeader(broker)
-          || flawed.getOrDefault(broker, Set.of()).contains(decision.id())) {
+    for (Replica replica : decision.partition().replicas()) {
+      int broker = replica.broker();
+      if (!brokers.contains(broker)) {
+        continue;
+      }
+      boolean behind = replica.log().isKnown() && decision.behindLeader(broker);
+      if (behind || flawed.getOrDefault(broker, Set.of()).contains(decision.id())) {
         return true;
       }
     }
