@@ -29,11 +29,7 @@ public record Review(
 
   /** With the cluster's name in its title. */
   public Review on(String cluster) {
-    return titled(title + " on " + cluster);
-  }
-
-  public Review titled(String other) {
-    return new Review(other, warnings, remarks, problems, layout, rows);
+    return new Review(title + " on " + cluster, warnings, remarks, problems, layout, rows);
   }
 
   /** With these warnings before its own. */

@@ -11,8 +11,6 @@ import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.common.Ticker;
-import dev.kafkarecovery.journal.repairs.RepairHistory;
-import dev.kafkarecovery.operation.salvage.RestoreProposal;
 import dev.kafkarecovery.salvage.KnownRecords;
 import dev.kafkarecovery.salvage.RestoredCopy;
 import dev.kafkarecovery.salvage.SalvageContents;
@@ -225,22 +223,6 @@ final class RestoreOriginsTest extends RestoreFixture {
     incident.produce();
 
     assertThat(incident.restored()).isEqualTo(expected);
-  }
-
-  @Test
-  void title_does_not_count_what_the_leader_kept() {
-    incident.lose(plain(0, 10, "a"), plain(0, 11, "b c"));
-    incident.leaderGets(plain(0, 10, "a"), plain(9, 11, "c"));
-    RestoreProposal proposal =
-        new RestoreProposal(
-            OPTIONS,
-            List.of(review(OffsetSet.EMPTY, OffsetSet.EMPTY)),
-            0,
-            /* omitsDismissed= */ false,
-            new RepairHistory().affectedGroups(),
-            Set.of());
-
-    assertThat(List.of(proposal.records(), proposal.candidates())).containsExactly(1L, 2L);
   }
 
   @Test

@@ -67,7 +67,7 @@ final class SalvageConsoleTest {
     console.select("2 saved records");
 
     assertThat(console.press("c"))
-        .contains("Restore 1 of 2", "Leave out: 1 abandoned", "Leave out: 1 possibly resent");
+        .contains("Restore 1 record", "Leave out: 1 abandoned", "Leave out: 1 possibly resent");
     console.press("^a");
     console.press("restore 2", "enter");
     assertThat(incident.restored()).isEqualTo("abandoned lost");

@@ -122,4 +122,13 @@ public record ReplicaHistory(
     }
     return epochs;
   }
+
+  /**
+   * Whether it also removes records of the common history, which ends before the leader's log
+   * start.
+   */
+  public boolean truncatesShared() {
+    return truncated() > 0
+        && Math.max(log.startOffset(), truncatedFrom.orElseThrow()) < sharedEnd.orElse(0);
+  }
 }

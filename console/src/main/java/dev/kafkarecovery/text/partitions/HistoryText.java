@@ -25,8 +25,10 @@ public final class HistoryText {
    *
    * @param older its offsets before the leader's log start, if they count as a loss
    */
-  public static String outcome(Decision decision, ReplicaHistory history, long older) {
-    String bound = history.log().sparse().isPresent() ? "up to " : "";
+  public static String outcome(
+      Decision decision, DataLoss loss, ReplicaHistory history, long older) {
+    String bound =
+        history.log().sparse().isPresent() || loss.upperBound().isPresent() ? "up to " : "";
     long removed = history.truncated();
     return role(decision, history)
         + (removed == 0 ? "" : ", truncates " + bound + Words.number(removed))

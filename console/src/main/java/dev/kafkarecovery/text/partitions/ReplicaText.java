@@ -163,11 +163,7 @@ public final class ReplicaText {
     if (removed == 0) {
       return "no truncation";
     }
-    return newest
-        ? "truncates "
-            + (history.log().sparse().isPresent() ? "up to " : "")
-            + Words.count(removed, "abandoned record")
-        : "truncates " + LossText.records(loss, removed, "record");
+    return "truncates " + LossText.records(loss, removed, newest ? "abandoned record" : "record");
   }
 
   /** Where a log in the table comes from, or why there is none. */

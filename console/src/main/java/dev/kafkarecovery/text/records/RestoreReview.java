@@ -189,13 +189,18 @@ public record RestoreReview(RestoreProposal proposal) {
     };
   }
 
-  /** A table of the first records of each partition and class, with the topics taking turns. */
+  /**
+   * A table of the first records of each partition and class, those to restore first, with the
+   * topics taking turns.
+   */
   private List<String> preview(Instant now) {
     List<PartitionReview.Sample> samples =
         proposal.partitions().stream()
             .flatMap(partition -> partition.samples().stream())
             .filter(sample -> sample.sent() || RecordStatus.OPTIONAL.contains(sample.status()))
-            .sorted(Comparator.comparingInt(sample -> sample.position().partition().partition()))
+            .sorted(
+                Comparator.comparing((PartitionReview.Sample sample) -> !sample.sent())
+                    .thenComparingInt(sample -> sample.position().partition().partition()))
             .limit(PREVIEW_ROWS)
             .toList();
     TextTable table = new TextTable().column("PARTITION", Align.LEFT).column("OFFSET", Align.RIGHT);

@@ -70,7 +70,7 @@ public final class OverrideText {
       return "";
     }
     return loss.revived() > 0
-        ? "This replaces %s with %s that an earlier election had abandoned."
+        ? "This removes %s, and brings back %s that an earlier election had dropped."
             .formatted(
                 LossText.records(loss, loss.lost().getAsLong(), "current record"),
                 Words.number(loss.revived()))

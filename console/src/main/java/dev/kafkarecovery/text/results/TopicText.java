@@ -161,11 +161,15 @@ record TopicText(IncidentReport report) {
         net.untracked() > 0
             ? counted.abandoned()
             : net.abandonedUnsaved() + net.salvaged().getOrDefault(RecordStatus.ABANDONED, 0L);
-    if (abandoned > 0) {
+    // A restore can find a further reason to leave out an abandoned record, and journals only that.
+    long most =
+        Math.max(abandoned, Math.min(counted.abandoned(), net.abandonedUnsaved() + net.leftOut()));
+    if (most > 0) {
       facts.add(
           "Among the truncated records: %s. An earlier election, or a broker that returned without them, had replaced that history. They may have been acknowledged."
               .formatted(
-                  (net.upperBound() ? "up to " : "") + Words.count(abandoned, "abandoned record")));
+                  (net.upperBound() || most > abandoned ? "up to " : "")
+                      + Words.count(most, "abandoned record")));
     }
   }
 

@@ -29,9 +29,10 @@ public record UncleanElectionText(List<TopicPartition> partitions) {
     List<String> topics = topics().stream().map(Words::shell).toList();
     List<StepCommands.Instruction> all = new ArrayList<>();
     if (topics.size() > MANY_TOPICS) {
+      // A tool before 4.0 writes all defaults again, and a minimum ISR among them erases the ELRs.
       all.add(
           new StepCommands.Instruction(
-              "At once for all topics of the cluster that do not set it themselves",
+              "At once for all topics that inherit it, with the tool of the brokers' own release",
               Optional.of(alter("--entity-type brokers --entity-default"))));
     }
     String each =

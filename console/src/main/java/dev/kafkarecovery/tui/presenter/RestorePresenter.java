@@ -241,13 +241,7 @@ public final class RestorePresenter {
       RestoreKeys keys) {
     Review review =
         new RestoreReview(proposal).withKeys(console.app().clock().instant(), movesGroups);
-    long saved = proposal.candidates();
-    if (proposal.records() < saved) {
-      review =
-          review.titled(
-              "Restore %s of %s"
-                  .formatted(Words.number(proposal.records()), Words.count(saved, "saved record")));
-    }
+
     List<Binding> choices = keys.bindings(operations.failure(KEY).isPresent());
     if (!proposal.repeatingGroups().isEmpty()) {
       choices.add(

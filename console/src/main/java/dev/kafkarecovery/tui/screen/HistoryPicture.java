@@ -101,6 +101,10 @@ final class HistoryPicture {
       }
     }
     y += drawCommits(canvas.part(margin, y, room, MOST_GROUPS + 1), scale);
+    if (histories.stream().anyMatch(ReplicaHistory::truncatesShared)) {
+      canvas.put(
+          margin, y++, "common records go too: they end before the leader's log starts", Role.DIM);
+    }
     long onAllBars =
         histories.stream().mapToLong(history -> history.truncated() + older(history)).sum();
     if (onAllBars > loss.withAbandoned().lost().orElse(Long.MAX_VALUE)) {
@@ -113,7 +117,7 @@ final class HistoryPicture {
 
   private String outcome(ReplicaHistory history) {
     if (history.replica().lastSeen().isEmpty()) {
-      return HistoryText.outcome(decision, history, older(history));
+      return HistoryText.outcome(decision, loss, history, older(history));
     }
     return ReplicaText.ifLeads(decision.partition(), leader, loss, history.replica(), now);
   }

@@ -97,6 +97,8 @@ final class LeaderScreen extends Screen {
         Binding.of('r', "recommended", "take the recommended leaders", this::followRecommendation),
         Binding.move(Key.Kind.DOWN, () -> move(1)).or(Key.of('j')),
         Binding.move(Key.Kind.UP, () -> move(-1)).or(Key.of('k')),
+        Binding.move(Key.Kind.HOME, () -> move(-brokers.size())),
+        Binding.move(Key.Kind.END, () -> move(brokers.size())),
         Binding.of(Key.Kind.ESCAPE, "cancel", "change nothing", () -> app.close(this))
             .or(Key.of('q')));
   }

@@ -9,6 +9,7 @@ import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.ElectionCost;
 import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.plan.ReplicaHistory;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.partitions.HistoryText;
 import dev.kafkarecovery.tui.terminal.Canvas;
@@ -28,6 +29,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 final class HistoryPictureTest {
@@ -207,5 +209,17 @@ final class HistoryPictureTest {
         .filter(x -> x >= 0)
         .findFirst()
         .orElseThrow();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"100, false", "110, true"})
+  void common_records_go_if_they_end_before_the_log_start_of_the_leader(long start, boolean go) {
+    PartitionState partition = partition("t", 0).alive(1, start, "0:130").alive(2, "0:100").build();
+
+    assertThat(
+            ReplicaHistory.of(partition, 1, partition.replicas().get(1))
+                .orElseThrow()
+                .truncatesShared())
+        .isEqualTo(go);
   }
 }

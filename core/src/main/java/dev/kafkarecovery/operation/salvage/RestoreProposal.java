@@ -64,27 +64,6 @@ public record RestoreProposal(
     return partitions.stream().mapToLong(PartitionReview::records).sum();
   }
 
-  /**
-   * Counts the compared records that an election has truncated and that were still to be restored,
-   * each once, whether or not this restore writes them.
-   */
-  public long candidates() {
-    Map<RecordStatus, Long> leftOut = skipped();
-    leftOut
-        .keySet()
-        .removeAll(
-            Set.of(
-                RecordStatus.NOT_TRUNCATED,
-                RecordStatus.DUPLICATE,
-                RecordStatus.RESTORED,
-                RecordStatus.REMOVED_SINCE,
-                RecordStatus.ABANDONED,
-                RecordStatus.ABORTED));
-    return records()
-        + partitions.stream().mapToLong(review -> review.blocked().orElse(0)).sum()
-        + leftOut.values().stream().mapToLong(Long::longValue).sum();
-  }
-
   /** See {@link PartitionReview#sending}. */
   public Map<RecordStatus, Long> sending() {
     return sum(PartitionReview::sending);
