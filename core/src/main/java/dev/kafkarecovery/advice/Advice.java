@@ -23,7 +23,6 @@ import dev.kafkarecovery.journal.file.UnfinishedRun;
 import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.operation.UnsavedCheck;
 import dev.kafkarecovery.operation.election.ElectionProposal;
-import dev.kafkarecovery.plan.AutomaticElections;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionCost;
 import dev.kafkarecovery.plan.OfflineCase;
@@ -391,7 +390,7 @@ public final class Advice {
 
   /** Whether Kafka will not wait for an in-sync replica of this partition. */
   public boolean electedByKafka(Decision decision) {
-    return AutomaticElections.imminent(decision, evidence.policies());
+    return evidence.electedByKafka(decision);
   }
 
   /** How many of a step's partitions lose nothing once the brokers that they await are back. */

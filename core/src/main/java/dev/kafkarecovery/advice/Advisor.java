@@ -108,6 +108,7 @@ public final class Advisor {
       steps.replaceAll(during::staged);
       steps.sort(
           Comparator.comparing(Step::stage)
+              .thenComparing(step -> step.onlyAvertsUncleanElections(nodes))
               .thenComparing(Step::action)
               .thenComparing(Step::insteadOfWaiting)
               .thenComparing(step -> timeLeft(step, evidence))

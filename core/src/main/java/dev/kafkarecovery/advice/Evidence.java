@@ -13,6 +13,8 @@ import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.SalvageLedger;
 import dev.kafkarecovery.node.StoppedCluster;
+import dev.kafkarecovery.plan.AutomaticElections;
+import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ExternalElection;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import java.util.HashSet;
@@ -117,5 +119,9 @@ public record Evidence(
 
   List<NodePod> paused() {
     return NodePod.leftPaused(pods);
+  }
+
+  boolean electedByKafka(Decision decision) {
+    return AutomaticElections.imminent(decision, policies, this::starting);
   }
 }

@@ -72,6 +72,13 @@ record NodeSteps(
     return steps;
   }
 
+  static boolean needsStop(StartVerdict outcome) {
+    StartVerdict process = outcome.ofProcess();
+    return process.harmful()
+        || process.has(StartRisk.Kind.ELECTED_UNREAD)
+        || outcome.has(StartRisk.Kind.STUCK);
+  }
+
   private List<Action> prevention(StartAdvice node) {
     if (new StartingBrokers(evidence).savesWhileLoading(node)) {
       return List.of();
@@ -80,9 +87,7 @@ record NodeSteps(
     boolean starting = evidence.starting(node.node());
     StartVerdict outcome = node.outcome().ofProcess();
     if (start.pod().isEmpty()) {
-      boolean mayLose = outcome.harmful() || outcome.has(StartRisk.Kind.ELECTED_UNREAD);
-      boolean stuck = node.outcome().has(StartRisk.Kind.STUCK);
-      return (mayLose || stuck) && (starting || start.running())
+      return needsStop(node.outcome()) && (starting || start.running())
           ? List.of(Action.STOP_STARTING)
           : List.of();
     }

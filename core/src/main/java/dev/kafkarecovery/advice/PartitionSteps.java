@@ -6,7 +6,6 @@ import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.journal.SalvageLedger;
-import dev.kafkarecovery.plan.AutomaticElections;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.RemoteRange;
@@ -57,7 +56,7 @@ final class PartitionSteps {
             .ifPresent(step -> addOnce(step, steps));
       }
     }
-    List<OfflineGroup> automatic = electedByKafka(groups, evidence.policies());
+    List<OfflineGroup> automatic = electedByKafka(groups, evidence);
     if (!automatic.isEmpty()) {
       steps.add(Step.of(Stage.STOPS, Action.INSPECT, List.of(), automatic));
     }
@@ -88,16 +87,14 @@ final class PartitionSteps {
     return harmed;
   }
 
-  private static List<OfflineGroup> electedByKafka(
-      List<OfflineGroup> groups, Map<String, TopicPolicy> policies) {
-    if (policies.values().stream().noneMatch(TopicPolicy::uncleanElections)) {
+  private static List<OfflineGroup> electedByKafka(List<OfflineGroup> groups, Evidence evidence) {
+    if (evidence.policies().values().stream().noneMatch(TopicPolicy::uncleanElections)) {
       return List.of();
     }
     Set<TopicPartition> ids = new HashSet<>();
     for (OfflineGroup group : groups) {
       for (Decision decision : group.decisions()) {
-        if (group.state() != OfflineGroup.State.ELECTING
-            && AutomaticElections.imminent(decision, policies)) {
+        if (group.state() != OfflineGroup.State.ELECTING && evidence.electedByKafka(decision)) {
           ids.add(decision.id());
         }
       }

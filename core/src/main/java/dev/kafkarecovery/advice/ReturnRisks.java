@@ -4,7 +4,6 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.plan.AutomaticElections;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.StartAdvice;
 import java.util.Collections;
@@ -57,7 +56,7 @@ final class ReturnRisks {
         return true;
       }
     }
-    return AutomaticElections.imminent(decision, evidence.policies());
+    return evidence.electedByKafka(decision);
   }
 
   /**

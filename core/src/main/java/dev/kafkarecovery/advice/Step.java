@@ -5,12 +5,16 @@ import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.replicas.MoveRequest;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.OfflineCase;
+import dev.kafkarecovery.plan.StartAdvice;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -94,6 +98,15 @@ public record Step(
   /** Whether it keeps Kafka from electing stale replicas by itself. */
   public boolean forbidsUncleanElections() {
     return action == Action.INSPECT && stage == Stage.STOPS;
+  }
+
+  /** Whether it is a stop that is needless once unclean elections are turned off. */
+  public boolean onlyAvertsUncleanElections(Map<Integer, StartAdvice> verdicts) {
+    return action == Action.STOP_STARTING
+        && nodes.stream()
+            .map(node -> Objects.requireNonNull(verdicts.get(node)).outcome())
+            .noneMatch(
+                outcome -> NodeSteps.needsStop(outcome.without(StartRisk.Kind.STALE_LEADER)));
   }
 
   /** Whether it is the election that is offered beside the wait for a log recovery. */

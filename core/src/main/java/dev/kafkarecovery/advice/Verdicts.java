@@ -12,6 +12,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.node.causes.Causes;
 import dev.kafkarecovery.node.log.ServerLogSources;
+import dev.kafkarecovery.plan.AutomaticElections;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.plan.UnsavedRecords;
@@ -129,6 +130,7 @@ final class Verdicts {
               .with(verdict.risks())
               .withUnsaved(verdict.unsaved());
     }
+    verdict = withCurrentSettings(node, verdict, evidence);
     verdict = unsaved.apply(node, verdict).afterUncleanElections(evidence.electedByOthers());
     if (evidence.starting(node) || (start.running() && start.faults().isEmpty())) {
       verdict = withoutUnaffected(verdict);
@@ -157,6 +159,26 @@ final class Verdicts {
     return onlyUnread && anySaved(node, evidence)
         ? with(verdict, StartRisk.Kind.SAVED_EARLIER)
         : verdict;
+  }
+
+  /**
+   * The topics' settings are read more often than a disk, and the operator is asked to change them.
+   */
+  private static StartVerdict withCurrentSettings(
+      int node, StartVerdict verdict, Evidence evidence) {
+    ClusterSnapshot cluster = evidence.cluster().asOptional().orElse(null);
+    if (cluster == null || verdict.offline().isEmpty()) {
+      return verdict;
+    }
+    List<StartRisk> current = AutomaticElections.risks(node, cluster);
+    if (!verdict.has(StartRisk.Kind.STALE_LEADER)) {
+      return current.isEmpty() ? verdict : verdict.with(current);
+    }
+    boolean allRead =
+        StartVerdict.offlineOn(node, cluster.partitions()).containsAll(verdict.offline())
+            && verdict.offline().stream()
+                .allMatch(id -> evidence.policies().containsKey(id.topic()));
+    return allRead ? verdict.without(StartRisk.Kind.STALE_LEADER).with(current) : verdict;
   }
 
   /**

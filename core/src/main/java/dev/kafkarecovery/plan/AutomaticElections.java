@@ -1,8 +1,10 @@
 package dev.kafkarecovery.plan;
 
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -21,19 +24,29 @@ public final class AutomaticElections {
 
   private AutomaticElections() {}
 
-  /** Whether Kafka is about to elect a live replica that may lack records. */
-  public static boolean imminent(Decision decision, Map<String, TopicPolicy> policies) {
+  /** Whether Kafka is about to elect a live or starting replica that may lack records. */
+  public static boolean imminent(
+      Decision decision, Map<String, TopicPolicy> policies, IntPredicate starting) {
     TopicPolicy topic = policies.get(decision.id().topic());
     PartitionState partition = decision.partition();
     return topic != null
         && topic.uncleanElections()
         && partition.offline()
-        && stale(partition).anyMatch(Replica::online);
+        && stale(partition)
+            .anyMatch(replica -> replica.online() || starting.test(replica.broker()));
   }
 
   private static Stream<Replica> stale(PartitionState partition) {
     return partition.replicas().stream()
         .filter(replica -> !partition.lastInSync().contains(replica.broker()));
+  }
+
+  /** Returns the risk that Kafka elects this stale broker once it serves. */
+  public static List<StartRisk> risks(int node, ClusterSnapshot snapshot) {
+    return snapshot.gaps(MissingEvidence.Kind.UNCLEAN_ELECTION).stream()
+        .filter(gap -> gap.subject().equals(String.valueOf(node)))
+        .map(gap -> StartRisk.of(StartRisk.Kind.STALE_LEADER, gap.detail()))
+        .toList();
   }
 
   /** A gap for each stale broker that Kafka would elect if it came first. */

@@ -105,11 +105,9 @@ public final class StartRisks {
             all.add(
                 new StartRisk(
                     group.kind(), ids, group.brokers(), details.getOrDefault(group.kind(), ""))));
-    for (MissingEvidence gap : snapshot.gaps()) {
-      boolean aboutNode = gap.subject().equals(String.valueOf(node));
-      if (aboutNode && gap.kind() == MissingEvidence.Kind.UNCLEAN_ELECTION) {
-        all.add(StartRisk.of(StartRisk.Kind.STALE_LEADER, gap.detail()));
-      } else if (aboutNode && gap.kind() == MissingEvidence.Kind.KEEP_DOWN) {
+    all.addAll(AutomaticElections.risks(node, snapshot));
+    for (MissingEvidence gap : snapshot.gaps(MissingEvidence.Kind.KEEP_DOWN)) {
+      if (gap.subject().equals(String.valueOf(node))) {
         all.add(StartRisk.of(StartRisk.Kind.TRUNCATES_UNLISTED, gap.detail()));
       }
     }

@@ -7,6 +7,7 @@ import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.RepairRig;
+import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
@@ -25,6 +26,7 @@ import dev.kafkarecovery.fake.FakeTicker;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.journal.RecordsAtRisk;
+import dev.kafkarecovery.plan.AutomaticElections;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.plan.UnsavedRecords;
@@ -233,6 +235,43 @@ final class StartingBrokersTest {
     assertThat(advice.partitions().decisions().values())
         .map(one -> WaitOrElect.of(advice, List.of(one), any -> true).waiting().harms())
         .containsExactly(true, false);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true"})
+  void a_stale_broker_that_loads_is_stopped_only_while_unclean_elections_are_on(
+      boolean now, boolean whenDiskWasRead, @TempDir Path folder) throws InterruptedException {
+    Partitions stale = partition("auto", 0).onDisk(3, "0:10").dead(4).isr(4);
+    RepairRig rig = new RepairRig(folder);
+    rig.cluster.put(stale);
+    rig.cluster
+        .topicPolicies()
+        .put(
+            "auto", new TopicPolicy(false, false, now, OptionalLong.empty(), OptionalLong.empty()));
+    Collector collector = Advised.collector(rig.context());
+    StartVerdict verdict =
+        StartRisks.of(3, withUnclean(stale, whenDiskWasRead), Map.of()).whileRunning();
+    collector.takeNodes(Map.of(3, Advised.node(3, BrokerRecovery.State.RECOVERING, verdict)));
+    collector.take(withUnclean(stale, now));
+
+    List<Step> steps =
+        Advisor.advise(collector.evidence(), OperatorChoices.ofLost(Set.of())).steps();
+
+    assertThat(steps)
+        .filteredOn(step -> step.stage() == Stage.STOPS)
+        .map(Step::action)
+        .isEqualTo(now ? List.of(Action.INSPECT, Action.STOP_STARTING) : List.of());
+  }
+
+  private static ClusterSnapshot withUnclean(Partitions partition, boolean enabled) {
+    ClusterSnapshot plain = snapshot(partition);
+    return Snapshots.of(
+        "cluster",
+        Instant.EPOCH,
+        plain.brokers(),
+        1,
+        plain.partitions(),
+        AutomaticElections.gaps(plain.partitions(), enabled ? Set.of("auto") : Set.of()));
   }
 
   @Test

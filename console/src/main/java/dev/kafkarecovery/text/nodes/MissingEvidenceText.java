@@ -135,7 +135,7 @@ public final class MissingEvidenceText {
           gap.subject().isEmpty()
               ? "Kafka will elect a stale replica by itself, within 5 minutes: unclean.leader.election.enable is true%s. Set it to false to decide yourself."
                   .formatted(detail)
-              : "Do not start broker %s first: it is stale, and Kafka would elect it by itself, since unclean.leader.election.enable is true%s. Start the last in-sync broker first, or set that to false."
+              : "Broker %s must not serve first: it is stale, and Kafka would elect it by itself, since unclean.leader.election.enable is true%s. Start the last in-sync broker first, or set that to false."
                   .formatted(gap.subject(), detail);
       case PROGRESS -> "Log recovery of broker %s is unknown%s.".formatted(gap.subject(), detail);
     };

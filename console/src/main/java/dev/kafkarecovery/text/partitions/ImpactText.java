@@ -69,7 +69,7 @@ public final class ImpactText {
     return loss.revived() == 0
         ? Optional.empty()
         : Optional.of(
-            "Visible to consumers again: %s that an earlier election had dropped."
+            "Visible to consumers: %s that an earlier election had dropped."
                 .formatted(LossText.records(loss, loss.revived(), "abandoned record")));
   }
 

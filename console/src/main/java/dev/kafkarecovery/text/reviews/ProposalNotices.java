@@ -266,7 +266,7 @@ public final class ProposalNotices {
     Optional<String> revived = ImpactText.revived(summary.total());
     if (revived.isPresent()) {
       List<TopicPartition> ids = ids(election -> election.loss().revived() > 0);
-      notices.add(new Notice("Abandoned records become visible again", revived.get(), ids));
+      notices.add(new Notice("Abandoned records become visible", revived.get(), ids));
     }
     deletedEarlier().ifPresent(notices::add);
     Optional<String> abandoned = summary.abandoned();

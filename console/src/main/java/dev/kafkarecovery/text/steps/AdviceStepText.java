@@ -443,6 +443,9 @@ public record AdviceStepText(Advice advice, Step step) {
   }
 
   private String whyStop() {
+    if (step.onlyAvertsUncleanElections(advice.nodes())) {
+      return "Kafka would elect it, unless you turn off unclean elections before it serves";
+    }
     if (advice.onlyElectedUnread(step.nodes())) {
       return "it may truncate unsaved records";
     }

@@ -9,7 +9,8 @@ import java.util.Optional;
 
 /** The step that keeps Kafka from electing stale replicas of these partitions by itself. */
 public record UncleanElectionText(List<TopicPartition> partitions) {
-  public static final String REASON = "otherwise Kafka elects a stale replica within 5 minutes";
+  public static final String REASON =
+      "otherwise Kafka elects a stale replica, a live one within 5 minutes";
 
   private static final String SETTING = "unclean.leader.election.enable";
 

@@ -160,7 +160,7 @@ final class BrokersPane {
       return Optional.of(
           (automatic.get().subject().isEmpty()
                   ? "Kafka will elect a stale replica by itself"
-                  : "Do not start %s first: Kafka would elect it"
+                  : "%s must not serve first: Kafka would elect it"
                       .formatted(automatic.get().subject()))
               + more);
     }
