@@ -51,7 +51,12 @@ final class ParityTest {
     TopicPartition read = new TopicPartition("orders", 0);
     for (OperationRig rig : List.of(tools, console)) {
       rig.cluster.put(
-          partition("orders", 0).dead(3).alive(1, "0:90").alive(2, "0:100").isr(3),
+          partition("orders", 0)
+              .dead(3)
+              .alive(1, "0:90")
+              .alive(2, "0:100")
+              .writtenAt(RestoreRig.WRITTEN_MS)
+              .isr(3),
           partition("orders", 1).onDisk(4, "0:130").alive(1, "0:100").isr(4),
           partition("diverged", 0).gone(5).alive(1, "0:150").alive(2, "0:100 2:120").isr(5),
           partition("safe", 0).alive(1, "0:10").elr(1),

@@ -147,6 +147,8 @@ final class RecoveryTest {
 
   @Test
   void plan_can_be_reviewed_as_markdown() {
+    rig.fake.put(
+        partition("lossy", 0).dead(1).alive(3, "0:100").writtenAt(RestoreRig.WRITTEN_MS).isr(1));
     rig.recovery("--all-offline-partitions", "--manual-recovery-output-file", "@plan.json");
     assertThat(
             rig.elect("--path-to-json-file", "@plan.json", "--dry-run", "--output=markdown").out())
@@ -154,7 +156,7 @@ final class RecoveryTest {
         .contains(
             "DATA MAY BE LOST in 1 partition: an unknown number of records on broker 1.\n",
             "\n| PARTITION | NEW LEADER | DATA LOSS | NOTE |\n| --- | ---: | --- | --- |\n",
-            "\n| lossy-0 | 3 | unknown: writes after 2026-11-30 00:53:20 |  |\n");
+            "\n| lossy-0 | 3 | unknown: writes after 11:04:31 |  |\n");
   }
 
   @Test

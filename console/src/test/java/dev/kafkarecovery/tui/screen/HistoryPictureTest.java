@@ -173,7 +173,7 @@ final class HistoryPictureTest {
     console.cluster.put(fiveReplicas());
     console.refresh();
 
-    assertThat(console.press("@t-0", "o", "up").text()).contains("● 4", "replaces 13");
+    assertThat(console.press("@t-0", "o", "up").text()).contains("● 4", "removes 13");
     assertThat(console.press("escape", "enter").text()).doesNotContain("Broker 5: ");
     for (int i = 0; i < 20; i++) {
       console.press("down");
