@@ -239,7 +239,10 @@ public final class Advice {
                           fix.action() == Action.FIX
                               && !Collections.disjoint(
                                   fix.nodes(), step.offlineCase().orElseThrow().actOn()));
-      if (!needless && !awaitsFix && (verdictsHold || !step.action().starts())) {
+      boolean repeatsStop =
+          step.action() == Action.KEEP_DOWN
+              && nodesTo(Action.STOP_STARTING).containsAll(step.nodes());
+      if (!needless && !awaitsFix && !repeatsStop && (verdictsHold || !step.action().starts())) {
         upcoming.add(step);
       }
       boolean givesLeaders =

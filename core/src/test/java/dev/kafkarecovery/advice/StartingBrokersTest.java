@@ -275,6 +275,17 @@ final class StartingBrokersTest {
   }
 
   @Test
+  void a_broker_that_is_to_be_stopped_gets_no_second_step_to_keep_it_down() {
+    Advice advice = advise(LONG, waiting("short", "0:5"), waiting("more", "0:15"));
+
+    assertThat(advice.nodesTo(Action.KEEP_DOWN)).containsExactly(3);
+    assertThat(advice.outline())
+        .map(Step::action)
+        .contains(Action.STOP_STARTING)
+        .doesNotContain(Action.KEEP_DOWN);
+  }
+
+  @Test
   void no_time_is_ample_if_others_would_truncate_to_it() {
     assertThat(advise(LONG, waiting("short", "0:5")).toStop()).containsExactly(3);
   }
