@@ -178,7 +178,11 @@ final class Verdicts {
         StartVerdict.offlineOn(node, cluster.partitions()).containsAll(verdict.offline())
             && verdict.offline().stream()
                 .allMatch(id -> evidence.policies().containsKey(id.topic()));
-    return allRead ? verdict.without(StartRisk.Kind.STALE_LEADER).with(current) : verdict;
+    // Settings can be older than the verdict too, and a stopped broker loses nothing by waiting for
+    // the next one.
+    return allRead && evidence.starting(node)
+        ? verdict.without(StartRisk.Kind.STALE_LEADER).with(current)
+        : verdict;
   }
 
   /**
