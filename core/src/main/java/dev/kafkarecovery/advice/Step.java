@@ -100,18 +100,13 @@ public record Step(
     return action == Action.INSPECT && stage == Stage.STOPS;
   }
 
-  /**
-   * Whether it is a stop that is needless once unclean elections are turned off, by current
-   * verdicts.
-   */
+  /** Whether it is a stop that is needless once unclean elections are turned off. */
   public boolean onlyAvertsUncleanElections(Map<Integer, StartAdvice> verdicts) {
     return action == Action.STOP_STARTING
         && nodes.stream()
             .map(node -> Objects.requireNonNull(verdicts.get(node)).outcome())
             .noneMatch(
-                outcome ->
-                    outcome.has(StartRisk.Kind.BEING_READ)
-                        || NodeSteps.needsStop(outcome.without(StartRisk.Kind.STALE_LEADER)));
+                outcome -> NodeSteps.needsStop(outcome.without(StartRisk.Kind.STALE_LEADER)));
   }
 
   /** Whether it is the election that is offered beside the wait for a log recovery. */

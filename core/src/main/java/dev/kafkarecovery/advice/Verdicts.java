@@ -175,9 +175,7 @@ final class Verdicts {
       return current.isEmpty() ? verdict : verdict.with(current);
     }
     boolean allRead =
-        StartVerdict.offlineOn(node, cluster.partitions()).containsAll(verdict.offline())
-            && verdict.offline().stream()
-                .allMatch(id -> evidence.policies().containsKey(id.topic()));
+        verdict.offline().stream().allMatch(id -> evidence.policies().containsKey(id.topic()));
     // Settings can be older than the verdict too, and a stopped broker loses nothing by waiting for
     // the next one.
     return allRead && evidence.starting(node)

@@ -244,15 +244,17 @@ final class StartingBrokersTest {
     Partitions stale = partition("auto", 0).onDisk(3, "0:10").dead(4).isr(4);
     RepairRig rig = new RepairRig(folder);
     rig.cluster.put(stale);
+    Partitions electedSince = partition("auto", 1).onDisk(3, "0:10").isr(3);
     rig.cluster
         .topicPolicies()
         .put(
             "auto", new TopicPolicy(false, false, now, OptionalLong.empty(), OptionalLong.empty()));
     Collector collector = Advised.collector(rig.context());
     StartVerdict verdict =
-        StartRisks.of(3, withUnclean(stale, whenDiskWasRead), Map.of()).whileRunning();
+        StartRisks.of(3, withUnclean(whenDiskWasRead, stale, electedSince), Map.of())
+            .whileRunning();
     collector.takeNodes(Map.of(3, Advised.node(3, BrokerRecovery.State.RECOVERING, verdict)));
-    collector.take(withUnclean(stale, now));
+    collector.take(withUnclean(now, stale));
 
     List<Step> steps =
         Advisor.advise(collector.evidence(), OperatorChoices.ofLost(Set.of())).steps();
@@ -263,13 +265,13 @@ final class StartingBrokersTest {
         .isEqualTo(now ? List.of(Action.INSPECT, Action.STOP_STARTING) : List.of());
   }
 
-  private static ClusterSnapshot withUnclean(Partitions partition, boolean enabled) {
-    ClusterSnapshot plain = snapshot(partition);
+  private static ClusterSnapshot withUnclean(boolean enabled, Partitions... partitions) {
+    ClusterSnapshot plain = snapshot(partitions);
     return Snapshots.of(
         "cluster",
         Instant.EPOCH,
         plain.brokers(),
-        1,
+        partitions.length,
         plain.partitions(),
         AutomaticElections.gaps(plain.partitions(), enabled ? Set.of("auto") : Set.of()));
   }

@@ -79,7 +79,9 @@ public final class OutageText {
       List<String> names = new ArrayList<>();
       for (int broker : toStart) {
         boolean faulty = advice.containsKey(broker) && advice.get(broker).faulty();
-        names.add(broker + (faulty ? " (after its repair)" : ""));
+        boolean unranked = !ranked(broker) && toStart.size() > 1;
+        names.add(
+            broker + (faulty ? " (after its repair)" : "") + (unranked ? " (not compared)" : ""));
       }
       lines.add(
           order((toStart.size() == 1 ? "broker " : "brokers ") + Words.few(names, BROKERS_NAMED)));

@@ -328,7 +328,7 @@ final class TotalOutageTest {
     behind.remove(1);
     look();
 
-    assertThat(console.text().replaceAll("\\s+", " ")).contains("4, 2, 1.");
+    assertThat(console.text().replaceAll("\\s+", " ")).contains("4, 2, 1 (not");
   }
 
   @Test
