@@ -131,6 +131,7 @@ final class SalvageConsoleTest {
     incident.elect(pay().alive(1, "0:10").onDisk(2, "0:11").onDisk(3, "0:10 1:12").isr(3));
     incident.leaderGets(plain(99, 10, "k=resent"));
     HeadlessConsole console = incident.rig.console();
+    console.awaitFirstReadings();
     console.select("2 saved records");
     console.press("c");
     Golden.screen("restore-review", console.inWindow(100, 30) + console.inWindow(80, 24));

@@ -239,10 +239,8 @@ public final class Advice {
                           fix.action() == Action.FIX
                               && !Collections.disjoint(
                                   fix.nodes(), step.offlineCase().orElseThrow().actOn()));
-      boolean repeatsStop =
-          step.action() == Action.KEEP_DOWN
-              && nodesTo(Action.STOP_STARTING).containsAll(step.nodes());
-      if (!needless && !awaitsFix && !repeatsStop && (verdictsHold || !step.action().starts())) {
+
+      if (!needless && !awaitsFix && (verdictsHold || !step.action().starts())) {
         upcoming.add(step);
       }
       boolean givesLeaders =

@@ -33,7 +33,11 @@ final class EarlierSteps {
       List<Stage> waitsFor =
           step.finding().map(finding -> finding.step().after()).orElse(List.of());
       boolean followsIt = waitsFor.stream().anyMatch(other -> other.compareTo(stage) >= 0);
-      boolean onlyAlternative = step.action() == Action.DECLARE_LOST || step.insteadOfWaiting();
+      boolean onlyAlternative =
+          step.action() == Action.DECLARE_LOST
+              || step.insteadOfWaiting()
+              || (step.onlyAvertsUncleanElections(advice.nodes())
+                  && earlier.stream().anyMatch(Step::forbidsUncleanElections));
       if (step.stage().compareTo(stage) < 0 && !followsIt && !onlyAlternative) {
         earlier.add(step);
       }

@@ -159,7 +159,10 @@ record NodeSteps(
         needed.add(id);
       }
       Optional<Stage> stage = stage(node, action);
-      if (stage.isEmpty() || (action == Action.SAVE && !ownUnsaved(node).isEmpty())) {
+      boolean hasEarlierStep =
+          (action == Action.SAVE && !ownUnsaved(node).isEmpty())
+              || (action == Action.KEEP_DOWN && prevention(node).contains(Action.STOP_STARTING));
+      if (stage.isEmpty() || hasEarlierStep) {
         continue;
       }
       // While partitions are offline, one start can change the verdict on the next.

@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.AutomaticElections;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.StartAdvice;
 import java.util.Collections;
@@ -56,7 +57,8 @@ final class ReturnRisks {
         return true;
       }
     }
-    return evidence.electedByKafka(decision);
+    // An earlier step stops a stale broker that is still starting.
+    return AutomaticElections.imminent(decision, evidence.policies(), any -> false);
   }
 
   /**
@@ -70,6 +72,7 @@ final class ReturnRisks {
             && (!decision.returnsWhole() || !Collections.disjoint(inSync, decision.lostRecords()));
     return returnsShort
         || mayLack(decision, inSync)
+        || evidence.electedByKafka(decision)
         || unsaved.contains(decision.id())
         || !Collections.disjoint(starting, decision.keepDown());
   }

@@ -256,10 +256,10 @@ final class StartingBrokersTest {
     collector.takeNodes(Map.of(3, Advised.node(3, BrokerRecovery.State.RECOVERING, verdict)));
     collector.take(withUnclean(now, stale));
 
-    List<Step> steps =
-        Advisor.advise(collector.evidence(), OperatorChoices.ofLost(Set.of())).steps();
+    Advice advice = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(Set.of()));
 
-    assertThat(steps)
+    assertThat(advice.beforeRestore()).map(Step::action).doesNotContain(Action.STOP_STARTING);
+    assertThat(advice.steps())
         .filteredOn(step -> step.stage() == Stage.STOPS)
         .map(Step::action)
         .isEqualTo(now ? List.of(Action.INSPECT, Action.STOP_STARTING) : List.of());
@@ -280,8 +280,7 @@ final class StartingBrokersTest {
   void a_broker_that_is_to_be_stopped_gets_no_second_step_to_keep_it_down() {
     Advice advice = advise(LONG, waiting("short", "0:5"), waiting("more", "0:15"));
 
-    assertThat(advice.nodesTo(Action.KEEP_DOWN)).containsExactly(3);
-    assertThat(advice.outline())
+    assertThat(advice.steps())
         .map(Step::action)
         .contains(Action.STOP_STARTING)
         .doesNotContain(Action.KEEP_DOWN);

@@ -257,14 +257,17 @@ public final class SavePresenter {
   }
 
   /**
-   * A save copies from all disks, also what elections would truncate, and so can count more than a
-   * verdict.
+   * A save's count can differ from the verdicts': it includes what elections would truncate, and
+   * lacks remote segments.
    */
   private String reason(Compared comparison) {
     long all = comparison.proposal().unsavedOffsets();
     Advice advice = console.state().advice();
-    if (advised() && all > advice.unsavedOffsets(advice.nodesTo(Action.SAVE))) {
-      return "with the other unsaved logs, it copies up to " + Words.number(all);
+    long byVerdicts = advice.unsavedOffsets(advice.nodesTo(Action.SAVE));
+    if (advised() && all != byVerdicts) {
+      return all > byVerdicts
+          ? "with the other unsaved logs, it copies up to " + Words.number(all)
+          : "it can copy up to %s of them from the disks".formatted(Words.number(all));
     }
     if (advised() || comparison.offlineLogs() == 0) {
       return "a start may truncate them";

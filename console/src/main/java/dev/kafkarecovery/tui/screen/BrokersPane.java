@@ -272,7 +272,8 @@ final class BrokersPane {
     }
     Optional<String> disk = diskNote.apply(broker.id());
     if (disk.isPresent() && !coming && (lost || state.decisions().isEmpty())) {
-      canvas.putRight(canvas.width(), y, disk.get(), Role.TEXT);
+      int room = canvas.width() - ID_WIDTH - Text.width(status) - 2;
+      canvas.putRight(canvas.width(), y, Text.cutWords(disk.get(), room), Role.TEXT);
       return;
     }
     if (broker.uptime().isPresent() && !coming && !lost) {

@@ -8,6 +8,7 @@ import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.MissingEvidence;
+import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.Advised;
@@ -233,6 +234,9 @@ final class StepListTest {
         showing(
             partition("orders", 0).alive(1, "0:9").alive(2, "0:5").leader(1).isr(1),
             partition("__consumer_offsets", 0).alive(1, "0:9").alive(2, "0:5").leader(1).isr(1));
+
+    console.cluster.repairs().settings.put(SettingKey.minIsr("orders"), "2");
+    console.refresh();
 
     assertThat(console.session.state().advice().outline()).hasSizeGreaterThan(1);
     assertThat(new StepList(console.session).last()).isEqualTo(1);
