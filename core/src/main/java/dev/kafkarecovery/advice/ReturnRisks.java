@@ -28,9 +28,13 @@ final class ReturnRisks {
     this.evidence = evidence;
     for (StartAdvice node : nodes.values()) {
       StartVerdict outcome = node.outcome();
-      outcome
-          .risk(StartRisk.Kind.UNUSUAL_LOG)
-          .ifPresent(risk -> flawed.put(node.node(), new HashSet<>(risk.partitions())));
+      // Until a starting broker is compared, its verdict also lists the logs that are only partly
+      // read.
+      if (!evidence.starting(node.node()) || evidence.start(node.node()).logsCompared()) {
+        outcome
+            .risk(StartRisk.Kind.UNUSUAL_LOG)
+            .ifPresent(risk -> flawed.put(node.node(), new HashSet<>(risk.partitions())));
+      }
       if (evidence.starting(node.node())) {
         starting.add(node.node());
         if (!outcome.onlyUncommitted()) {

@@ -15,6 +15,7 @@ import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LastSeenLogs;
+import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.StartRisk;
@@ -28,6 +29,7 @@ import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.journal.RecordsAtRisk;
 import dev.kafkarecovery.plan.AutomaticElections;
 import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.plan.UnverifiedLogs;
@@ -37,6 +39,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -284,6 +287,24 @@ final class StartingBrokersTest {
         .map(Step::action)
         .contains(Action.STOP_STARTING)
         .doesNotContain(Action.KEEP_DOWN);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "true, true"})
+  void a_wait_is_unsafe_for_damage_and_not_for_a_log_that_is_still_being_read(
+      boolean damaged, boolean harms) {
+    LogFlaw flaw = damaged ? LogFlaw.onwards(5, LogFlaw.Kind.DAMAGE, "") : LogFlaw.unread("");
+    ClusterSnapshot snapshot =
+        snapshot(partition("sole", 0).onDisk(3, "0:10").with(one -> one.withFlaw(flaw)).isr(3));
+    BrokerRecovery pending =
+        Objects.requireNonNull(advise(LONG).recovery().get(3))
+            .with(
+                BrokerStart.withoutVerdict(
+                    List.of(), Map.of(), List.of(), false, /* pending= */ true));
+    Advice advice = Advised.advice(snapshot, Map.of(3, pending), UnsavedRecords.NONE, Set.of());
+    List<Decision> decisions = List.copyOf(advice.partitions().decisions().values());
+
+    assertThat(WaitOrElect.of(advice, decisions, any -> false).waiting().harms()).isEqualTo(harms);
   }
 
   @Test

@@ -204,8 +204,7 @@ public final class SaveText {
   /** A line for each log that is not saved yet. */
   private static List<String> table(SaveProposal proposal) {
     TextTable table = new TextTable().column("PARTITION", Align.LEFT);
-    Stream.of("BROKER", "TRUNCATED FROM", "LOG END")
-        .forEach(title -> table.column(title, Align.RIGHT));
+    Stream.of("BROKER", "SAVED FROM", "LOG END").forEach(title -> table.column(title, Align.RIGHT));
     proposal
         .unsaved()
         .forEach(
