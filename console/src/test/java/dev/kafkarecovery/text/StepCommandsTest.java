@@ -75,4 +75,42 @@ final class StepCommandsTest {
         .asString()
         .contains("--lost-brokers 3");
   }
+
+  private static List<StepCommands.Instruction> withoutAccess(
+      Set<Integer> electedWithout, boolean hasPlan) {
+    FakeCluster cluster = new FakeCluster(Clock.systemUTC());
+    cluster.put(partition("orders", 0).alive(1, "0:10").dead(3).isr(3));
+    Advice advice =
+        Advised.advice(
+            cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO),
+            Map.of(),
+            UnsavedRecords.NONE.withUnread(electedWithout, Map.of()),
+            Set.of());
+    Step read =
+        advice.steps().stream()
+            .filter(step -> advice.lacksAccess(step) && step.partitionCount() > 0)
+            .findFirst()
+            .orElseThrow();
+    return new StepCommands(advice, read, "", hasPlan).instructions();
+  }
+
+  @Test
+  void a_provider_is_asked_for_a_copy_only_after_an_election() {
+    assertThat(withoutAccess(Set.of(3), /* hasPlan= */ false))
+        .filteredOn(line -> line.text().contains("provider"))
+        .singleElement()
+        .matches(line -> line.text().contains("copy"));
+    assertThat(withoutAccess(Set.of(), /* hasPlan= */ false))
+        .filteredOn(line -> line.text().contains("provider"))
+        .singleElement()
+        .matches(line -> !line.text().contains("copy"));
+  }
+
+  @Test
+  void no_other_election_is_offered_beside_a_plan() {
+    assertThat(withoutAccess(Set.of(), /* hasPlan= */ false))
+        .anyMatch(line -> line.command().orElse("").contains(" elect "));
+    assertThat(withoutAccess(Set.of(), /* hasPlan= */ true))
+        .noneMatch(line -> line.command().orElse("").contains(" elect "));
+  }
 }

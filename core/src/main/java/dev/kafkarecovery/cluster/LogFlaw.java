@@ -1,14 +1,20 @@
 package dev.kafkarecovery.cluster;
 
+import java.util.Optional;
+
 /**
  * What keeps a log on a disk from being plain (docs/reference/stopped-brokers.md#plain-logs).
  *
  * @param from the first offset that its broker may not serve after a start
  * @param to the offset behind the last of them
  * @param description a clause that names the file
+ * @param onlyIndex present if rebuilding an index removes it
  */
-public record LogFlaw(Kind kind, long from, long to, String description) {
-  private static final String PADDED = " ends in zeros";
+public record LogFlaw(
+    Kind kind, long from, long to, String description, Optional<Boolean> onlyIndex) {
+  public LogFlaw(Kind kind, long from, long to, String description) {
+    this(kind, from, to, description, Optional.empty());
+  }
 
   public enum Kind {
     /** Offsets are missing between two segments, and the cleaner has not recorded removing them. */
@@ -32,7 +38,8 @@ public record LogFlaw(Kind kind, long from, long to, String description) {
 
   /** Returns the flaw of a time index by which retention takes the active segment for expired. */
   public static LogFlaw paddedIndex(long baseOffset, String file) {
-    return onwards(baseOffset, Kind.DAMAGE, file + PADDED);
+    return new LogFlaw(
+        Kind.DAMAGE, baseOffset, Long.MAX_VALUE, file + " ends in zeros", Optional.of(true));
   }
 
   public static LogFlaw unread(String description) {
@@ -51,7 +58,7 @@ public record LogFlaw(Kind kind, long from, long to, String description) {
 
   /** Whether only a folder's name or an index is wrong, which a remedy corrects without loss. */
   public boolean repairable() {
-    return kind == Kind.FOLDER || description.endsWith(PADDED);
+    return kind == Kind.FOLDER || onlyIndex.isPresent();
   }
 
   /** Whether a log has any of these offsets. */

@@ -336,7 +336,9 @@ final class PartitionAccount {
               ? range.offsets().intersect(saved).minus(ledger.dropped()).isEmpty()
               : leaderSeen;
       boolean leaderMayHaveHadIt =
-          range.status() == RecordStatus.PENDING || range.status() == RecordStatus.POSSIBLY_RESENT;
+          range.status() == RecordStatus.PENDING
+              || range.status() == RecordStatus.POSSIBLY_RESENT
+              || range.status() == RecordStatus.INTERNAL;
       flag(RecordTotals.Flag.UPPER_BOUND, leaderMayHaveHadIt && !proven);
     }
     count(RecordTotals.Term.NOT_LOST, records - truncated);

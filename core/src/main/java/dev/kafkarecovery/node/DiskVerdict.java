@@ -280,7 +280,16 @@ final class DiskVerdict {
           && disk.logs(id).isEmpty()) {
         boolean assignedSince =
             evidence.records().filter(known -> known.topicId(id).isEmpty()).isPresent();
-        boolean wasHere = disk.directories().stream().anyMatch(directory -> directory.held(id));
+        Optional<String> assigned =
+            evidence
+                .records()
+                .flatMap(known -> known.directoryId(partition.topicId(), id.partition()));
+        boolean wasHere =
+            disk.directories().stream()
+                .anyMatch(
+                    directory ->
+                        directory.held(id)
+                            || assigned.equals(Optional.of(directory.meta().directoryId())));
         if (!assignedSince && !wasHere) {
           absent.add(id);
         }

@@ -55,6 +55,14 @@ public record StartAdvice(
     return step().compareTo(Need.SAVE) >= 0;
   }
 
+  /**
+   * Whether it has a fault that no reading of its disk shows, so that only a start can show the
+   * repair.
+   */
+  public boolean faultOnlyLogged() {
+    return faulty && !verdict.unrepaired() && rehearsed.isEmpty();
+  }
+
   /** See {@link StartVerdict#onlyUncompared}. */
   public boolean onlyUncompared() {
     return !faulty && outcome().onlyUncompared();

@@ -6,6 +6,8 @@ import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +55,14 @@ public record UnsavedRecords(
 
   public UnsavedRecords withUnread(Set<Integer> brokers, Map<Integer, Doubt> doubts) {
     return new UnsavedRecords(open, settled, dismissed, directory, brokers, doubts, cannotSave);
+  }
+
+  /**
+   * Whether an election went without the logs of any of these brokers, so that a start may lose
+   * records.
+   */
+  public boolean electedWithout(Collection<Integer> brokers) {
+    return !Collections.disjoint(brokers, unread);
   }
 
   /** The verdict without what is settled, and with what was seen on this broker earlier. */

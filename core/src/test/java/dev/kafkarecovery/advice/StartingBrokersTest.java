@@ -262,7 +262,9 @@ final class StartingBrokersTest {
 
     Advice advice = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(Set.of()));
 
-    assertThat(advice.before(Stage.RESTORE)).map(Step::action).doesNotContain(Action.STOP_STARTING);
+    assertThat(EarlierSteps.ofRestore(advice, List.of("auto")))
+        .map(Step::action)
+        .doesNotContain(Action.STOP_STARTING);
     assertThat(advice.steps())
         .filteredOn(step -> step.stage() == Stage.STOPS)
         .map(Step::action)
@@ -465,7 +467,7 @@ final class StartingBrokersTest {
 
   @Test
   void a_review_asks_for_the_wait_and_not_for_the_offer() {
-    assertThat(advise(LONG, waiting("more", "0:15")).before(Stage.RESTORE))
+    assertThat(EarlierSteps.ofRestore(advise(LONG, waiting("more", "0:15")), List.of("more")))
         .map(Step::action)
         .contains(Action.WAIT)
         .doesNotContain(Action.ELECT);

@@ -17,6 +17,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.journal.Declarations;
@@ -339,8 +340,11 @@ public final class CommandAdvice {
   public List<String> verdicts(Advice advice) {
     List<String> lines = new ArrayList<>(AdviceLine.plain(new StartText(advice, options()).all()));
     for (Broker broker : advice.cluster().map(ClusterSnapshot::brokers).orElse(List.of())) {
-      if (broker.serving()) {
-        lines.addAll(FaultText.whileServing(broker.id(), collector.errorLog().suspects(broker)));
+      List<StartFault> suspects =
+          broker.serving() ? collector.errorLog().suspects(broker) : List.of();
+      if (!suspects.isEmpty()) {
+        lines.add("");
+        lines.addAll(FaultText.whileServing(broker.id(), suspects.get(0)));
       }
     }
     lines.addAll(LostBrokerText.declared(advice));

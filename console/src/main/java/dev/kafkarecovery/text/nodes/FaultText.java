@@ -55,15 +55,12 @@ public final class FaultText {
     return lines.values().stream().flatMap(Set::stream).toList();
   }
 
-  /** Returns the first cause in the log of a broker that serves all the same. */
-  public static List<String> whileServing(int broker, List<StartFault> suspects) {
-    return suspects.isEmpty()
-        ? List.of()
-        : List.of(
-            "",
-            "Broker %d serves, but its last errors suggest a fault: %s"
-                .formatted(broker, suspects.get(0).explained()),
-            "  Its log: " + suspects.get(0).logLine());
+  /** Returns a cause in the log of a broker that serves all the same. */
+  public static List<String> whileServing(int broker, StartFault suspect) {
+    return List.of(
+        "Broker %d serves, but its last errors suggest a fault: %s"
+            .formatted(broker, suspect.explained()),
+        "  Its log: " + suspect.logLine());
   }
 
   /** Where a batch is corrupt, and how to let another replica lead. */

@@ -14,6 +14,7 @@ import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.journal.UnsavedFolder;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.OfflineCase;
+import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.text.Notice;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.findings.FindingText;
@@ -28,7 +29,6 @@ import dev.kafkarecovery.text.partitions.OfflineCaseText;
 import dev.kafkarecovery.text.records.DifferencesText;
 import dev.kafkarecovery.text.records.SegmentText;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -133,11 +133,12 @@ public record AdviceStepText(Advice advice, Step step) {
     if (step.action() == Action.WAIT && !suspected().isEmpty()) {
       sentences.add("By its log, waiting may not be enough: %s.".formatted(suspected()));
     }
-    if (advice.lacksAccess(step)
-        && step.partitionCount() == 0
-        && !Collections.disjoint(step.nodes(), advice.unsaved().unread())) {
+    if (advice.lacksAccess(step) && step.partitionCount() == 0) {
+      sentences.add(onManagedService());
+    }
+    if (step.action() == Action.FIX && step.nodes().stream().allMatch(this::onlyStartShowsRepair)) {
       sentences.add(
-          "On a managed service, do the rewinds that are ready, then have the provider copy the volume and start the broker.");
+          "The disk does not show this fault, so the step stays until the next start. After the repair, go by the verdict on that start.");
     }
     sentences.addAll(ChangedIdText.caveats(advice, step));
     sentences.addAll(new RecoveringText(advice).caveats(step));
@@ -215,6 +216,21 @@ public record AdviceStepText(Advice advice, Step step) {
     List<Integer> brokers = new ArrayList<>(step.movesFrom());
     brokers.removeAll(advice.nodesTo(Action.REPAIR_DIRS));
     return step.action() == Action.REPAIR_DIRS ? step.nodes() : brokers;
+  }
+
+  private boolean onlyStartShowsRepair(int node) {
+    StartAdvice known = advice.nodes().get(node);
+    return known != null && known.faultOnlyLogged() && advice.start(node).diskChecked();
+  }
+
+  /** Returns what replaces the reading of a disk where only a provider has access. */
+  String onManagedService() {
+    if (!advice.unsaved().electedWithout(step.nodes())) {
+      return "On a managed service, ask the provider for the broker with its data, wait, and check again.";
+    }
+    return step.partitionCount() > 0
+        ? "On a managed service, have the provider copy the volume before it starts the broker."
+        : "On a managed service, do the rewinds that are ready, then have the provider copy the volume and start the broker.";
   }
 
   public String what() {

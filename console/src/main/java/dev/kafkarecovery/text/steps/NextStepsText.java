@@ -1,6 +1,5 @@
 package dev.kafkarecovery.text.steps;
 
-import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.Finding;
@@ -47,13 +46,9 @@ public record NextStepsText(Advice advice, String connection, KafkaTools tools) 
 
       lines.add(lead + new AdviceStepText(advice, step).sentence());
       lead = "Then: ";
-      if (hasPlan && step.action() == Action.ELECT) {
-        continue;
-      }
-      for (String command : new StepCommands(advice, step, connection).lines()) {
-        boolean bypassesPlan =
-            hasPlan && advice.lacksAccess(step) && command.contains(Verb.ELECT.command());
-        if (!lines.contains(command) && !bypassesPlan) {
+
+      for (String command : new StepCommands(advice, step, connection, hasPlan).lines()) {
+        if (!lines.contains(command)) {
           lines.add(command);
         }
       }

@@ -43,8 +43,9 @@ import java.util.stream.Collectors;
  * The command lines that take a step.
  *
  * @param connection the options that reach this cluster
+ * @param hasPlan whether the operator has a plan, which no other command may elect in place of
  */
-public record StepCommands(Advice advice, Step step, String connection) {
+public record StepCommands(Advice advice, Step step, String connection, boolean hasPlan) {
   private static final String ALL = "--all-offline-partitions";
   private static final int ELECTIONS_NAMED = 5;
   private static final Set<StartRisk.Kind> SETTLED_BY_DIRECTORIES =
@@ -87,6 +88,10 @@ public record StepCommands(Advice advice, Step step, String connection) {
     }
   }
 
+  public StepCommands(Advice advice, Step step, String connection) {
+    this(advice, step, connection, /* hasPlan= */ false);
+  }
+
   /** As they are printed below the step. */
   public List<String> lines() {
     return instructions().stream().map(Instruction::line).toList();
@@ -100,6 +105,9 @@ public record StepCommands(Advice advice, Step step, String connection) {
   }
 
   public List<Instruction> instructions() {
+    if (hasPlan && step.action() == Action.ELECT) {
+      return List.of();
+    }
     List<Instruction> all = new ArrayList<>();
     for (int node : advice.unverified(step).keySet()) {
       all.add(line("To verify first", checkAgain() + " --verify-disks " + node));
@@ -327,7 +335,7 @@ public record StepCommands(Advice advice, Step step, String connection) {
       }
       lines.add(Instruction.remark(StartRiskText.WITHOUT_DISKS));
     }
-    if (advice.lacksAccess(step)) {
+    if (advice.lacksAccess(step) && step.partitionCount() > 0) {
       lines.addAll(withoutAccess());
     }
     if (advice.unsaved().doubted().keySet().containsAll(step.nodes())) {
@@ -341,16 +349,8 @@ public record StepCommands(Advice advice, Step step, String connection) {
   /** Returns what is left to an operator who can neither read a disk nor start a broker. */
   private List<Instruction> withoutAccess() {
     List<Instruction> lines = new ArrayList<>();
-    if (Collections.disjoint(step.nodes(), advice.unsaved().unread())) {
-      lines.add(
-          Instruction.remark(
-              "On a managed service, ask the provider for the broker with its data, wait, and check again."));
-    } else if (step.partitionCount() > 0) {
-      lines.add(
-          Instruction.remark(
-              "On a managed service, have the provider copy the volume before it starts the broker."));
-    }
-    if (step.electable().isEmpty()) {
+    lines.add(Instruction.remark(new AdviceStepText(advice, step).onManagedService()));
+    if (hasPlan || step.electable().isEmpty()) {
       return lines;
     }
     boolean othersMayBeSpared =

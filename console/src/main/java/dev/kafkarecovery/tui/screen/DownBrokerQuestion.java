@@ -12,7 +12,6 @@ import dev.kafkarecovery.tui.widget.Binding;
 import dev.kafkarecovery.tui.widget.Frame;
 import dev.kafkarecovery.tui.widget.Screen;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 
 /** Asks how to go on with brokers that are down, and whose disks the console has no way to read. */
@@ -72,7 +71,7 @@ final class DownBrokerQuestion extends Screen {
 
   /** After an election, waiting is no answer: the broker would truncate its unsaved records. */
   static boolean mayWait(Advice advice, Step step) {
-    return applies(advice, step) && Collections.disjoint(step.nodes(), advice.unsaved().unread());
+    return applies(advice, step) && !advice.unsaved().electedWithout(step.nodes());
   }
 
   static boolean applies(Advice advice, Step step) {

@@ -29,6 +29,7 @@ import dev.kafkarecovery.tui.presenter.ReportKeeper;
 import dev.kafkarecovery.tui.presenter.RestorePresenter;
 import dev.kafkarecovery.tui.presenter.ResumePresenter;
 import dev.kafkarecovery.tui.presenter.SavePresenter;
+import dev.kafkarecovery.tui.presenter.ServingFaults;
 import dev.kafkarecovery.tui.presenter.StepRow;
 import dev.kafkarecovery.tui.presenter.VerifyPresenter;
 import dev.kafkarecovery.tui.widget.App;
@@ -72,6 +73,7 @@ final class Session {
   private final ReaderStep readers;
   private final DifferencesPresenter differences;
   private final VerifyPresenter verification;
+  private final ServingFaults servingFaults;
   private Optional<ClusterException> trouble = Optional.empty();
   private Optional<Instant> unansweredSince = Optional.empty();
   private boolean mayBeSlow;
@@ -116,6 +118,7 @@ final class Session {
             progress::differencesSaved,
             progress::comparisonOutdated);
     verification = new VerifyPresenter(console, operations, setup.disks(), progress::judgeAgain);
+    servingFaults = new ServingFaults(jobs, setup.errorLog());
     setup.lostBrokers().forEach(state.choices()::toggleLost);
     app.ownedBy(new App.Owner(() -> leave(130), operations::running, connection::readOnly));
   }
@@ -203,7 +206,8 @@ final class Session {
             restore.rows(),
             orders.rows(),
             differences.rows(),
-            verification.rows())
+            verification.rows(),
+            servingFaults.rows())
         .flatMap(List::stream)
         .filter(row -> !collect.replaces(row))
         .toList();
@@ -253,6 +257,7 @@ final class Session {
       checks.refresh();
     }
     collect.see(refresh.snapshot());
+    servingFaults.refresh(refresh.snapshot());
     state.commits().refresh(jobs, state.collector(), refresh.snapshot().partitions(), now());
   }
 

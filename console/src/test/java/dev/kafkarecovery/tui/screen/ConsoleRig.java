@@ -14,6 +14,7 @@ import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.common.Backoff;
 import dev.kafkarecovery.common.Deadline;
@@ -58,6 +59,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -81,6 +83,9 @@ class ConsoleRig implements Display {
   Instant now = Instant.parse("2026-11-30T04:04:31Z");
   final FakeCluster cluster;
   final Map<Integer, BrokerRecovery> recovery = new TreeMap<>();
+
+  /** What the logs of serving brokers show. */
+  final Map<Integer, List<StartFault>> loggedFaults = new ConcurrentHashMap<>();
 
   final App app;
   final Session session;
@@ -146,7 +151,17 @@ class ConsoleRig implements Display {
             Set.of(),
             BrokerDisks.none(),
             NamedSources.NONE,
-            ErrorLog.NONE,
+            new ErrorLog() {
+              @Override
+              public Observed<List<Entry>> of(Broker broker) throws InterruptedException {
+                return NONE.of(broker);
+              }
+
+              @Override
+              public List<StartFault> suspects(Broker broker) {
+                return loggedFaults.getOrDefault(broker.id(), List.of());
+              }
+            },
             (opened, id) ->
                 new RecoveryContext(
                     opened,

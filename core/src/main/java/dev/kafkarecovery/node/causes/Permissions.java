@@ -16,9 +16,9 @@ import java.util.Set;
  * The broker's user cannot use some of its files, as after a start or a copy as root. The user's
  * groups and ACLs are not known.
  *
- * @param denied the first of those files
+ * @param path the first of those files
  */
-record Permissions(Path path, long user, Path denied, int count, List<FileOperation> operations)
+record Permissions(Path path, long user, int count, List<FileOperation> operations)
     implements DiskFault {
   static final Cause CAUSE =
       new Cause("permissions", "it lacks a file permission")
@@ -90,8 +90,7 @@ record Permissions(Path path, long user, Path denied, int count, List<FileOperat
       directory.folders().forEach(this::check);
       return denied.isEmpty()
           ? Optional.empty()
-          : Optional.of(
-              new Permissions(directory.path(), user, denied.get(0), denied.size(), operations));
+          : Optional.of(new Permissions(denied.get(0), user, denied.size(), operations));
     }
 
     private void check(LogFolder folder) {
@@ -157,7 +156,7 @@ record Permissions(Path path, long user, Path denied, int count, List<FileOperat
   @Override
   public String finding() {
     return "User %d runs the broker, by its files or its log, but cannot use %s%s."
-        .formatted(user, denied, count == 1 ? "" : " and %d more".formatted(count - 1));
+        .formatted(user, path, count == 1 ? "" : " and %d more".formatted(count - 1));
   }
 
   @Override

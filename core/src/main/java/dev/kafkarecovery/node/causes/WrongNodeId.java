@@ -17,7 +17,7 @@ record WrongNodeId(StorageDirectory directory, int stored) implements DiskFault 
           .sign("Stored node id", "doesn't match previous node id \\d+ in (.*?)/meta\\.properties")
           .sign("doesn't match stored", "()doesn't match stored (?:broker|node)\\.id")
           .advice(
-              "Either another broker's volume is mounted, or the process was given the wrong ID. Correct the mount or the configuration.")
+              "Either another broker's volume is mounted, or the process was given the wrong ID. Correct the mount, or set node.id (broker.id with ZooKeeper) to the stored ID that the log names.")
           .warning(
               "Kafka's message suggests removing the data: do not. Do not guess the ID in meta.properties either: Kafka then deletes the logs that are not assigned to it.")
           .onDisk(

@@ -3,6 +3,7 @@ package dev.kafkarecovery.node.disk;
 import dev.kafkarecovery.host.Host;
 import dev.kafkarecovery.host.HostException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /** A file or directory on a broker's host. It prints as its path there. */
 record DiskFile(Host host, Path path) {
@@ -89,5 +91,16 @@ record DiskFile(Host host, Path path) {
   @Override
   public String toString() {
     return path.toString();
+  }
+
+  /** Returns the last whole entry of an index; empty if it has none, or does not exist. */
+  Optional<ByteBuffer> lastEntry(int bytes) throws IOException {
+    if (!exists()) {
+      return Optional.empty();
+    }
+    try (Host.Reader file = open()) {
+      long entries = file.size() / bytes;
+      return entries == 0 ? Optional.empty() : Optional.of(file.read((entries - 1) * bytes, bytes));
+    }
   }
 }

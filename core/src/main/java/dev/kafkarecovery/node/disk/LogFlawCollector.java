@@ -4,10 +4,8 @@ import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.host.Host;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
 import java.time.Instant;
@@ -351,8 +349,7 @@ final class LogFlawCollector {
   /** Without a recovery, Kafka looks for the log end from the last entry of this index on. */
   private void checkActiveIndex(long base, DiskFile segment) throws IOException {
     DiskFile index = SegmentFiles.file(folder, base, "index");
-    int position =
-        lastEntry(index, OffsetIndex.ENTRY_BYTES).map(entry -> entry.getInt(4)).orElse(0);
+    int position = index.lastEntry(OffsetIndex.ENTRY_BYTES).map(entry -> entry.getInt(4)).orElse(0);
     if (position < 0 || position >= Math.max(1, segment.stat().size())) {
       damage(base, index + " points beyond its segment");
     }
@@ -370,9 +367,7 @@ final class LogFlawCollector {
     long newest =
         cached.isPresent()
             ? cached.get()[0]
-            : lastEntry(index, TimeIndex.ENTRY_BYTES)
-                .map(entry -> entry.getLong(0))
-                .orElse(lastTimestampMs);
+            : TimeIndex.lastTimestampMs(index).orElse(lastTimestampMs);
     if (newest == 0) {
       if (base == present.lastKey()) {
         flaws.add(LogFlaw.paddedIndex(base, index.toString()));
@@ -392,16 +387,6 @@ final class LogFlawCollector {
 
   private boolean flushed(long endOffset) {
     return checkpoints.recoveryPoints().offset(id).orElse(0L) >= endOffset || closedCleanly();
-  }
-
-  private static Optional<ByteBuffer> lastEntry(DiskFile index, int bytes) throws IOException {
-    if (!index.exists()) {
-      return Optional.empty();
-    }
-    try (Host.Reader file = index.open()) {
-      long entries = file.size() / bytes;
-      return entries == 0 ? Optional.empty() : Optional.of(file.read((entries - 1) * bytes, bytes));
-    }
   }
 
   boolean closedCleanly() {

@@ -392,19 +392,31 @@ public record NodeDisk(
     }
   }
 
-  /** Whether the last entry of a time index, which must have one, has the timestamp 0. */
-  public boolean endsInZeros(Path timeIndex) throws IOException {
-    Host view = directoryOf(timeIndex).map(directory -> directory.file().host()).orElse(host);
-    try (Host.Reader index = view.open(timeIndex)) {
-      return index.read(index.size() - TimeIndex.ENTRY_BYTES, Long.BYTES).getLong(0) == 0;
-    }
+  /**
+   * Whether the time index of a log's active segment ends in zeros. The log must have a segment.
+   */
+  public boolean hasPaddedIndex(LogFolder log) throws IOException {
+    Map.Entry<Long, Long> active = log.segments().lastEntry();
+    String base = "%020d".formatted(active.getKey());
+    Host.Stat times = log.files().get(base + ".timeindex");
+    Host.Stat offsets = log.files().get(base + ".index");
+    return times != null
+        && offsets != null
+        && active.getValue() > 0
+        && TimeIndex.padded(
+            file(log.path().resolve(base + ".timeindex")),
+            times.size(),
+            offsets.size(),
+            active.getValue());
+  }
+
+  private DiskFile file(Path at) {
+    return new DiskFile(directoryOf(at).map(directory -> directory.file().host()).orElse(host), at);
   }
 
   /** The offsets in a file that begins with a batch of records; empty for any other file. */
   public Optional<Offsets> recordsIn(Path path) throws IOException {
-    DiskFile file =
-        new DiskFile(
-            directoryOf(path).map(directory -> directory.file().host()).orElse(host), path);
+    DiskFile file = file(path);
     byte[] head = file.host().head(path, Long.BYTES);
     if (head.length < Long.BYTES || head[0] != 0) {
       return Optional.empty();

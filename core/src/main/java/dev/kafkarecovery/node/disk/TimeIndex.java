@@ -11,6 +11,9 @@ record TimeIndex(Segment segment, long baseOffset) {
 
   private static final int PAGE_ENTRIES = 32;
 
+  /** An index has at most one entry for each batch, whose header has this size. */
+  private static final int LEAST_BATCH_BYTES = 61;
+
   /** Older followers index one batch of each fetch, which has 1 MiB by default. */
   private static final int MOST_SCANNED_BYTES = 4 << 20;
 
@@ -25,6 +28,25 @@ record TimeIndex(Segment segment, long baseOffset) {
    * @param exact false if too many batches lie beyond the index to read them all
    */
   record Newest(long timestampMs, boolean exact) {}
+
+  /** Returns the timestamp by which retention judges a flushed segment; empty without an entry. */
+  static Optional<Long> lastTimestampMs(DiskFile index) throws IOException {
+    return index.lastEntry(ENTRY_BYTES).map(entry -> entry.getLong(0));
+  }
+
+  /**
+   * Whether an active segment's time index ends in zeros. The sizes settle nearly every case
+   * without a read.
+   */
+  static boolean padded(DiskFile index, long bytes, long offsetIndexBytes, long segmentBytes)
+      throws IOException {
+    // Kafka reserves the same size for both indexes.
+    if (Math.abs(bytes - offsetIndexBytes) >= ENTRY_BYTES || bytes <= ENTRY_BYTES) {
+      return false;
+    }
+    boolean moreThanBatches = bytes / ENTRY_BYTES > segmentBytes / LEAST_BATCH_BYTES + 1;
+    return moreThanBatches || lastTimestampMs(index).equals(Optional.of(0L));
+  }
 
   /** Returns how many bytes beyond its index may be read of each of so many segments. */
   static int scanLimit(int segments) {

@@ -90,7 +90,7 @@ final class LogCommand implements LogFeed {
       Duration age =
           grew
               ? waited
-              : log.lastTime().map(time -> time.age(Instant.now())).orElse(Duration.ofDays(1));
+              : log.lastTime().map(time -> time.age(Instant.now())).orElse(Reading.UNDATED);
       return new Reading(log, age.compareTo(waited) > 0 ? age : waited);
     }
   }

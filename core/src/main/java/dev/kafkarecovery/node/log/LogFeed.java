@@ -10,9 +10,12 @@ public interface LogFeed extends AutoCloseable {
   /**
    * What has been read.
    *
-   * @param silence how long nothing was written, at least
+   * @param silence how long nothing was written, at least; {@link #UNDATED} if nothing tells
    */
   record Reading(NodeLogs logs, Duration silence) {
+    /** Output without any time may be of any age, so this is longer than any real silence. */
+    static final Duration UNDATED = Duration.ofDays(100_000);
+
     /** The other containers' lines are no sign of life from this one. */
     Duration silenceOf(ServerLog log) {
       double newest = logs.lastTime().map(LogTime::second).orElse(0.0);

@@ -118,7 +118,7 @@ final class LogFile implements LogFeed {
       LogStream.copy(
           new ReaderStream(reader),
           bytes -> log.add(bytes, stat.modified().toEpochMilli() / 1000.0));
-    } catch (IOException e) {
+    } catch (LogStream.GzipException e) {
       refusal = Optional.of(new Refusal(stat, String.valueOf(e.getMessage())));
       throw e;
     }

@@ -20,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
+import org.jspecify.annotations.Nullable;
 
 /** A log that can only be read from its beginning: a pipe, standard input, or gzip. */
 final class LogStream implements LogFeed {
@@ -47,6 +48,15 @@ final class LogStream implements LogFeed {
   private Optional<Backlog> backlog = Optional.empty();
   private boolean ended;
   private boolean current;
+
+  /** The bytes themselves cannot be unpacked, so another attempt on them is futile. */
+  static final class GzipException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    GzipException(String message, @Nullable Throwable cause) {
+      super(message, cause);
+    }
+  }
 
   private LogStream() {}
 
@@ -126,7 +136,7 @@ final class LogStream implements LogFeed {
     try (InputStream in = new GZIPInputStream(new ByteArrayInputStream(packed), CHUNK)) {
       pass(in, GZIP_LIMIT, listener);
     } catch (EOFException | ZipException e) {
-      throw new IOException("its gzip data is damaged or cut off; copy it again", e);
+      throw new GzipException("its gzip data is damaged or cut off; copy it again", e);
     }
   }
 
@@ -144,9 +154,10 @@ final class LogStream implements LogFeed {
   }
 
   private static IOException tooLarge() {
-    return new IOException(
+    return new GzipException(
         "it is larger than %d MiB, or unpacks to more than %d MiB; unpack it with gunzip first"
-            .formatted(PACKED_LIMIT >> 20, GZIP_LIMIT >> 20));
+            .formatted(PACKED_LIMIT >> 20, GZIP_LIMIT >> 20),
+        null);
   }
 
   @Override

@@ -155,15 +155,17 @@ public final class LogVerdict {
 
   private BrokerRecovery verdict(boolean alone) {
     BrokerRun run = runs.isEmpty() ? new BrokerRun(0) : runs.get(runs.size() - 1);
-    boolean underWay = !silent() && !run.ending() && !run.gone();
-    if (!alone && underWay && failedTwiceBefore() && mayFailAgain(run)) {
+    boolean underWay = (!silent() || undated()) && !run.ending() && !run.gone();
+    boolean loops = !alone && underWay && failedTwiceBefore() && mayFailAgain(run);
+    if (loops) {
       notes.add(
           "It keeps restarting. Unless you have repaired it, stop its container or service, and run this again.");
     }
     List<StartFault> faults = run.faults();
     boolean cutShort = faults.isEmpty() && run.gone() && run.stage() != Stage.STARTED;
-    if (cutShort && runs.size() > 1 && mayFailAgain(run)) {
-      // Stopping a crash loop can end a start before it meets the fault.
+    boolean inStartScript = loops && faults.isEmpty() && run.beforeKafka();
+    if (inStartScript || (cutShort && runs.size() > 1 && mayFailAgain(run))) {
+      // A start of a crash loop may not have met the fault yet, or was stopped before that.
       faults = runs.get(runs.size() - 2).faults();
     }
     if (!faults.isEmpty()) {
@@ -210,8 +212,9 @@ public final class LogVerdict {
     }
     if (silent()) {
       return uncertain(
-          "its start has logged nothing for about %s%s: it may be busy, hang, or have been killed"
-              .formatted(ago(), trouble.isEmpty() ? "" : ", after errors"));
+          "its start has logged nothing for %s%s: it may be busy, hang, or have been killed"
+              .formatted(
+                  undated() ? ago() : "about " + ago(), trouble.isEmpty() ? "" : ", after errors"));
     }
     return starting(run);
   }
@@ -410,8 +413,12 @@ public final class LogVerdict {
             : ", without a message: probably by the kernel's OOM killer, a container's memory limit or a power failure.");
   }
 
+  private boolean undated() {
+    return silence.compareTo(LogFeed.Reading.UNDATED) >= 0;
+  }
+
   private String ago() {
-    return span(silence);
+    return undated() ? "an unknown time" : span(silence);
   }
 
   private static String span(Duration time) {

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -343,5 +344,21 @@ final class LogFormsTest {
     assertThat(found.start().faults().get(0).logLine())
         .startsWith("java.lang.ArithmeticException: inner")
         .doesNotContain("afterwards");
+  }
+
+  @Test
+  void crash_loop_without_timestamps_keeps_its_fault_during_the_start_script() {
+    String script = "===> User\n===> Launching ...\n";
+    String failed =
+        script
+            + "Exception in thread \"main\" java.lang.RuntimeException: Stored node id 1 doesn't match previous node id 2 in /data/meta.properties.\n";
+    LogFeed.Reading looping =
+        new LogFeed.Reading(Logs.read(failed + failed + script), LogFeed.Reading.UNDATED);
+    LogFeed.Reading once = new LogFeed.Reading(Logs.read(failed + script), LogFeed.Reading.UNDATED);
+
+    assertThat(Logs.causes(LogVerdict.of(1, looping, Optional.empty()))).containsExactly("node-id");
+    BrokerRecovery unknown = LogVerdict.of(1, once, Optional.empty());
+    assertThat(Logs.causes(unknown)).isEmpty();
+    assertThat(unknown.detail()).isNotEmpty().doesNotContainPattern("\\d");
   }
 }
