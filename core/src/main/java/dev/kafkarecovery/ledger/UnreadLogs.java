@@ -165,7 +165,11 @@ record UnreadLogs(OfflinePeriod period, KeptRecords leaders) {
         if (!intact(log) && (inTime(log) || !period.followed.contains(broker))) {
           return UnknownLoss.Cause.LOG_DAMAGED;
         }
-        cause = UnknownLoss.Cause.READ_TOO_LATE;
+        // Only a leader's log shows whether this one has followed it.
+        cause =
+            period.compared || period.followed.contains(broker)
+                ? UnknownLoss.Cause.READ_TOO_LATE
+                : UnknownLoss.Cause.LEADER_NOT_ASKED;
       }
     }
     return cause;

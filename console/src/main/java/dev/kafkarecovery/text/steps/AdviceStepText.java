@@ -460,7 +460,7 @@ public record AdviceStepText(Advice advice, Step step) {
     }
     if (step.action() == Action.START_UNCOMPARED) {
       String first = advice.controllersRan() ? "" : "the controllers have to run too; ";
-      return first + "an unread broker comes first if it stopped later";
+      return first + "any other broker that stopped later and was not read comes first";
     }
     if (step.stage() == Stage.UNREAD) {
       return "an election went without %s logs, which may have unsaved records".formatted(its());

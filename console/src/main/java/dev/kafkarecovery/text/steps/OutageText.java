@@ -3,6 +3,7 @@ package dev.kafkarecovery.text.steps;
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.plan.StartAdvice;
@@ -78,10 +79,9 @@ public final class OutageText {
     if (!toStart.isEmpty()) {
       List<String> names = new ArrayList<>();
       for (int broker : toStart) {
-        boolean faulty = advice.containsKey(broker) && advice.get(broker).faulty();
+
         boolean unranked = !ranked(broker) && toStart.size() > 1;
-        names.add(
-            broker + (faulty ? " (after its repair)" : "") + (unranked ? " (not compared)" : ""));
+        names.add(broker + afterRepair(broker) + (unranked ? " (not compared)" : ""));
       }
       lines.add(
           order((toStart.size() == 1 ? "broker " : "brokers ") + Words.few(names, BROKERS_NAMED)));
@@ -103,7 +103,9 @@ public final class OutageText {
     }
     List<String> order = new ArrayList<>();
     for (int broker : toStart) {
-      order.add("broker %d (%s)".formatted(broker, ranked(broker) ? logs(broker) : "not compared"));
+      order.add(
+          "broker %d (%s)".formatted(broker, ranked(broker) ? logs(broker) : "not compared")
+              + afterRepair(broker));
     }
     if (!order.isEmpty()) {
       lines.add(order(String.join(", then ", order)));
@@ -123,6 +125,10 @@ public final class OutageText {
     return lines;
   }
 
+  private String afterRepair(int broker) {
+    return advice.containsKey(broker) && advice.get(broker).faulty() ? " (after its repair)" : "";
+  }
+
   private String order(String brokers) {
     String starts = brokers;
     if (toStart.size() > 1 && toStart.stream().noneMatch(this::ranked)) {
@@ -136,8 +142,12 @@ public final class OutageText {
     return "Start order of the rest%s: %s.".formatted(when, starts);
   }
 
+  /** The comparison leaves out stray folders, so it says nothing of a broker that needs one. */
   private boolean ranked(int broker) {
-    return stopped.behind().size() > 1 && stopped.behind().containsKey(broker);
+    boolean needsStray =
+        all.start(broker).faults().stream()
+            .anyMatch(fault -> fault.cause().equals(StartFault.STRAY_LOG));
+    return !needsStray && stopped.behind().size() > 1 && stopped.behind().containsKey(broker);
   }
 
   private String logs(int broker) {

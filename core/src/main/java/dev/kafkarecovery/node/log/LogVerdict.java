@@ -157,7 +157,7 @@ public final class LogVerdict {
     BrokerRun run = runs.isEmpty() ? new BrokerRun(0) : runs.get(runs.size() - 1);
     boolean underWay = (!silent() || undated()) && !run.ending() && !run.gone();
     boolean loops = !alone && underWay && failedTwiceBefore() && mayFailAgain(run);
-    if (loops) {
+    if (loops && !run.beforeKafka()) {
       notes.add(
           "It keeps restarting. Unless you have repaired it, stop its container or service, and run this again.");
     }
