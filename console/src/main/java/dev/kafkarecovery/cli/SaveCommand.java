@@ -17,11 +17,13 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.salvage.DiskComparison;
+import dev.kafkarecovery.operation.salvage.LeaderVerification;
 import dev.kafkarecovery.operation.salvage.RemoteComparison;
 import dev.kafkarecovery.operation.salvage.RemoteSurvey;
 import dev.kafkarecovery.operation.salvage.SaveOperation;
@@ -33,7 +35,9 @@ import dev.kafkarecovery.store.FileException;
 import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.nodes.VerdictText;
 import dev.kafkarecovery.text.partitions.JournalText;
+import dev.kafkarecovery.text.records.ReleaseText;
 import dev.kafkarecovery.text.records.SalvageText;
 import dev.kafkarecovery.text.records.SaveText;
 import dev.kafkarecovery.text.records.SegmentText;
@@ -45,6 +49,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -92,6 +97,12 @@ final class SaveCommand extends VerbCommand {
           "Save the records that some of these disks have and others lack. Needs no cluster.")
   private boolean differences;
 
+  @Option(
+      names = "--verify-leaders",
+      description =
+          "First read all that the leaders share with these disks, and also save what they lack in a hole. It can take long.")
+  private boolean verifyLeaders;
+
   @Option(names = "--dry-run", description = "Show what would be saved; write nothing.")
   private boolean dryRun;
 
@@ -114,7 +125,7 @@ final class SaveCommand extends VerbCommand {
 
   @Override
   List<String> notReleased() {
-    return SaveOptions.NAMES;
+    return Stream.concat(SaveOptions.NAMES.stream(), Stream.of("--verify-leaders")).toList();
   }
 
   @Override
@@ -126,6 +137,10 @@ final class SaveCommand extends VerbCommand {
     if (wholeLogs != null && segments != null) {
       throw new UsageException(
           "--whole-logs and --segments cannot be combined: run them one after the other");
+    }
+    if (verifyLeaders && (differences || wholeLogs != null)) {
+      throw new UsageException(
+          "--verify-leaders needs the leaders, which --differences and --whole-logs do not ask: leave one of them out");
     }
     Output output = new Output(environment, options.format);
     SaveResult result = new SaveResult(output, directory, dryRun);
@@ -198,6 +213,14 @@ final class SaveCommand extends VerbCommand {
         if (!proposal.running().isEmpty()) {
           throw new UsageException(SaveText.live(proposal));
         }
+        if (verifyLeaders) {
+          boolean verified = verify(context, proposal, result, output);
+          proposal = new DiskComparison(context).propose(disks, brokers, lost);
+          if (!verified) {
+            proposal = proposal.keepingVolumes("a leader was not read in full");
+            status = ExitStatus.FAILED;
+          }
+        }
         OperationRunner runner = new OperationRunner(environment, output, yes, dryRun);
         Review review = SaveText.review(proposal, directory);
         runner.show(review);
@@ -263,7 +286,17 @@ final class SaveCommand extends VerbCommand {
       output.line(SaveText.withoutLiveReplica(after.alone()));
     }
     if (collected.complete()) {
-      disks.listing().contents().forEach((broker, disk) -> result.volume(after, broker, disk));
+      disks
+          .listing()
+          .contents()
+          .forEach(
+              (broker, disk) ->
+                  result.volume(
+                      after,
+                      broker,
+                      disk,
+                      SaveText.verdict(after, broker, disk, disks.layouts().inUse())
+                          + offer(after, broker, disk)));
       output.line(SaveText.complete(after));
     } else {
       output.error(SaveText.incomplete(after.incomplete()));
@@ -289,6 +322,38 @@ final class SaveCommand extends VerbCommand {
     if (segments != null) {
       output.line(SegmentText.saved(collected.offsets(), directory));
     }
+  }
+
+  /** Verifies the leaders, and returns whether every log was read. */
+  private boolean verify(
+      RecoveryContext context, SaveProposal proposal, SaveResult result, Output output)
+      throws InterruptedException {
+    LeaderVerification verification =
+        new LeaderVerification(proposal.snapshot(), proposal.brokers());
+    LeaderVerification.Result found = verification.run(context, environment.stop()::requested);
+    output.line(
+        "Verifying the leaders of %s: %s."
+            .formatted(
+                Words.count(verification.partitions().size(), "partition"),
+                ReleaseText.outcome(found)));
+    ReleaseText.limit(found).ifPresent(output::line);
+    ReleaseText.holes(found).forEach(result::problem);
+    ReleaseText.failures(found).forEach(result::problem);
+    return found.failed().isEmpty();
+  }
+
+  private String offer(SaveProposal after, int broker, DiskContents disk) {
+    return after
+        .beforeRelease(broker, disk)
+        .filter(any -> !verifyLeaders)
+        .map(
+            verification ->
+                " %s To do that first: %s --verify-leaders %s"
+                    .formatted(
+                        ReleaseText.offer(verification),
+                        VerdictText.collect(directory),
+                        connection.asTyped(journal)))
+        .orElse("");
   }
 
   /** Journals whether the directories are current, which cannot be seen after the elections. */

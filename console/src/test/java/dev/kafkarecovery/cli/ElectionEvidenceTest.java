@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cluster.MissingEvidence;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.salvage.SalvageContents;
@@ -14,6 +15,8 @@ import dev.kafkarecovery.salvage.SavedRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -128,5 +131,32 @@ final class ElectionEvidenceTest {
     assertThat(run.err())
         .containsOnlyOnce("an earlier reading stands")
         .contains("disk of broker 3");
+  }
+
+  @Test
+  void the_review_has_the_size_of_a_log_that_cannot_be_compared() {
+    putIncomparableLogs();
+    Replica.Storage storage =
+        new Replica.Storage(
+            "/d",
+            3 << 20,
+            Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
+            OptionalLong.empty(),
+            Optional.empty(),
+            OptionalLong.empty(),
+            Optional.empty(),
+            Optional.empty());
+    cluster.change(PAY, state -> state.mapReplicas(one -> one.withStorage(Optional.of(storage))));
+    Rig.Run run = elect("--salvage-dir", "@saved");
+    assertThat(run.out() + run.err()).contains("(3.0 MiB): pay-0");
+  }
+
+  @Test
+  void the_report_has_the_offset_at_which_the_logs_parted() {
+    cluster.put(pay().alive(1, "0:5 2:10").alive(2, "0:55").isr(1));
+    assertThat(elect("--salvage-dir", "none").status()).isZero();
+    assertThat(tools.verb("report --topic pay").out()).contains("offset 5 in partition 0");
   }
 }

@@ -468,8 +468,11 @@ public final class Advice {
 
   /** Whether an option leads to this node's disk. */
   public boolean hasDiskSource(int node) {
-    return evidence.sources().stream()
-        .anyMatch(source -> source.kind() == SourceReading.Kind.DISK && source.node() == node);
+    return evidence.hasDiskSource(node);
+  }
+
+  public Set<Integer> ownDisks() {
+    return evidence.ownDisks();
   }
 
   public StartingBrokers starting() {

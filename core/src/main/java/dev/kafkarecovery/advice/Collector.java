@@ -141,7 +141,8 @@ public final class Collector {
         remoteSegmentsOpen,
         recordsMissing,
         sources.readings(),
-        pods);
+        pods,
+        disks.layouts().inUse());
   }
 
   /**

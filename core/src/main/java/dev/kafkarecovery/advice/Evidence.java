@@ -36,6 +36,7 @@ import java.util.TreeSet;
  * @param recordsMissing whether the last check found records lost, or could not count them
  * @param sources how far each one was read
  * @param pods of all nodes, also those that serve; empty outside Kubernetes
+ * @param ownDisks the nodes whose configuration or log names the directories that are read
  */
 public record Evidence(
     Observed<ClusterSnapshot> cluster,
@@ -47,7 +48,8 @@ public record Evidence(
     boolean remoteSegmentsOpen,
     boolean recordsMissing,
     List<SourceReading> sources,
-    List<NodePod> pods) {
+    List<NodePod> pods,
+    Set<Integer> ownDisks) {
 
   /** Those that are known. A verdict says so if there may be more. */
   UnsavedRecords unsaved() {
@@ -93,6 +95,11 @@ public record Evidence(
       }
     }
     return ids;
+  }
+
+  boolean hasDiskSource(int node) {
+    return sources.stream()
+        .anyMatch(source -> source.kind() == SourceReading.Kind.DISK && source.node() == node);
   }
 
   boolean starting(int node) {

@@ -58,14 +58,20 @@ public record IncidentReport(
     @JsonIgnore QuorumLedger.Summary quorum) {
   static final int VERSION = 1;
 
-  /** What the owners of a topic ask about. */
+  /**
+   * What the owners of a topic ask about.
+   *
+   * @param partedAt by partition, the first offset that may stand for another record than before
+   *     the incident
+   */
   public record Topic(
       String topic,
       List<Outage> outages,
       List<IncidentEvent.Saved> saved,
       List<IncidentEvent.Restored> restored,
       List<SalvageBalance> balances,
-      @JsonIgnore RecordTotals totals) {
+      @JsonIgnore RecordTotals totals,
+      @JsonIgnore Map<Integer, Long> partedAt) {
     public boolean internal() {
       return new TopicPartition(topic, 0).internal();
     }
@@ -229,7 +235,13 @@ public record IncidentReport(
       ObjectNode node =
           Json.tree(
               new Topic(
-                  topic.topic, List.of(), topic.saved, topic.restored, List.of(), topic.totals));
+                  topic.topic,
+                  List.of(),
+                  topic.saved,
+                  topic.restored,
+                  List.of(),
+                  topic.totals,
+                  topic.partedAt));
 
       // One tree of 100,000 outages would not fit into the heap.
       topic.outages.forEach(

@@ -74,6 +74,12 @@ public final class Observations {
     return partitions.getOrDefault(id, List.of()).stream().map(Seen::observation).toList();
   }
 
+  /** Whether a leader of this partition was found to lack records that its epochs claim. */
+  public boolean leaderHadFlaws(TopicPartition id) {
+    return of(id).stream()
+        .anyMatch(seen -> seen instanceof PartitionReading reading && reading.leaderHasFlaws());
+  }
+
   /** Whether the journals lack this observation. */
   public boolean isNews(Observation next) {
     List<Observation> all = of(next.id());

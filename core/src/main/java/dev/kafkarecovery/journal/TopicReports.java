@@ -1,6 +1,8 @@
 package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.repairs.RepairHistory;
+import dev.kafkarecovery.plan.Divergence;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +20,7 @@ final class TopicReports {
             .collect(
                 Collectors.groupingBy(TopicPartition::topic, TreeMap::new, Collectors.toList()));
     List<IncidentReport.Topic> topics = new ArrayList<>();
-    partitions.forEach((name, ids) -> topics.add(topic(name, ids, history.salvage())));
+    partitions.forEach((name, ids) -> topics.add(topic(name, ids, history)));
     topics.removeIf(
         topic ->
             topic.outages().isEmpty()
@@ -30,14 +32,14 @@ final class TopicReports {
   }
 
   private static IncidentReport.Topic topic(
-      String name, List<TopicPartition> ids, SalvageLedger salvage) {
+      String name, List<TopicPartition> ids, IncidentHistory history) {
     List<Outage> outages = new ArrayList<>();
     List<IncidentEvent.Saved> saved = new ArrayList<>();
     List<IncidentEvent.Restored> restored = new ArrayList<>();
     List<SalvageBalance> balances = new ArrayList<>();
     List<RecordTotals> totals = new ArrayList<>();
     for (PartitionAccount.Summary account :
-        ids.stream().sorted().flatMap(id -> salvage.summaries(id).stream()).toList()) {
+        ids.stream().sorted().flatMap(id -> history.salvage().summaries(id).stream()).toList()) {
       SalvageBalance balance = account.balance();
       outages.addAll(account.outages());
       totals.add(account.totals());
@@ -52,6 +54,36 @@ final class TopicReports {
       }
     }
     return new IncidentReport.Topic(
-        name, outages, saved, restored, balances, RecordTotals.sum(totals));
+        name,
+        outages,
+        saved,
+        restored,
+        balances,
+        RecordTotals.sum(totals),
+        partedAt(name, outages, history));
+  }
+
+  /**
+   * The divergences of earlier incidents stay journalled, so each has to belong to one of these
+   * outages.
+   */
+  private static Map<Integer, Long> partedAt(
+      String topic, List<Outage> outages, IncidentHistory history) {
+    Map<Integer, Long> offsets = new TreeMap<>();
+    for (Outage outage : outages) {
+      for (RepairHistory.Election election :
+          history.repairs().elections(new TopicPartition(topic, outage.partition()))) {
+        Divergence divergence = election.divergence();
+        boolean ofOutage =
+            divergence.epoch() == Divergence.NO_EPOCH
+                || Math.abs(divergence.epoch() - outage.leaderEpoch()) <= 1;
+        if (ofOutage
+            && outage.state() != Outage.State.OFFLINE
+            && !divergence.branches().isEmpty()) {
+          offsets.merge(outage.partition(), divergence.lowest(), Math::min);
+        }
+      }
+    }
+    return offsets;
   }
 }

@@ -27,8 +27,11 @@ final class KeptRecords {
   private OffsetSet dropped = OffsetSet.EMPTY;
   private OffsetSet everDropped = OffsetSet.EMPTY;
 
-  /** What an elected log had deleted and others had not. Its epochs do not show that. */
-  private OffsetSet beforeLogStart = OffsetSet.EMPTY;
+  /**
+   * What a leader had deleted or has lost in a hole, and others had not. Its epochs do not show
+   * that.
+   */
+  private OffsetSet missingInside = OffsetSet.EMPTY;
 
   /** The offsets of any log's holes and damage, which a leader may have without showing it. */
   private OffsetSet flawed = OffsetSet.EMPTY;
@@ -101,9 +104,18 @@ final class KeptRecords {
    */
   void cutBefore(PartitionReading reading, LogReading leader, long expired) {
     for (LogReading log : reading.logs()) {
-      beforeLogStart = beforeLogStart.union(log.records(tree).from(expired).before(leader.start()));
+      missingInside = missingInside.union(log.records(tree).from(expired).before(leader.start()));
     }
-    take(OffsetSet.EMPTY, beforeLogStart, leader.start());
+    take(OffsetSet.EMPTY, missingInside, leader.start());
+  }
+
+  /** Takes the holes and the damage that a full read of a leader has found. */
+  void cutFlaws(LogReading leader) {
+    if (leader.flawed().isPresent()) {
+      served = served.minusOffsets(flawed);
+      missingInside = missingInside.union(kept.atOffsets(leader.holes()));
+      take(OffsetSet.EMPTY, missingInside, leader.start());
+    }
   }
 
   void take(LeaderAnswer answer) {
@@ -130,7 +142,7 @@ final class KeptRecords {
   }
 
   private void take(OffsetSet inHistory, OffsetSet lacks, long start) {
-    OffsetSet has = inHistory.minus(beforeLogStart);
+    OffsetSet has = inHistory.minus(missingInside);
     kept = kept.union(has).minus(lacks);
     // Without an epoch, equal offsets do not prove equal records.
     served =

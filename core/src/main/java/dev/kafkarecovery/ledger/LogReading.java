@@ -166,6 +166,11 @@ public record LogReading(
         Optional.empty());
   }
 
+  LogReading withFlaws(List<Offsets> offsets) {
+    return new LogReading(
+        broker, start, end, committed, epochs, marks, localStart, Optional.of(offsets), writtenAt);
+  }
+
   boolean is(Mark mark) {
     return marks.contains(mark);
   }

@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.salvage.SavedRange;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -114,6 +115,17 @@ public record PartitionReading(
       repaired.add(later.log(log.broker()).filter(log::repairedIn).orElse(log));
     }
     return new PartitionReading(id, topicId, leaderEpoch, leader, inSync, unread, repaired);
+  }
+
+  /** Returns this reading with offsets that a full read has found its leader not to serve. */
+  public PartitionReading withLeaderLacking(List<SavedRange.Offsets> holes) {
+    List<LogReading> marked = new ArrayList<>(stopped());
+    marked.add(log(leader.orElseThrow()).orElseThrow().withFlaws(holes));
+    return new PartitionReading(id, topicId, leaderEpoch, leader, inSync, unread, marked);
+  }
+
+  public boolean leaderHasFlaws() {
+    return log(leader.orElse(-1)).flatMap(LogReading::flawed).isPresent();
   }
 
   Optional<LogReading> log(int broker) {

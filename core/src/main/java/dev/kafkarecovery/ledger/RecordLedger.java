@@ -274,6 +274,7 @@ public final class RecordLedger {
       reading.stopped().forEach(this::takeLog);
       leaders.addGaps(leader);
       decide(() -> leaders.compare(reading, leader));
+      leaders.cutFlaws(leader);
     }
   }
 

@@ -385,8 +385,21 @@ public final class Salvager implements RecordSaver, AutoCloseable {
     return failure instanceof FileSystemException && !diskFull;
   }
 
-  private void save(TruncatedRange range, RangeSaver saver, Queue<String> notes)
+  /**
+   * The newest line of the manifest replaces those that it overlaps, so it has to include their
+   * records.
+   */
+  private TruncatedRange withSavedStart(TruncatedRange range) {
+    return manifest()
+        .find(range)
+        .map(SavedRange::range)
+        .filter(earlier -> earlier.from() < range.from())
+        .orElse(range);
+  }
+
+  private void save(TruncatedRange wanted, RangeSaver saver, Queue<String> notes)
       throws IOException, InterruptedException {
+    TruncatedRange range = withSavedStart(wanted);
     Path path = range.directory(directory);
     ReplicaFiles known = replicas.remove(path);
     try (ReplicaFiles files =
@@ -403,7 +416,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
               now,
               deleted,
               files.of(range),
-              truncatingElection(range),
+              truncatingElection(wanted),
               Optional.empty(),
               files.epochBefore(range.to()));
       TransactionHeads.save(directory, done, saver.reader(range));
@@ -412,7 +425,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
       replicas.put(path, files);
       for (Offsets gone : deleted) {
         notes.add(
-            (gone.to() <= remote.getOrDefault(range, 0L)
+            (gone.to() <= remote.getOrDefault(wanted, 0L)
                     ? "%s: broker %d has offsets %d to %d only in tiered storage, so they are saved only from copied segments"
                     : "%s: broker %d has deleted the offsets %d to %d, or they are damaged")
                 .formatted(range.partition(), range.broker(), gone.from(), gone.to() - 1));

@@ -5,7 +5,6 @@ import dev.kafkarecovery.operation.salvage.SaveProposal;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
-import dev.kafkarecovery.text.records.SaveText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -57,8 +56,7 @@ public final class SaveResult {
   }
 
   /** Prints whether a broker's volume is still needed, and keeps that for the document. */
-  public void volume(SaveProposal after, int broker, DiskContents disk) {
-    String text = SaveText.verdict(after, broker, disk);
+  public void volume(SaveProposal after, int broker, DiskContents disk, String text) {
     output.line(text);
     volumes.add(new Volume(broker, after.volume(broker, disk), text));
   }

@@ -214,6 +214,8 @@ public final class RestoreText {
       case MISSING_FILE ->
           "Put the file back, or save that disk again if its broker has not started since.";
       case DAMAGED_FILE -> "kafka-recovery saved list --verify names every damaged file.";
+      case CORRUPT_TARGET ->
+          "Consumers stop there too. Let a replica with an intact copy lead, or restore to another topic with --to-topic.";
       case UNREACHABLE -> "Check that the broker is running and reachable from here.";
       case BROKER_ERROR -> "The leader's server log may say more.";
       case LOCAL_FAILURE, STOPPED -> "";

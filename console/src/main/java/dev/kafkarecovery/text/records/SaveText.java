@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.salvage.SaveOperation;
 import dev.kafkarecovery.operation.salvage.SaveProposal;
+import dev.kafkarecovery.plan.PossibleCopy;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.TextTable;
@@ -134,7 +135,8 @@ public final class SaveText {
   }
 
   /** Whether a broker's volume is still needed, and what a salvage does not cover. */
-  public static String verdict(SaveProposal proposal, int broker, DiskContents disk) {
+  public static String verdict(
+      SaveProposal proposal, int broker, DiskContents disk, Set<Integer> ownDisks) {
     SaveProposal.Volume volume = proposal.volume(broker, disk);
     String why =
         volume == SaveProposal.Volume.UNVERIFIED && proposal.unread().containsKey(broker)
@@ -146,6 +148,11 @@ public final class SaveText {
     }
     List<String> older =
         proposal.olderRecords(broker).stream().map(TopicPartition::toString).toList();
+    for (PossibleCopy copy : PossibleCopy.in(proposal.snapshot().partitions(), ownDisks)) {
+      if (copy.broker() == broker) {
+        verdict += " " + ReleaseText.possibleCopy(copy);
+      }
+    }
     return verdict
         + " Keep it if the broker is to start again. "
         + NOT_READ

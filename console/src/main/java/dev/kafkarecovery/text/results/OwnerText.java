@@ -108,6 +108,23 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
                 Words.few(places, named)));
   }
 
+  /** Returns where consumers that Kafka does not know have to read again. */
+  Optional<String> offsetsOutsideKafka(int named) {
+    if (topic.internal() || topic.partedAt().isEmpty()) {
+      return Optional.empty();
+    }
+    List<String> places = new ArrayList<>();
+    topic
+        .partedAt()
+        .forEach(
+            (partition, offset) -> places.add("%d in partition %d".formatted(offset, partition)));
+    return Optional.of(
+        "A consumer that stores its offsets outside Kafka, and was past these before the incident, must go back to them: offset %s.%s"
+            .formatted(
+                Words.few(places, named),
+                places.size() > named ? " The report for this --topic has all." : ""));
+  }
+
   /** The bounds of all that the partition's last election truncated. */
   private String written(List<Outage> outages) {
     List<Impact> lossy = new ArrayList<>();
@@ -159,7 +176,7 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
     }
     if (net.anyLoss()) {
       advice.add(
-          "To do: if you store offsets outside Kafka, check them. New records reuse any truncated offsets.");
+          "To do: if you store offsets outside Kafka, set them back to where the logs parted. New records reuse truncated offsets, and would be skipped.");
     }
     return advice;
   }

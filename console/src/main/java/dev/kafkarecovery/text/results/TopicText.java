@@ -60,6 +60,7 @@ record TopicText(IncidentReport report) {
       facts.add("Those put back have new offsets, so consumers may get them late or twice.");
     }
     owners.missingOffsets(named).ifPresent(facts::add);
+    owners.offsetsOutsideKafka(named).ifPresent(facts::add);
     facts.addAll(owners.outage(writes.of(topic), named));
     Set<Outage> latest = new HashSet<>(topic.latest());
 

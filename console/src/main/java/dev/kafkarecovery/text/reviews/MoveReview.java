@@ -218,6 +218,12 @@ final class MoveReview {
                   ? "The supplied disks are salvaged first."
                   : "If a lost broker's disk can be mounted, salvage it before that broker starts.")
               + " A broker that returns discards the logs that were moved away.");
+      List<String> alone = names(planned -> planned.partition().isr().size() == 1);
+      if (move.salvagesFirst() && !alone.isEmpty()) {
+        remarks.add(
+            "Only the leader is in sync in %s, and new replicas copy any hole in its log. Before a lost broker starts or its volume is released, save --verify-leaders rules that out."
+                .formatted(Words.few(alone)));
+      }
     }
     if (findings.has(TemporarySettings.IN_FORCE)) {
       remarks.add("Temporary settings are restored once the replicas are in sync.");

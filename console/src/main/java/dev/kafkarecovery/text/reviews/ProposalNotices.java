@@ -2,6 +2,7 @@ package dev.kafkarecovery.text.reviews;
 
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.AffectedClients;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -10,6 +11,7 @@ import dev.kafkarecovery.operation.election.ElectionProposal;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.PossibleCopy;
 import dev.kafkarecovery.text.ComputedList;
 import dev.kafkarecovery.text.Notice;
 import dev.kafkarecovery.text.Words;
@@ -21,6 +23,7 @@ import dev.kafkarecovery.text.partitions.JournalText;
 import dev.kafkarecovery.text.partitions.LossText;
 import dev.kafkarecovery.text.partitions.PlanSummary;
 import dev.kafkarecovery.text.partitions.WarningText;
+import dev.kafkarecovery.text.records.ReleaseText;
 import dev.kafkarecovery.text.results.ResultText;
 import dev.kafkarecovery.text.steps.AdviceStepText;
 import dev.kafkarecovery.text.steps.RecoveringText;
@@ -106,6 +109,14 @@ public final class ProposalNotices {
     List<Notice> notices =
         new ArrayList<>(WarningText.notices(elections, proposal.snapshot(), proposal.copied()));
     proposal.silentReplicas().forEach((broker, ids) -> notices.add(silent(broker, ids)));
+    for (PossibleCopy copy : proposal.possibleCopies(advice.ownDisks())) {
+      notices.add(
+          new Notice(
+              "If the disk of broker %d is a snapshot, more may be lost".formatted(copy.broker()),
+              ReleaseText.possibleCopy(copy),
+              copy.partitions()));
+    }
+    uncompared().ifPresent(notices::add);
     if (summary.total().older() > 0) {
       notices.add(beforeLogStart());
     }
@@ -116,6 +127,31 @@ public final class ProposalNotices {
       afterwards(proposal.clients().get(), notices);
     }
     return notices;
+  }
+
+  private Optional<Notice> uncompared() {
+    List<LogTail> logs = proposal.uncompared();
+    if (logs.isEmpty()) {
+      return Optional.empty();
+    }
+    List<TopicPartition> ids = logs.stream().map(LogTail::id).distinct().toList();
+    String size =
+        logs.stream().allMatch(log -> log.bytes().isPresent())
+            ? Words.size(logs.stream().mapToLong(log -> log.bytes().orElseThrow()).sum())
+            : "size unknown";
+    String headline =
+        "%s cannot be compared, and %s %s (%s)"
+            .formatted(
+                Words.count(logs.size(), "log"),
+                Words.are(logs.size()),
+                proposal.salvageDirectory().isPresent() ? "saved whole" : "not saved",
+                size);
+    return Optional.of(
+        new Notice(
+            headline,
+            "%s: %s. Such a log may be truncated anywhere."
+                .formatted(headline, Words.partitions(ids)),
+            ids));
   }
 
   private Notice beforeLogStart() {

@@ -55,7 +55,8 @@ public final class SavePresenter {
       List<String> verdicts,
       String title,
       long offsets,
-      long offlineLogs) {}
+      long offlineLogs,
+      List<ReleasePresenter.Offer> offers) {}
 
   private record Note(SaveProposal.Volume volume, boolean saved) {}
 
@@ -64,6 +65,7 @@ public final class SavePresenter {
   private final Operations operations;
   private final BrokerDisks disks;
   private final SegmentPresenter segments;
+  private final ReleasePresenter release;
   private boolean comparing;
 
   /** The stopped brokers whose disks can be compared, also while elections come first. */
@@ -85,6 +87,7 @@ public final class SavePresenter {
     this.operations = operations;
     this.disks = disks;
     segments = new SegmentPresenter(console, operations, disks);
+    release = new ReleasePresenter(console, operations, this::compareAgain);
   }
 
   /** Compares the disks again if something has changed. */
@@ -129,6 +132,11 @@ public final class SavePresenter {
     return compared.filter(comparison -> basis.equals(Optional.of(comparison.basis())));
   }
 
+  private void compareAgain() {
+    compared = Optional.empty();
+    compare();
+  }
+
   private void compare() {
     if (basis.isEmpty() || running.isPresent() || comparing) {
       return;
@@ -162,13 +170,20 @@ public final class SavePresenter {
     SalvageLedger ledger = comparison.context().log().history().salvage();
     Map<Integer, Note> notes = new HashMap<>();
     List<String> verdicts = new ArrayList<>();
+    List<ReleasePresenter.Offer> offers = new ArrayList<>();
 
     for (var disk : wanted.disks().entrySet()) {
       int broker = disk.getKey();
       SaveProposal.Volume volume = proposal.volume(broker, disk.getValue());
 
       notes.put(broker, new Note(volume, ledger.anySavedFrom(broker)));
-      verdicts.add(SaveText.verdict(proposal, broker, disk.getValue()));
+      verdicts.add(SaveText.verdict(proposal, broker, disk.getValue(), disks.layouts().inUse()));
+      if (wanted.lost().contains(broker)) {
+        proposal
+            .beforeRelease(broker, disk.getValue())
+            .ifPresent(
+                verification -> offers.add(new ReleasePresenter.Offer(broker, verification)));
+      }
     }
     SaveText.afterElections(proposal).ifPresent(why -> verdicts.add(0, why));
     verdicts.addAll(SaveText.uncertainties(proposal));
@@ -180,7 +195,8 @@ public final class SavePresenter {
         verdicts,
         SaveText.title(proposal),
         proposal.unsavedOffsets(),
-        proposal.offlineLogs());
+        proposal.offlineLogs(),
+        offers);
   }
 
   /** What a broker's row says about its disk. */
@@ -189,6 +205,7 @@ public final class SavePresenter {
     StartAdvice.Need need =
         console.state().verdict(broker).map(StartAdvice::step).orElse(StartAdvice.Need.CHECK);
     return current()
+        .filter(any -> !release.running())
         .map(comparison -> comparison.notes().get(broker))
         .map(note -> SaveText.note(note.volume(), note.saved(), lost, need));
   }
@@ -209,7 +226,10 @@ public final class SavePresenter {
   }
 
   public List<StepRow> rows() {
-    return Stream.concat(segments.rows().stream(), diskRows().stream()).toList();
+    List<StepRow> rows = new ArrayList<>(segments.rows());
+    rows.addAll(diskRows());
+    rows.addAll(release.rows(current().map(Compared::offers).orElse(List.of())));
+    return rows;
   }
 
   private List<StepRow> diskRows() {
@@ -327,8 +347,7 @@ public final class SavePresenter {
                     .toList(),
             () -> {
               running = Optional.empty();
-              compared = Optional.empty();
-              compare();
+              compareAgain();
             });
     StepRow row = unsavedRow(comparison, () -> operations.offerStop(run));
     running =

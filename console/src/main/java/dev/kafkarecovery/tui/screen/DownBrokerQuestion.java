@@ -45,7 +45,7 @@ final class DownBrokerQuestion extends Screen {
                     session.disks().binding('r').action()),
                 new Answer(
                     'w',
-                    "Wait",
+                    "Wait, or ask the provider for it",
                     "If a broker returns with an empty or damaged disk, the other replicas may truncate their records too.",
                     () -> {
                       session.state().choices().await(brokers);

@@ -3,9 +3,11 @@ package dev.kafkarecovery.node.disk;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.HostException;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntFunction;
 
@@ -37,6 +39,20 @@ public final class NodeLayouts {
   /** Whether the node is shown to use the directories that are read. Blocks. */
   boolean configured(int node) {
     return of(node).filter(NodeLayout::configured).isPresent();
+  }
+
+  /**
+   * Returns the nodes that were already shown to use the directories that are read. Never blocks.
+   */
+  public Set<Integer> inUse() {
+    Set<Integer> nodes = new HashSet<>();
+    known.forEach(
+        (node, layout) -> {
+          if (layout.configured()) {
+            nodes.add(node);
+          }
+        });
+    return nodes;
   }
 
   /** Returns the layout that the node's verdict has found, or else reads it. Blocks. */

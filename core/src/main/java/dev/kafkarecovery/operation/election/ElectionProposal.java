@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -20,6 +21,7 @@ import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.LeaderChoices;
 import dev.kafkarecovery.plan.LostWrites;
 import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.PossibleCopy;
 import dev.kafkarecovery.plan.RecordSaver.Removal;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RemoteRange;
@@ -179,6 +181,28 @@ public record ElectionProposal(
     return plan.elections().stream()
         .map(election -> Removal.of(state(election), election))
         .toList();
+  }
+
+  /**
+   * Returns the logs that cannot be compared with their new leaders', and so may be truncated
+   * anywhere.
+   */
+  public List<LogTail> uncompared() {
+    List<LogTail> logs = new ArrayList<>();
+    for (PlannedElection election : plan.elections()) {
+      PartitionState partition = state(election);
+      Removal.of(partition, election)
+          .differences()
+          .forEach(
+              (broker, from) ->
+                  logs.add(LogTail.of(partition, partition.replica(broker).orElseThrow(), from)));
+    }
+    return logs;
+  }
+
+  /** See {@link PossibleCopy#in}. */
+  public List<PossibleCopy> possibleCopies(Set<Integer> ownDisks) {
+    return PossibleCopy.in(plan.elections().stream().map(this::state).toList(), ownDisks);
   }
 
   /** The partitions that will have too few live replicas for {@code acks=all} writes. */

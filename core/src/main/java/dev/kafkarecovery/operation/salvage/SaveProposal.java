@@ -201,6 +201,38 @@ public record SaveProposal(
     return with(rest, unsaved);
   }
 
+  /** Returns this proposal with one more reason to keep every volume. */
+  public SaveProposal keepingVolumes(String why) {
+    Map<Integer, String> reasons = new HashMap<>(unread);
+    brokers.forEach(broker -> reasons.putIfAbsent(broker, why));
+    return new SaveProposal(
+        snapshot,
+        brokers,
+        removals,
+        unsaved,
+        saved,
+        unreadable,
+        unlisted,
+        reasons,
+        withHoles,
+        undecided,
+        alone,
+        offloaded);
+  }
+
+  /**
+   * Returns the verification to offer before a broker's volume is given up; empty if it is still
+   * needed, or shares no record.
+   */
+  public Optional<LeaderVerification> beforeRelease(int broker, DiskContents disk) {
+    Volume volume = volume(broker, disk);
+    LeaderVerification verification = new LeaderVerification(snapshot, Set.of(broker));
+    boolean dispensable = volume == Volume.RELEASABLE || volume == Volume.VOTER;
+    return dispensable && !verification.partitions().isEmpty()
+        ? Optional.of(verification)
+        : Optional.empty();
+  }
+
   SaveProposal with(List<Removal> compared, List<Tail> tails) {
     return new SaveProposal(
         snapshot,

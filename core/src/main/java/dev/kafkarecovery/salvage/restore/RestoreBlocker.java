@@ -27,6 +27,7 @@ public record RestoreBlocker(Cause cause, String detail) {
     /** The leader's log is not as it was scanned. */
     LOG_CHANGED,
     DAMAGED_FILE,
+    CORRUPT_TARGET,
     MISSING_FILE,
     LOCAL_FAILURE,
     UNREACHABLE,

@@ -1,0 +1,87 @@
+package dev.kafkarecovery.text.records;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.operation.salvage.LeaderVerification;
+import dev.kafkarecovery.plan.PossibleCopy;
+import dev.kafkarecovery.salvage.SavedRange.Offsets;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.nodes.StartRiskText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * What a comparison by epochs and log ends cannot show, for an operator who is about to give up a
+ * copy.
+ */
+public final class ReleaseText {
+  private ReleaseText() {}
+
+  public static String possibleCopy(PossibleCopy copy) {
+    return "In the directories of broker %d, the files of %s were last written at %s. Nothing shows that the broker stopped there. If they are a snapshot from while it ran, its real disk has records that are neither counted nor saved: name that with --log-dirs."
+        .formatted(
+            copy.broker(), Words.partitions(copy.partitions()), Words.moment(copy.lastWrite()));
+  }
+
+  /** Returns why to verify the leaders, and at what cost. */
+  public static String offer(LeaderVerification verification) {
+    return "If a leader has a hole or a corrupt batch in %s, the last intact copy may be on %s. Only a full read shows that (%s)."
+        .formatted(
+            Words.partitions(verification.partitions()),
+            Words.brokers(verification.brokers()),
+            StartRiskText.costOfVerifying(verification.bytes()));
+  }
+
+  /** Returns a sentence for each log that a verification found flawed. */
+  public static List<String> holes(LeaderVerification.Result result) {
+    List<String> lines = new ArrayList<>();
+    result
+        .holes()
+        .forEach(
+            (id, holes) ->
+                lines.add(
+                    "%s: its leader has %s. A save copies the disk's log from there on."
+                        .formatted(id, Words.few(holes.stream().map(ReleaseText::hole).toList()))));
+    return lines;
+  }
+
+  private static String hole(Offsets hole) {
+    return hole.to() == Long.MAX_VALUE
+        ? "A CORRUPT BATCH at offset " + hole.from()
+        : "A HOLE at offsets %d to %d".formatted(hole.from(), hole.to() - 1);
+  }
+
+  public static List<String> failures(LeaderVerification.Result result) {
+    Map<String, List<TopicPartition>> byReason = new TreeMap<>();
+    result
+        .failed()
+        .forEach((id, why) -> byReason.computeIfAbsent(why, any -> new ArrayList<>()).add(id));
+    List<String> lines = new ArrayList<>();
+    byReason.forEach(
+        (why, ids) ->
+            lines.add(
+                "Not verified, so keep the volumes: %s (%s)."
+                    .formatted(Words.partitions(ids), why)));
+    return lines;
+  }
+
+  /** Returns the outcome in a few words. */
+  public static String outcome(LeaderVerification.Result result) {
+    if (!result.holes().isEmpty()) {
+      return "records are missing in " + Words.count(result.holes().size(), "partition");
+    }
+    return result.failed().isEmpty()
+        ? "no hole and no corrupt batch was found"
+        : Words.count(result.failed().size(), "log") + " could not be verified";
+  }
+
+  public static Optional<String> limit(LeaderVerification.Result result) {
+    return result.compacted().isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "A hole looks like compaction, so only checksums were verified in %s."
+                .formatted(Words.partitions(result.compacted())));
+  }
+}

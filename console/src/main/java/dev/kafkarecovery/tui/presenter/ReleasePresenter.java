@@ -1,0 +1,107 @@
+package dev.kafkarecovery.tui.presenter;
+
+import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.operation.salvage.LeaderVerification;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.records.ReleaseText;
+import dev.kafkarecovery.text.results.RunText;
+import dev.kafkarecovery.tui.widget.QuestionScreen;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Offers to verify the leaders before the volume of a lost broker is released. */
+final class ReleasePresenter {
+  private static final String KEY = "VERIFY_LEADERS";
+
+  /** A verification with its words, which are made in the background. */
+  record Offer(int broker, LeaderVerification verification, String size, String reason) {
+    Offer(int broker, LeaderVerification verification) {
+      this(broker, verification, Words.size(verification.bytes()), ReleaseText.offer(verification));
+    }
+
+    String title() {
+      return "Verify leaders before releasing broker " + broker;
+    }
+  }
+
+  private record Running(Offer offer, AtomicBoolean stop) {}
+
+  private final ConsoleContext console;
+  private final Operations operations;
+  private final Runnable compareAgain;
+  private final Set<Integer> verified = new HashSet<>();
+  private Optional<Running> running = Optional.empty();
+
+  ReleasePresenter(ConsoleContext console, Operations operations, Runnable compareAgain) {
+    this.console = console;
+    this.operations = operations;
+    this.compareAgain = compareAgain;
+  }
+
+  boolean running() {
+    return running.isPresent();
+  }
+
+  List<StepRow> rows(List<Offer> offers) {
+    if (running.isPresent()) {
+      Running run = running.get();
+      return List.of(
+          row(
+              run.offer(),
+              StepRow.State.RUNNING,
+              "STOP verifying? The next verification begins again.",
+              () -> run.stop().set(true)));
+    }
+    return offers.stream()
+        .filter(offer -> !verified.contains(offer.broker()))
+        .map(
+            offer ->
+                row(
+                    offer,
+                    StepRow.State.OPTIONAL,
+                    offer.reason() + " Read them now?",
+                    () -> start(offer)))
+        .toList();
+  }
+
+  private StepRow row(Offer offer, StepRow.State state, String question, Runnable yes) {
+    return StepRow.of(
+            KEY + offer.broker(),
+            state,
+            offer.title(),
+            "reads " + offer.size(),
+            List.of(offer.reason()))
+        .reviewedBy(() -> console.app().open(new QuestionScreen(console.app(), question, yes)));
+  }
+
+  private void start(Offer offer) {
+    AtomicBoolean stop = new AtomicBoolean();
+    running = Optional.of(new Running(offer, stop));
+    RecoveryContext context = console.context();
+    console
+        .jobs()
+        .start(
+            () -> offer.verification().run(context, () -> stop.get() || operations.stopped()),
+            found -> {
+              List<String> details = new ArrayList<>(ReleaseText.holes(found));
+              details.addAll(ReleaseText.failures(found));
+              ReleaseText.limit(found).ifPresent(details::add);
+              ended(offer, found.failed().isEmpty(), ReleaseText.outcome(found), details);
+            },
+            failure -> ended(offer, /* complete= */ false, RunText.cause(failure), List.of()));
+  }
+
+  private void ended(Offer offer, boolean complete, String outcome, List<String> details) {
+    running = Optional.empty();
+    if (complete) {
+      verified.add(offer.broker());
+    }
+    operations.finish(
+        complete ? StepRow.State.FINISHED : StepRow.State.FAILED, offer.title(), outcome, details);
+    compareAgain.run();
+  }
+}

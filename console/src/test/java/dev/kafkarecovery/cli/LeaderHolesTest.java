@@ -1,0 +1,123 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.cluster.LogChunk;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.TopicPolicy;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.node.disk.DiskFolder;
+import dev.kafkarecovery.tui.screen.HeadlessConsole;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The leader has lost offsets 3 to 5, which only the disk of broker 3 still has. */
+final class LeaderHolesTest {
+  @TempDir private Path folder;
+  private OperationRig rig;
+  private final Set<Integer> withHole = new HashSet<>(Set.of(1));
+  private long corrupt = -1;
+  private boolean refused;
+
+  @BeforeEach
+  void stop_broker_3() throws IOException {
+    rig = new OperationRig(folder);
+    Partitions pay = partition("pay", 0).alive(1, "0:10").onDisk(3, "0:20").leader(1).isr(1);
+    rig.cluster.put(pay);
+    new DiskFolder(folder.resolve("data"), 3, FakeCluster.ID).log(pay.build()).fill(0, 20);
+    setCompacted(false);
+    rig.cluster.logs((id, broker, offset, bytes) -> read(broker, offset));
+  }
+
+  private void setCompacted(boolean compacted) {
+    rig.cluster
+        .topicPolicies()
+        .put(
+            "pay",
+            new TopicPolicy(compacted, false, false, OptionalLong.empty(), OptionalLong.empty()));
+  }
+
+  private Observed<LogChunk> read(int broker, long offset) {
+    if (refused && broker == 1) {
+      return Observed.unknown(Observed.Reason.FAILED, "refused");
+    }
+    long first = withHole.contains(broker) && offset >= 3 ? Math.max(6, offset) : offset;
+    ByteBuffer batch =
+        MemoryRecords.withRecords(first, Compression.NONE, 0, new SimpleRecord(1, new byte[1]))
+            .buffer();
+    if (broker == 1 && first == corrupt) {
+      batch.put(batch.limit() - 2, (byte) 7);
+    }
+    return Observed.known(new LogChunk(batch, 0, Long.MAX_VALUE));
+  }
+
+  private JsonNode save(String... options) {
+    return rig.tools
+        .verb("save @saved --log-dirs 3=@data --output json", options)
+        .tree()
+        .get("result");
+  }
+
+  private int records(String... options) {
+    return save(options).at("/contents/records").asInt();
+  }
+
+  @Test
+  void the_offered_verification_saves_from_the_hole_on_and_a_later_save_keeps_that() {
+    assertThat(save().at("/volumes/0/text").asText()).contains("pay-0", "--verify-leaders");
+    assertThat(records("--verify-leaders")).isEqualTo(17);
+    assertThat(records()).isEqualTo(17);
+    assertThat(rig.tools.verb("check --output json").tree().at("/netResult/counted/saved").asInt())
+        .isEqualTo(13);
+  }
+
+  @Test
+  void a_gap_that_the_disk_has_too_is_no_hole() {
+    withHole.add(3);
+    assertThat(records("--verify-leaders")).isEqualTo(10);
+  }
+
+  @Test
+  void only_a_corrupt_batch_counts_in_a_compacted_topic() {
+    setCompacted(true);
+    corrupt = 8;
+    assertThat(records("--verify-leaders")).isEqualTo(12);
+  }
+
+  @Test
+  void a_leader_that_was_not_read_keeps_the_volume() {
+    refused = true;
+    JsonNode result = save("--verify-leaders");
+    assertThat(result.at("/volumes/0/state").asText()).isEqualTo("UNVERIFIED");
+    assertThat(result.get("complete").asBoolean()).isFalse();
+  }
+
+  @Test
+  void a_hole_that_the_console_found_outlasts_a_check() throws Exception {
+    assertThat(records()).isEqualTo(10);
+    HeadlessConsole console = rig.console("--log-dirs", "3=@data", "--lost-brokers", "3");
+    console.select("Verify leaders");
+    console.press("c", "y");
+    assertThat(
+            rig.tools
+                .verb("check --output json")
+                .tree()
+                .at("/result/findings")
+                .findValuesAsText("kind"))
+        .contains("UNSAVED_RECORDS");
+    assertThat(records()).isEqualTo(17);
+  }
+}

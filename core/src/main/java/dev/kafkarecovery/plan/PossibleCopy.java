@@ -1,0 +1,63 @@
+package dev.kafkarecovery.plan;
+
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Logs that look the same as a snapshot of their broker while it ran: they show no shutdown, and no
+ * configuration names their directories.
+ *
+ * @param lastWrite of any of them, by the times of their files
+ */
+public record PossibleCopy(int broker, List<TopicPartition> partitions, Instant lastWrite) {
+  /**
+   * Returns one for each broker whose disk may stand for the newest log of these partitions.
+   *
+   * @param ownDisks the brokers that are shown to use the directories that were read
+   */
+  public static List<PossibleCopy> in(
+      Collection<PartitionState> partitions, Set<Integer> ownDisks) {
+    Map<Integer, List<TopicPartition>> ids = new TreeMap<>();
+    Map<Integer, Long> lastWrites = new HashMap<>();
+    for (PartitionState partition : partitions) {
+      for (Replica replica : partition.replicas()) {
+        int broker = replica.broker();
+        if (!replica.onDisk()
+            || ownDisks.contains(broker)
+            || (partition.offline() && !partition.wasInSync(broker))) {
+          continue;
+        }
+        Optional<Replica.Dated> openEnded =
+            replica
+                .storage()
+                .filter(disk -> disk.closedCleanly().isEmpty())
+                .flatMap(Replica.Storage::dated)
+                .filter(dated -> dated.writtenAtMs() < Long.MAX_VALUE);
+        if (openEnded.isPresent()) {
+          ids.computeIfAbsent(broker, any -> new ArrayList<>()).add(partition.id());
+          lastWrites.merge(broker, openEnded.get().writtenAtMs(), Math::max);
+        }
+      }
+    }
+    List<PossibleCopy> copies = new ArrayList<>();
+    ids.forEach(
+        (broker, own) ->
+            copies.add(
+                new PossibleCopy(
+                    broker,
+                    own,
+                    Instant.ofEpochMilli(Objects.requireNonNull(lastWrites.get(broker))))));
+    return copies;
+  }
+}
