@@ -57,13 +57,39 @@ recovery_build_after_exit() {
   while kill -0 $$; do sleep 1; done
   # A failed build leaves its lock, so it is retried at most once an hour.
   find "${archive%/*}" -maxdepth 1 \( -name 'classes-*.jsa.*' -mmin +60 -o -name 'classes-*.jsa' -mtime +30 \) -delete || true
-  [[ ! -e $archive ]] && mkdir "$archive.lock" && recovery_build_archive "$archive" && rmdir "$archive.lock"
+  [[ ! -e $archive && ! -e $recovery_lib/${archive##*/} ]] || return 0
+  ln -s background "$archive.lock" && recovery_build_archive "$archive" recovery_run_unless_prepared "$archive.lock" || return 1
+  [[ $(readlink "$archive.lock") != background ]] || rm -f "$archive.lock"
 }
 
-# Builds an archive. Other runs see it only when it is complete.
+# Runs a command at the lowest priority, and ends it if prepare takes the lock. Arguments: the lock and the command.
+recovery_run_unless_prepared() {
+  nice -n 19 "${@:2}" &
+  while kill -0 $!; do
+    [[ $(readlink "$1") == background ]] || kill $!
+    sleep 0.2
+  done
+  wait $!
+}
+
+# Takes the lock of a build for this process. It waits for another prepare, and displaces a build in the background.
+recovery_lock_for_prepare() {
+  local holder
+  until ln -s $$ "$1" 2>/dev/null; do
+    # Where no lock can be made, the build goes ahead without one.
+    holder=$(readlink "$1") || return 0
+    if [[ $holder =~ ^[0-9]+$ ]] && kill -0 "$holder" 2>/dev/null && [[ -z $(find "$1" -mmin +5) ]]; then
+      sleep 0.2
+    else
+      rm -f "$1" || return 0
+    fi
+  done
+}
+
+# Builds an archive. Other runs see it only when it is complete. Arguments: the archive, and a command that runs Java, if any.
 recovery_build_archive() {
   local part=$1.$$
-  if nice -n 19 "${recovery_java[@]}" -Xshare:dump -Xmx256m -XX:+UseG1GC -XX:-UsePerfData -XX:ErrorFile=/dev/null \
+  if "${@:2}" "${recovery_java[@]}" -Xshare:dump -Xmx256m -XX:+UseG1GC -XX:-UsePerfData -XX:ErrorFile=/dev/null \
     -XX:SharedClassListFile="$recovery_lib/classes.list" -XX:SharedArchiveFile="$part" -cp "$recovery_jars"; then
     mv -f "$part" "$1"
   else

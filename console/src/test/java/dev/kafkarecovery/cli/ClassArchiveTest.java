@@ -126,4 +126,29 @@ final class ClassArchiveTest {
     variables.put("KAFKA_RECOVERY_CLASS_ARCHIVE", "off");
     assertThat(archiveOfARun()).isEmpty();
   }
+
+  @Test
+  void prepare_displaces_a_background_build_and_keeps_its_priority() throws Exception {
+    write(
+        "jdk/bin/java",
+        JAVA.replace(
+            "echo classes",
+            "[ -z \"$HANG\" ] || { echo $$ >\"$HANG.new\"; mv \"$HANG.new\" \"$HANG\"; exec sleep 150; }; nice"));
+    Path pid = folder.resolve("pid");
+    variables.put("XDG_CACHE_HOME", cache.getParent().toString());
+    variables.put("HANG", pid.toString());
+    assertThat(archiveOfARun()).isEmpty();
+    while (!Files.exists(pid)) {
+      Thread.sleep(50);
+    }
+    ProcessHandle background =
+        ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).orElseThrow();
+    variables.remove("HANG");
+
+    prepare();
+
+    assertThat(background.onExit().get().isAlive()).isFalse();
+    write("bin/priority", "nice");
+    assertThat(Path.of(archiveOfARun())).hasContent(run("priority").output());
+  }
 }
