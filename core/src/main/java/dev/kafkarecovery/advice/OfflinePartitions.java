@@ -61,19 +61,24 @@ public final class OfflinePartitions {
     if (same && samePlanner) {
       return this;
     }
-    Map<TopicPartition, Decision> decided = new LinkedHashMap<>();
-    for (PartitionState partition : now) {
-      if (!partition.offline()) {
-        continue;
-      }
-      Decision before = decisions.get(partition.id());
-      Decision decision =
-          before == null ? by.decide(partition) : by.decide(partition, before, planner);
+    List<Decision> all =
+        now.parallelStream()
+            .filter(PartitionState::offline)
+            .map(partition -> decide(partition, by))
+            .toList();
+    Map<TopicPartition, Decision> decided = new LinkedHashMap<>(2 * all.size());
+    for (Decision decision : all) {
+      Decision before = decisions.get(decision.id());
       same = same && before != null && decision.sameExceptTime(before);
-      decided.put(partition.id(), decision);
+      decided.put(decision.id(), decision);
     }
     return new OfflinePartitions(
         now, by, chosen, decided, same ? groups : group(decided.values(), chosen));
+  }
+
+  private Decision decide(PartitionState partition, RecoveryPlanner by) {
+    Decision before = decisions.get(partition.id());
+    return before == null ? by.decide(partition) : by.decide(partition, before, planner);
   }
 
   private static List<OfflineGroup> group(Collection<Decision> decisions, OperatorChoices chosen) {
@@ -238,8 +243,7 @@ public final class OfflinePartitions {
     RecoveryPlanner by = new RecoveryPlanner(lost, planner.recovery(), planner.starts());
     List<Decision> decided = new ArrayList<>();
     for (PartitionState partition : snapshot.partitions()) {
-      Decision known = decisions.get(partition.id());
-      decided.add(known == null ? by.decide(partition) : by.decide(partition, known, planner));
+      decided.add(decide(partition, by));
     }
     return decided;
   }

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Remedy;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -17,6 +18,7 @@ import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -34,10 +36,25 @@ final class Verdicts {
   /** For each node that is down, that a source tells of, or that has unsaved records. */
   static Map<Integer, StartAdvice> of(Evidence evidence, Set<Integer> lost) {
     Map<Integer, StartAdvice> verdicts = new TreeMap<>();
-    for (int node : nodes(evidence)) {
-      verdicts.put(node, of(node, evidence, lost));
-    }
+    partitionsByNode(evidence)
+        .forEach((node, own) -> verdicts.put(node, of(node, own, evidence, lost)));
     return verdicts;
+  }
+
+  /** One pass serves all nodes, since a large snapshot does not fit the processor's cache. */
+  private static Map<Integer, List<PartitionState>> partitionsByNode(Evidence evidence) {
+    Map<Integer, List<PartitionState>> byNode = new HashMap<>();
+    nodes(evidence).forEach(node -> byNode.put(node, new ArrayList<>()));
+    for (PartitionState partition :
+        evidence.cluster().asOptional().map(ClusterSnapshot::partitions).orElse(List.of())) {
+      for (Replica replica : partition.replicas()) {
+        List<PartitionState> own = byNode.get(replica.broker());
+        if (own != null) {
+          own.add(partition);
+        }
+      }
+    }
+    return byNode;
   }
 
   private static Set<Integer> nodes(Evidence evidence) {
@@ -82,10 +99,11 @@ final class Verdicts {
     return basis;
   }
 
-  private static StartAdvice of(int node, Evidence evidence, Set<Integer> lost) {
+  private static StartAdvice of(
+      int node, List<PartitionState> own, Evidence evidence, Set<Integer> lost) {
     BrokerStart start = evidence.start(node);
-    StartVerdict verdict = asItIs(node, evidence);
-    boolean outOfDate = outOfDate(node, verdict, evidence);
+    StartVerdict verdict = asItIs(node, own, evidence);
+    boolean outOfDate = outOfDate(node, own, verdict, evidence);
     UnaryOperator<StartVerdict> limited =
         known -> withLimits(known.withLost(lost), outOfDate, evidence);
     Optional<Remedy> remedy =
@@ -108,7 +126,7 @@ final class Verdicts {
         start.pod().map(NodePod::name));
   }
 
-  private static StartVerdict asItIs(int node, Evidence evidence) {
+  private static StartVerdict asItIs(int node, List<PartitionState> own, Evidence evidence) {
     BrokerStart start = evidence.start(node);
     UnsavedRecords unsaved = evidence.unsaved();
     StartRisk.Kind missing =
@@ -126,7 +144,7 @@ final class Verdicts {
     if (cluster.isPresent() && (notCompared || start.verdict().isEmpty())) {
       // A snapshot does not say whether its tails are saved, so only the journalled ones count.
       verdict =
-          StartRisks.of(node, cluster.get(), Map.of())
+          StartRisks.of(node, cluster.get(), own, Map.of())
               .with(verdict.risks())
               .withUnsaved(verdict.unsaved());
     }
@@ -138,7 +156,7 @@ final class Verdicts {
     boolean compared =
         verdict.has(StartRisk.Kind.COMPARED_WHILE_RUNNING)
             && !unsaved.doubted().containsKey(node)
-            && !outOfDate(node, verdict, evidence);
+            && !outOfDate(node, own, verdict, evidence);
     // The log of a start counts at once, since the disk of a recovering node can be slow to read.
     boolean startsUnread =
         evidence.starting(node) || start.running() || (start.pod().isPresent() && notCompared);
@@ -243,7 +261,8 @@ final class Verdicts {
    * Whether the leaders of the node's partitions, the live brokers or the disks that were read have
    * changed since its disk was compared.
    */
-  private static boolean outOfDate(int node, StartVerdict verdict, Evidence evidence) {
+  private static boolean outOfDate(
+      int node, List<PartitionState> own, StartVerdict verdict, Evidence evidence) {
     Optional<ClusterSnapshot> cluster = evidence.cluster().asOptional();
     if (cluster.isEmpty() || verdict.has(StartRisk.Kind.NO_CLUSTER)) {
       return false;
@@ -252,7 +271,7 @@ final class Verdicts {
         !verdict.live().isEmpty() && !verdict.live().equals(cluster.get().liveIds());
     return otherBrokers
         || peerReadSince(verdict, cluster.get())
-        || !StartVerdict.offlineOn(node, cluster.get().partitions()).equals(verdict.offline());
+        || !StartVerdict.offlineOn(node, own).equals(verdict.offline());
   }
 
   private static boolean peerReadSince(StartVerdict verdict, ClusterSnapshot cluster) {

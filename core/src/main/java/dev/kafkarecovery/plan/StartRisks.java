@@ -63,7 +63,18 @@ public final class StartRisks {
    */
   public static StartVerdict of(
       int node, ClusterSnapshot snapshot, Map<String, TopicPolicy> policies) {
-    return new StartRisks(node, snapshot, policies).verdict();
+    return of(node, snapshot, snapshot.partitions(), policies);
+  }
+
+  /**
+   * Returns that verdict for a caller that has picked the node's partitions out of the snapshot.
+   */
+  public static StartVerdict of(
+      int node,
+      ClusterSnapshot snapshot,
+      List<PartitionState> own,
+      Map<String, TopicPolicy> policies) {
+    return new StartRisks(node, snapshot, policies).verdict(own);
   }
 
   /**
@@ -73,7 +84,7 @@ public final class StartRisks {
   public static List<LogTail> toSave(
       int node, ClusterSnapshot snapshot, Map<String, TopicPolicy> policies) {
     StartRisks risks = new StartRisks(node, snapshot, policies);
-    List<LogTail> tails = new ArrayList<>(risks.verdict().unsaved());
+    List<LogTail> tails = new ArrayList<>(risks.verdict(snapshot.partitions()).unsaved());
     for (PartitionState partition : snapshot.partitions()) {
       boolean flawed = partition.replica(node).filter(own -> !own.flaws().isEmpty()).isPresent();
       if (flawed && partition.offline() && partition.brokers(Replica::online).isEmpty()) {
@@ -90,8 +101,8 @@ public final class StartRisks {
     return ReplicaDifferences.sharedEnd(kept, copy) >= copy.endOffset() || copy.empty();
   }
 
-  private StartVerdict verdict() {
-    for (PartitionState partition : snapshot.partitions()) {
+  private StartVerdict verdict(List<PartitionState> partitions) {
+    for (PartitionState partition : partitions) {
       Optional<Replica> own = partition.replica(node);
       if (own.isPresent() && !partition.offline()) {
         withLeader(partition, own.get());
@@ -112,7 +123,7 @@ public final class StartRisks {
       }
     }
     return new StartVerdict(
-        all, unsaved, StartVerdict.offlineOn(node, snapshot.partitions()), snapshot.liveIds());
+        all, unsaved, StartVerdict.offlineOn(node, partitions), snapshot.liveIds());
   }
 
   private void withLeader(PartitionState partition, Replica own) {
