@@ -6,9 +6,10 @@ import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.tui.screen.Golden;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -29,16 +30,19 @@ final class OptionsPageTest {
   @Test
   void the_manual_lists_every_option() throws IOException {
     StringBuilder page = new StringBuilder(INTRODUCTION).append(list(VerbHelp.connectionOptions()));
-    Set<String> explained = new HashSet<>();
+    Map<String, Verb> explained = new HashMap<>();
     for (Verb verb : Verb.values()) {
       CommandSpec command = CommandModels.of(verb).getCommandSpec();
       List<ArgSpec> fresh = new ArrayList<>();
-      List<String> repeated = new ArrayList<>();
+      Map<Verb, List<String>> repeated = new EnumMap<>(Verb.class);
       for (ArgSpec argument : VerbHelp.ownArguments(command)) {
-        if (explained.add(row(argument))) {
+        Verb first = explained.putIfAbsent(row(argument), verb);
+        if (first == null) {
           fresh.add(argument);
         } else {
-          repeated.add("`" + VerbHelp.usage(argument).split(" ", 2)[0] + "`");
+          repeated
+              .computeIfAbsent(first, any -> new ArrayList<>())
+              .add("`" + VerbHelp.usage(argument).split(" ", 2)[0] + "`");
         }
       }
       page.append(
@@ -48,7 +52,13 @@ final class OptionsPageTest {
                   String.join(" ", command.usageMessage().description()),
                   list(fresh)));
       if (!repeated.isEmpty()) {
-        page.append("\nAs above: %s.\n".formatted(String.join(", ", repeated)));
+        page.append(
+            repeated.entrySet().stream()
+                .map(
+                    same ->
+                        "for `%s`: %s"
+                            .formatted(same.getKey().words(), String.join(", ", same.getValue())))
+                .collect(joining("; ", "\nAs ", ".\n")));
       }
     }
     Golden.lastSection("commands", page.toString());

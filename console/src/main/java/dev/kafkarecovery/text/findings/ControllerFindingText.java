@@ -48,7 +48,7 @@ final class ControllerFindingText {
         new KindText<>(
             ControllerCheck.REBUILD_UNFINISHED,
             "rebuilt voter",
-            "without its broker",
+            "with the broker still down",
             "`kafka-recovery quorum` has begun to rebuild a combined node, and its broker does not serve yet. Its steps come before any election or move.",
             ControllerFindingText::rebuilding),
         new KindText<>(
