@@ -339,6 +339,10 @@ final class SaveCommand extends VerbCommand {
     ReleaseText.limit(found).ifPresent(output::line);
     ReleaseText.holes(found).forEach(result::problem);
     ReleaseText.failures(found).forEach(result::problem);
+    if (dryRun && !found.holes().isEmpty()) {
+      output.line(
+          "A dry run does not remember these, so the list below lacks them. Keep --verify-leaders for the save.");
+    }
     return found.failed().isEmpty();
   }
 

@@ -120,4 +120,11 @@ final class LeaderHolesTest {
         .contains("UNSAVED_RECORDS");
     assertThat(records()).isEqualTo(17);
   }
+
+  @Test
+  void a_save_of_a_longer_log_keeps_the_saved_hole() {
+    assertThat(records("--verify-leaders")).isEqualTo(17);
+    rig.cluster.put(partition("pay", 0).alive(1, "0:10").onDisk(3, "0:25").leader(1).isr(1));
+    assertThat(records()).isEqualTo(22);
+  }
 }

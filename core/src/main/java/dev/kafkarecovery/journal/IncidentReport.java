@@ -59,11 +59,13 @@ public record IncidentReport(
   static final int VERSION = 1;
 
   /**
-   * What the owners of a topic ask about.
+   * The first offset that may stand for another record after a change of leader.
    *
-   * @param partedAt by partition, the first offset that may stand for another record than before
-   *     the incident
+   * @param at when the new leader was first seen, if that is known
    */
+  public record Parting(int partition, long offset, Optional<Instant> at) {}
+
+  /** What the owners of a topic ask about. */
   public record Topic(
       String topic,
       List<Outage> outages,
@@ -71,7 +73,7 @@ public record IncidentReport(
       List<IncidentEvent.Restored> restored,
       List<SalvageBalance> balances,
       @JsonIgnore RecordTotals totals,
-      @JsonIgnore Map<Integer, Long> partedAt) {
+      @JsonIgnore List<Parting> partings) {
     public boolean internal() {
       return new TopicPartition(topic, 0).internal();
     }
@@ -241,7 +243,7 @@ public record IncidentReport(
                   topic.restored,
                   List.of(),
                   topic.totals,
-                  topic.partedAt));
+                  topic.partings));
 
       // One tree of 100,000 outages would not fit into the heap.
       topic.outages.forEach(

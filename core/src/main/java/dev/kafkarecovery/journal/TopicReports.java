@@ -4,8 +4,10 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.plan.Divergence;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -60,30 +62,35 @@ final class TopicReports {
         restored,
         balances,
         RecordTotals.sum(totals),
-        partedAt(name, outages, history));
+        ids.stream().sorted().flatMap(id -> partings(id, history).stream()).toList());
   }
 
   /**
-   * The divergences of earlier incidents stay journalled, so each has to belong to one of these
-   * outages.
+   * The elections of earlier incidents stay journalled, so each has to end an outage of this one,
+   * or be found in it.
    */
-  private static Map<Integer, Long> partedAt(
-      String topic, List<Outage> outages, IncidentHistory history) {
-    Map<Integer, Long> offsets = new TreeMap<>();
-    for (Outage outage : outages) {
-      for (RepairHistory.Election election :
-          history.repairs().elections(new TopicPartition(topic, outage.partition()))) {
-        Divergence divergence = election.divergence();
-        boolean ofOutage =
-            divergence.epoch() == Divergence.NO_EPOCH
-                || Math.abs(divergence.epoch() - outage.leaderEpoch()) <= 1;
-        if (ofOutage
-            && outage.state() != Outage.State.OFFLINE
-            && !divergence.branches().isEmpty()) {
-          offsets.merge(outage.partition(), divergence.lowest(), Math::min);
-        }
+  private static List<IncidentReport.Parting> partings(TopicPartition id, IncidentHistory history) {
+    List<IncidentReport.Parting> partings = new ArrayList<>(1);
+    for (RepairHistory.Election election : history.repairs().withUnproven(id)) {
+      Divergence divergence = election.divergence();
+      Optional<Outage> outage =
+          history.salvage().summaries(id).stream()
+              .flatMap(account -> account.outages().stream())
+              .filter(
+                  seen ->
+                      divergence.epoch() == Divergence.NO_EPOCH
+                          || Math.abs(divergence.epoch() - seen.leaderEpoch()) <= 1)
+              .min(
+                  Comparator.comparingInt(
+                      seen -> Math.abs(divergence.epoch() - seen.leaderEpoch())));
+      boolean found = !history.repairs().journalled(id).contains(election);
+      boolean ended = outage.filter(seen -> seen.state() != Outage.State.OFFLINE).isPresent();
+      if ((found || ended) && !divergence.branches().isEmpty()) {
+        partings.add(
+            new IncidentReport.Parting(
+                id.partition(), divergence.lowest(), outage.flatMap(Outage::backOnlineAt)));
       }
     }
-    return offsets;
+    return partings;
   }
 }

@@ -150,6 +150,30 @@ final class Manifest implements AutoCloseable {
         .toList();
   }
 
+  /**
+   * Returns this range from the first offset of the lines that it overlaps, since its own line
+   * replaces those.
+   */
+  synchronized TruncatedRange withSavedStart(TruncatedRange range) {
+    TruncatedRange first = range;
+    for (SavedRange saved : ranges) {
+      TruncatedRange other = saved.range();
+      if (other.overlaps(range)
+          && other.topicId().equals(range.topicId())
+          && other.from() < first.from()) {
+        first = other;
+      }
+    }
+    return new TruncatedRange(
+        range.partition(),
+        range.topicId(),
+        range.broker(),
+        range.leader(),
+        first.from(),
+        range.to(),
+        first.leaderEnd());
+  }
+
   /** The last line for this range. */
   synchronized Optional<SavedRange> find(TruncatedRange range) {
     SavedRange found = null;

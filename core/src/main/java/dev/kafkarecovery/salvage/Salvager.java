@@ -385,21 +385,9 @@ public final class Salvager implements RecordSaver, AutoCloseable {
     return failure instanceof FileSystemException && !diskFull;
   }
 
-  /**
-   * The newest line of the manifest replaces those that it overlaps, so it has to include their
-   * records.
-   */
-  private TruncatedRange withSavedStart(TruncatedRange range) {
-    return manifest()
-        .find(range)
-        .map(SavedRange::range)
-        .filter(earlier -> earlier.from() < range.from())
-        .orElse(range);
-  }
-
   private void save(TruncatedRange wanted, RangeSaver saver, Queue<String> notes)
       throws IOException, InterruptedException {
-    TruncatedRange range = withSavedStart(wanted);
+    TruncatedRange range = manifest().withSavedStart(wanted);
     Path path = range.directory(directory);
     ReplicaFiles known = replicas.remove(path);
     try (ReplicaFiles files =

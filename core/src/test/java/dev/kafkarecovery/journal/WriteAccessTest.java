@@ -11,7 +11,6 @@ import dev.kafkarecovery.journal.repairs.FindingSummary;
 import dev.kafkarecovery.journal.repairs.RepairHistory.LastCheck;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.Test;
@@ -46,7 +45,7 @@ final class WriteAccessTest {
             Optional.empty());
     IncidentReport.Topic topic =
         new IncidentReport.Topic(
-            "pay", List.of(outage), List.of(), List.of(), List.of(), RecordTotals.NONE, Map.of());
+            "pay", List.of(outage), List.of(), List.of(), List.of(), RecordTotals.NONE, List.of());
     IncidentReport report =
         new IncidentReport(
             1,

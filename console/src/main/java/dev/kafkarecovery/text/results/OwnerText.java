@@ -110,19 +110,26 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
 
   /** Returns where consumers that Kafka does not know have to read again. */
   Optional<String> offsetsOutsideKafka(int named) {
-    if (topic.internal() || topic.partedAt().isEmpty()) {
+    if (topic.internal() || topic.partings().isEmpty()) {
       return Optional.empty();
     }
     List<String> places = new ArrayList<>();
-    topic
-        .partedAt()
-        .forEach(
-            (partition, offset) -> places.add("%d in partition %d".formatted(offset, partition)));
+    for (IncidentReport.Parting parting : topic.partings()) {
+      places.add(
+          "offset %d in partition %d%s"
+              .formatted(
+                  parting.offset(),
+                  parting.partition(),
+                  parting.at().map(at -> " (by " + time(at) + ")").orElse("")));
+    }
     return Optional.of(
-        "A consumer that stores its offsets outside Kafka, and was past these before the incident, must go back to them: offset %s.%s"
+        "A consumer that stores its offsets outside Kafka must go back to the lowest of these that it had passed when that leader changed: %s.%s%s"
             .formatted(
                 Words.few(places, named),
-                places.size() > named ? " The report for this --topic has all." : ""));
+                places.size() > named ? " The report for this --topic has all." : "",
+                net.unknown()
+                    ? " If there was an earlier unclean election, a log that was not read may have parted before that."
+                    : ""));
   }
 
   /** The bounds of all that the partition's last election truncated. */

@@ -262,7 +262,7 @@ public final class RepairHistory {
     return external.merged(id, journalled(id), /* unproven= */ false);
   }
 
-  private List<Election> withUnproven(TopicPartition id) {
+  public List<Election> withUnproven(TopicPartition id) {
     return external.merged(id, journalled(id), /* unproven= */ true);
   }
 
