@@ -159,4 +159,15 @@ final class ElectionEvidenceTest {
     assertThat(elect("--salvage-dir", "none").status()).isZero();
     assertThat(tools.verb("report --topic pay").out()).contains("offset 5 in partition 0");
   }
+
+  @Test
+  void a_step_names_the_partitions_that_a_stale_broker_leads() {
+    cluster.put(
+        pay().alive(1, "0:10").dead(3).isr(3),
+        Partitions.partition("suspect", 0).alive(1, "0:10").dead(3).leader(1).isr(1),
+        Partitions.partition("sound", 0).alive(2, "0:10").dead(3).leader(2).isr(2));
+    assertThat(tools.verb("check --output json").tree().get("steps").toString())
+        .contains("suspect-0")
+        .doesNotContain("sound-0");
+  }
 }

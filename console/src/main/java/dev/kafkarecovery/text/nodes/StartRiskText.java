@@ -12,10 +12,14 @@ public final class StartRiskText {
   private static final String COST =
       "A start truncates records that an unclean election left only there, and with an empty disk it can make other replicas truncate.";
   public static final String WITHOUT_DISKS =
-      "If no disk can be read, start only the last leader of offline partitions, on its own volumes. Any other broker needs a copy of its volumes first, and leaders for its partitions. On a managed service, ask the provider for the copy and the start.";
+      "If no disk can be read, start only the last leader of offline partitions, on its own volumes. Any other broker needs a copy of its volumes first, and leaders for its partitions.";
 
   static final String SUPPLY_DISK =
-      "--broker-shell or --log-dirs does that. " + COST + " " + WITHOUT_DISKS;
+      "--broker-shell or --log-dirs does that. "
+          + COST
+          + " "
+          + WITHOUT_DISKS
+          + " On a managed service, the provider has to do that.";
 
   private StartRiskText() {}
 

@@ -4,6 +4,7 @@ import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.SourceReading;
 import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.advice.SuspectedElections;
 import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Stage;
@@ -140,6 +141,7 @@ public record AdviceStepText(Advice advice, Step step) {
       sentences.add(
           "The disk does not show this fault, so the step stays until the next start. After the repair, go by the verdict on that start.");
     }
+    suspectedElections().ifPresent(sentences::add);
     sentences.addAll(ChangedIdText.caveats(advice, step));
     sentences.addAll(new RecoveringText(advice).caveats(step));
     advice
@@ -216,6 +218,18 @@ public record AdviceStepText(Advice advice, Step step) {
     List<Integer> brokers = new ArrayList<>(step.movesFrom());
     brokers.removeAll(advice.nodesTo(Action.REPAIR_DIRS));
     return step.action() == Action.REPAIR_DIRS ? step.nodes() : brokers;
+  }
+
+  private Optional<String> suspectedElections() {
+    return advice
+        .findings()
+        .filter(any -> step.action() == Action.READ_DISK)
+        .map(found -> SuspectedElections.of(step, found))
+        .filter(ids -> !ids.isEmpty())
+        .map(
+            ids ->
+                "Somebody may have elected uncleanly in %s, whose leaders are stale elsewhere. A start would then lose records, so read or copy the disk first."
+                    .formatted(Words.partitions(ids)));
   }
 
   private boolean onlyStartShowsRepair(int node) {
