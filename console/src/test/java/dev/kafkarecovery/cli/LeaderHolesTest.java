@@ -127,4 +127,12 @@ final class LeaderHolesTest {
     rig.cluster.put(partition("pay", 0).alive(1, "0:10").onDisk(3, "0:25").leader(1).isr(1));
     assertThat(records()).isEqualTo(22);
   }
+
+  @Test
+  void a_flawed_leader_keeps_the_loss_unknown() {
+    assertThat(records("--verify-leaders")).isEqualTo(17);
+    JsonNode unknown = rig.tools.verb("check --output json").tree().at("/netResult/unknown");
+    assertThat(unknown.findValuesAsText("cause")).containsExactly("REPLICA_FLAWED");
+    assertThat(unknown.at("/0/brokers")).hasToString("[1]");
+  }
 }

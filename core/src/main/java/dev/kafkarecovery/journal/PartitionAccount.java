@@ -208,6 +208,7 @@ final class PartitionAccount {
             || !statuses.copies().exact());
     countCarried(accounted.union(missing).union(ledger.everDropped()), all, inRemoteStorage);
     addUnknown(accounted.union(missing));
+    addFlawedLeaders(all);
     if (!vanished.isEmpty()) {
       addUnknown(UnknownLoss.Cause.FILES_MISSING, Set.of());
       ledger.holders().forEach(broker -> toSave.put(broker, Integer.MAX_VALUE));
@@ -493,6 +494,24 @@ final class PartitionAccount {
     }
     if (history.observations().recreated(id) && !saved.isEmpty()) {
       addUnknown(UnknownLoss.Cause.NOT_COUNTED, Set.of());
+    }
+  }
+
+  /**
+   * A hole is settled once each of its offsets is put back. A transaction marker never is, and
+   * decides about other records too.
+   */
+  private void addFlawedLeaders(List<StatusRange> all) {
+    List<StatusRange> putBack =
+        all.stream()
+            .filter(
+                range ->
+                    range.status() == RecordStatus.RESTORED
+                        && range.records() == range.offsets().size())
+            .toList();
+    Set<Integer> brokers = ledger.flawedLeaders(SavedStatuses.offsets(putBack));
+    if (!brokers.isEmpty()) {
+      addUnknown(UnknownLoss.Cause.REPLICA_FLAWED, brokers);
     }
   }
 

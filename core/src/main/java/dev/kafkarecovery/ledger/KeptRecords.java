@@ -7,6 +7,9 @@ import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Which of the records that were seen a partition's leaders have kept. The latest proof about a
@@ -38,6 +41,8 @@ final class KeptRecords {
 
   /** The latest log start that was read. A later one is taken for retention's work. */
   private long latestStart;
+
+  private final Map<Integer, OffsetSet> flawsOfLeaders = new TreeMap<>();
 
   KeptRecords(EpochTree tree, OffsetSet seen, boolean mayBeCompacted) {
     this.mayBeCompacted = mayBeCompacted;
@@ -113,9 +118,21 @@ final class KeptRecords {
   void cutFlaws(LogReading leader) {
     if (leader.flawed().isPresent()) {
       served = served.minusOffsets(flawed);
+      flawsOfLeaders.merge(leader.broker(), Offsets.setOf(leader.flawed().get()), OffsetSet::union);
       missingInside = missingInside.union(kept.atOffsets(leader.holes()));
       take(OffsetSet.EMPTY, missingInside, leader.start());
     }
+  }
+
+  Set<Integer> flawedLeaders(OffsetSet putBack) {
+    Set<Integer> brokers = new TreeSet<>();
+    flawsOfLeaders.forEach(
+        (broker, flaws) -> {
+          if (!flaws.minusOffsets(putBack).isEmpty()) {
+            brokers.add(broker);
+          }
+        });
+    return brokers;
   }
 
   void take(LeaderAnswer answer) {

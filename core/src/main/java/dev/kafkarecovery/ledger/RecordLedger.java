@@ -478,6 +478,11 @@ public final class RecordLedger {
         stopped);
   }
 
+  /** Returns the brokers that were found to lead with a flaw outside these offsets. */
+  public Set<Integer> flawedLeaders(OffsetSet putBack) {
+    return leaders.flawedLeaders(putBack);
+  }
+
   /** Oldest first. */
   public List<ShortReturn> shortReturns() {
     List<ShortReturn> returns = new ArrayList<>();

@@ -30,6 +30,11 @@ public record UnknownLoss(Cause cause, Set<String> topics, Set<Integer> brokers)
     /** A transaction was left open, and its commit marker may be among the lost offsets. */
     TRANSACTION_CUT,
     /**
+     * The live logs of these brokers have a corrupt batch, or a hole that no restore has filled
+     * with plain records.
+     */
+    REPLICA_FLAWED,
+    /**
      * These in-sync brokers returned unread, and nothing rules out an unclean election before that.
      */
     RETURNED_UNREAD,

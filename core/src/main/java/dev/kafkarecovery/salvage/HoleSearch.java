@@ -53,7 +53,7 @@ public final class HoleSearch {
       for (Offsets gap : skipped) {
         Offsets shared = new Offsets(gap.from(), Math.min(gap.to(), range.to()));
         if (!compacted && shared.from() < shared.to() && hasBatchIn(range, shared)) {
-          found.accept(shared);
+          found.accept(gap);
         }
       }
       if (reached == next) {

@@ -103,6 +103,9 @@ public record LeaderVerification(ClusterSnapshot snapshot, Set<Integer> brokers)
       reading.expectBytes(bytes());
       HoleSearch search = new HoleSearch(context.cluster()::readLog, stop);
       for (PartitionState partition : snapshot.partitions()) {
+        if (partition.offline()) {
+          result.failed().put(partition.id(), "no leader");
+        }
         TopicPolicy policy = policies.get(partition.id().topic());
         List<LogTail> unsaved =
             verify(partition, search, policy == null || policy.compacted(), result);
