@@ -135,4 +135,12 @@ final class LeaderHolesTest {
     assertThat(unknown.findValuesAsText("cause")).containsExactly("REPLICA_FLAWED");
     assertThat(unknown.at("/0/brokers")).hasToString("[1]");
   }
+
+  @Test
+  void damage_that_the_leader_reports_is_saved_too() {
+    rig.cluster.logs(
+        (id, broker, offset, bytes) ->
+            broker == 1 && offset == 2 ? LogChunk.CORRUPT : read(broker, offset));
+    assertThat(records("--verify-leaders")).isEqualTo(18);
+  }
 }

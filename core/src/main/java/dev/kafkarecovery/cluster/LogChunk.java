@@ -11,4 +11,8 @@ import java.nio.ByteBuffer;
  *     retention deleted records meanwhile
  * @param endOffset where the log ends now
  */
-public record LogChunk(ByteBuffer batches, long startOffset, long endOffset) {}
+public record LogChunk(ByteBuffer batches, long startOffset, long endOffset) {
+  /** The answer of a broker that finds no batch where its index has one. */
+  public static final Observed<LogChunk> CORRUPT =
+      Observed.unknown(Observed.Reason.FAILED, "the broker returned CORRUPT_MESSAGE");
+}

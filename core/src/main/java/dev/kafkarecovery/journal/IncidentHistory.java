@@ -243,8 +243,7 @@ public final class IncidentHistory {
         repairs.take(repair.event(), line.at(), line.by());
       } else if (event instanceof IncidentEvent.Saved saved) {
         saves++;
-        repairs.salvaged(
-            saved.span().partition(), saved.span().fromOffset(), saved.span().toOffset());
+        repairs.salvaged(saved.span(), PartitionEvents.offsets(saved).lastEpoch());
       }
     }
     line.sent().forEach(id -> current(id).ifPresent(OutageTracker::sent));

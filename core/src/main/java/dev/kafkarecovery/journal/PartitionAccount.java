@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentEvent.Restored;
 import dev.kafkarecovery.journal.IncidentEvent.Saved;
 import dev.kafkarecovery.journal.SalvageBalance.Gone;
+import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.ledger.CutCopies;
 import dev.kafkarecovery.ledger.LeaderChange;
 import dev.kafkarecovery.ledger.LeaderQuestion;
@@ -489,6 +490,9 @@ final class PartitionAccount {
           .forEach(broker -> toSave.putIfAbsent(broker, last().map(Outage::leaderEpoch).orElse(0)));
     }
     notCompared.ifPresent(cause -> addUnknown(cause, Set.of()));
+    if (unknown.isEmpty() && known.isEmpty() && onlyCommitShowsLoss()) {
+      addUnknown(UnknownLoss.Cause.LAST_LEADER_UNKNOWN, Set.of());
+    }
     if (mayHaveLostCommitMarker()) {
       addUnknown(UnknownLoss.Cause.TRANSACTION_CUT, Set.of());
     }
@@ -513,6 +517,14 @@ final class PartitionAccount {
     if (!brokers.isEmpty()) {
       addUnknown(UnknownLoss.Cause.REPLICA_FLAWED, brokers);
     }
+  }
+
+  /** Whether a group had read more than any log had, as when a disk has lost its last writes. */
+  private boolean onlyCommitShowsLoss() {
+    List<RepairHistory.Election> elections = history.repairs().journalled(id);
+    return !elections.isEmpty()
+        && elections.stream().allMatch(election -> election.divergence().branches().isEmpty())
+        && !history.repairs().affectedGroups().pastTruncation(id).isEmpty();
   }
 
   /** Whether an outage is known from its traces, and no controller's record shows how it ended. */

@@ -187,6 +187,9 @@ final class ReplicaFetcher {
       return Observed.unknown(Reason.FAILED, "it is missing from the response");
     }
     Errors error = Errors.forCode(data.get().errorCode());
+    if (error == Errors.CORRUPT_MESSAGE) {
+      return LogChunk.CORRUPT;
+    }
     boolean offloaded = error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE;
     if (error != Errors.NONE && error != Errors.OFFSET_OUT_OF_RANGE && !offloaded) {
       return ReadErrors.unknown(error, "READ", id.topic());

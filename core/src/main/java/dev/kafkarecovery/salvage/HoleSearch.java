@@ -1,7 +1,9 @@
 package dev.kafkarecovery.salvage;
 
 import dev.kafkarecovery.cluster.LogChunk;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
@@ -15,7 +17,22 @@ public final class HoleSearch {
   private final RangeSaver reader;
 
   public HoleSearch(LogSource source, BooleanSupplier stop) {
-    reader = new RangeSaver(source, () -> 0, stop);
+    reader =
+        new RangeSaver(
+            (id, topicId, broker, offset, bytes, limit) ->
+                asBytes(source.readLog(id, topicId, broker, offset, bytes, limit)),
+            () -> 0,
+            stop);
+  }
+
+  /**
+   * Damage that the broker notices counts like damage that it passes on: as bytes that are no
+   * batch.
+   */
+  private static Observed<LogChunk> asBytes(Observed<LogChunk> answer) {
+    return answer.equals(LogChunk.CORRUPT)
+        ? Observed.known(new LogChunk(ByteBuffer.allocate(1), 0, Long.MAX_VALUE))
+        : answer;
   }
 
   /**

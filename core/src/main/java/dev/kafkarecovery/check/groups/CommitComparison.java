@@ -209,9 +209,10 @@ final class CommitComparison {
 
   private Verdict byOffset(boolean staleEpoch) {
     OptionalLong to = divergenceOffset(divergences);
+    boolean truncated =
+        divergences.stream().anyMatch(divergence -> divergence.invalidates(commit.offset()));
     if (to.isPresent()) {
-      boolean truncated =
-          divergences.stream().anyMatch(divergence -> divergence.invalidates(commit.offset()));
+
       boolean certain = beyondEnd || (predates && truncated);
       return rewind(to.getAsLong(), Certainty.of(certain), Basis.ELECTION, staleEpoch);
     }
@@ -221,7 +222,8 @@ final class CommitComparison {
       return rewind(commit.offset(), Certainty.UNCERTAIN, Basis.ELECTION, staleEpoch);
     }
     // No election truncated at this commit, so only the log end can have made it suspect.
-    boolean wasBeyondEnd = seen.isPresent() && (divergences.isEmpty() || !seen.get().predates());
+    boolean wasBeyondEnd =
+        seen.isPresent() && (divergences.isEmpty() || !seen.get().predates() || truncated);
     if (beyondEnd || wasBeyondEnd) {
       return estimate(OptionalLong.empty(), /* lacksEpoch= */ false, staleEpoch);
     }

@@ -10,6 +10,7 @@ import dev.kafkarecovery.journal.repairs.RepairEvent.Moving;
 import dev.kafkarecovery.journal.repairs.RepairEvent.Setting;
 import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.ExternalElection;
+import dev.kafkarecovery.salvage.RecordSpan;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -182,22 +183,34 @@ public final class RepairHistory {
     }
   }
 
-  /** A disk that was read after the election can show that the histories part earlier. */
-  public void salvaged(TopicPartition id, long from, long to) {
-    List<Election> known = journalled(id);
+  /**
+   * A disk that was read after the election can show that the histories part earlier, or that they
+   * part at all.
+   */
+  public void salvaged(RecordSpan saved, int lastEpoch) {
+    List<Election> known = journalled(saved.partition());
     if (known.isEmpty()) {
       return;
     }
     Election last = known.get(known.size() - 1);
     Divergence divergence = last.divergence();
-    if (from < divergence.lowest()
-        && to > divergence.leaderEnd()
-        && divergence.branches().stream().anyMatch(branch -> branch.to().isEmpty())) {
+    long from = saved.fromOffset();
+    long to = saved.toOffset();
+    boolean partsEarlier =
+        from < divergence.lowest()
+            && to > divergence.leaderEnd()
+            && divergence.branches().stream().anyMatch(branch -> branch.to().isEmpty());
+    boolean unexpectedTail =
+        divergence.branches().isEmpty()
+            && from == divergence.leaderEnd()
+            && lastEpoch >= 0
+            && lastEpoch <= divergence.epoch();
+    if (partsEarlier || unexpectedTail) {
       known.set(
           known.size() - 1,
           new Election(
               divergence.with(
-                  new Divergence.Branch(from, OptionalLong.of(to), /* current= */ false)),
+                  new Divergence.Branch(from, OptionalLong.of(to), /* current= */ unexpectedTail)),
               last.at(),
               last.examined(),
               last.origin()));

@@ -157,7 +157,7 @@ public final class PartitionRestorer {
       } catch (RestoreBlocker.BlockedException met) {
         blocker = met.blocker();
       } catch (SalvageException | KafkaException | UncheckedIOException e) {
-        blocker = new RestoreBlocker(Cause.LOCAL_FAILURE, String.valueOf(e.getMessage()));
+        blocker = RestoreBlocker.of(e);
       }
       if (blocker.cause() != Cause.LOG_CHANGED
           || ++fruitless == ATTEMPTS

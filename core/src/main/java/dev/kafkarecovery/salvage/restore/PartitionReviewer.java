@@ -95,8 +95,7 @@ public final class PartitionReviewer {
     } catch (RestoreBlocker.BlockedException met) {
       return PartitionReview.closed(task, met.blocker());
     } catch (SalvageException | KafkaException e) {
-      return PartitionReview.closed(
-          task, new RestoreBlocker(Cause.LOCAL_FAILURE, String.valueOf(e.getMessage())));
+      return PartitionReview.closed(task, RestoreBlocker.of(e));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.cluster.TopicClient.Failure;
+import org.apache.kafka.common.errors.CorruptRecordException;
 
 /**
  * Why a partition takes no more records.
@@ -69,5 +70,15 @@ public record RestoreBlocker(Cause cause, String detail) {
     public RestoreBlocker blocker() {
       return new RestoreBlocker(reason, String.valueOf(getMessage()));
     }
+  }
+
+  /**
+   * Returns the blocker for a failure while records were read. Saved files are verified first, so a
+   * corrupt batch is the target's.
+   */
+  static RestoreBlocker of(RuntimeException failure) {
+    return failure instanceof CorruptRecordException
+        ? new RestoreBlocker(Cause.CORRUPT_TARGET, "its leader has a corrupt batch")
+        : new RestoreBlocker(Cause.LOCAL_FAILURE, String.valueOf(failure.getMessage()));
   }
 }

@@ -13,7 +13,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
-import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
@@ -158,13 +157,7 @@ final class TargetReader {
 
   static void visit(
       BatchRecords records, RecordBatch batch, Kind kind, Consumer<SalvagedRecord> action) {
-    try {
-      records.open(batch, kind);
-    } catch (CorruptRecordException e) {
-      throw new RestoreBlocker.BlockedException(
-          RestoreBlocker.Cause.CORRUPT_TARGET,
-          "its leader has a corrupt batch at offset " + batch.baseOffset());
-    }
+    records.open(batch, kind);
     while (records.hasNext()) {
       action.accept(records.next());
     }

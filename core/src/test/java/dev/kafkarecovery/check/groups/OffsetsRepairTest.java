@@ -6,12 +6,14 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.RepairRig;
 import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.journal.repairs.Rewind;
+import dev.kafkarecovery.ledger.UnknownLoss;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -358,5 +360,20 @@ final class OffsetsRepairTest {
     rig.kafka.committed("g", ORDERS, 180, OptionalInt.of(rig.cluster.state(ORDERS).leaderEpoch()));
 
     assertThat(rig.check().evidence(GroupCheck.MOVED_ON)).hasSize(1);
+  }
+
+  @Test
+  void a_commit_beyond_every_log_is_not_forgotten_when_the_log_grows() throws InterruptedException {
+    rig.cluster.put(partition("orders", 0).alive(1, "0:120").onDisk(3, "0:120").isr(3));
+    committedBefore(150, OptionalInt.empty());
+    rig.elect();
+    assertThat(GroupCheck.rewinds(rig.check())).hasSize(1);
+    timePasses();
+
+    Findings later = rig.check();
+    assertThat(GroupCheck.rewinds(later)).hasSize(1);
+    assertThat(later.report().orElseThrow().net().unknowns())
+        .map(UnknownLoss::cause)
+        .containsExactly(UnknownLoss.Cause.LAST_LEADER_UNKNOWN);
   }
 }
