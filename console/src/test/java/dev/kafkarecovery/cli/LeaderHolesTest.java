@@ -109,7 +109,7 @@ final class LeaderHolesTest {
   void a_hole_that_the_console_found_outlasts_a_check() throws Exception {
     assertThat(records()).isEqualTo(10);
     HeadlessConsole console = rig.console("--log-dirs", "3=@data", "--lost-brokers", "3");
-    console.select("Verify leaders");
+    assertThat(console.select("Verify leaders")).doesNotContain("can be released");
     console.press("c", "y");
     assertThat(
             rig.tools

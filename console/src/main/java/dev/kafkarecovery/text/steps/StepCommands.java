@@ -333,7 +333,9 @@ public record StepCommands(Advice advice, Step step, String connection, boolean 
             Instruction.remark(
                 "A shell also shows a log recovery, and lets you save and elect while that goes on."));
       }
-      lines.add(Instruction.remark(StartRiskText.WITHOUT_DISKS));
+      if (!advice.unsaved().electedWithout(step.nodes())) {
+        lines.add(Instruction.remark(StartRiskText.WITHOUT_DISKS));
+      }
     }
     if (advice.lacksAccess(step) && step.partitionCount() > 0) {
       lines.addAll(withoutAccess());

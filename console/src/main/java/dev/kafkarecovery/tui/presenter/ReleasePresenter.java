@@ -42,8 +42,10 @@ final class ReleasePresenter {
     this.compareAgain = compareAgain;
   }
 
-  boolean running() {
-    return running.isPresent();
+  /** Whether one of these offers is for a broker, and has not been taken to its end. */
+  boolean open(List<Offer> offers, int broker) {
+    return !verified.contains(broker)
+        && offers.stream().anyMatch(offer -> offer.broker() == broker);
   }
 
   List<StepRow> rows(List<Offer> offers) {

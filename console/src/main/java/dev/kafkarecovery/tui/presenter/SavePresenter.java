@@ -132,6 +132,10 @@ public final class SavePresenter {
     return compared.filter(comparison -> basis.equals(Optional.of(comparison.basis())));
   }
 
+  private List<ReleasePresenter.Offer> offers() {
+    return current().map(Compared::offers).orElse(List.of());
+  }
+
   private void compareAgain() {
     compared = Optional.empty();
     compare();
@@ -204,10 +208,14 @@ public final class SavePresenter {
     boolean lost = console.state().lostBrokers().contains(broker);
     StartAdvice.Need need =
         console.state().verdict(broker).map(StartAdvice::step).orElse(StartAdvice.Need.CHECK);
+
     return current()
-        .filter(any -> !release.running())
         .map(comparison -> comparison.notes().get(broker))
-        .map(note -> SaveText.note(note.volume(), note.saved(), lost, need));
+        .map(
+            note ->
+                note.volume() == SaveProposal.Volume.RELEASABLE && release.open(offers(), broker)
+                    ? "keep the volume until the leaders are verified"
+                    : SaveText.note(note.volume(), note.saved(), lost, need));
   }
 
   /** Whether its row stands for the finding about unsaved records, as it can save them. */
@@ -228,7 +236,7 @@ public final class SavePresenter {
   public List<StepRow> rows() {
     List<StepRow> rows = new ArrayList<>(segments.rows());
     rows.addAll(diskRows());
-    rows.addAll(release.rows(current().map(Compared::offers).orElse(List.of())));
+    rows.addAll(release.rows(offers()));
     return rows;
   }
 

@@ -197,6 +197,7 @@ final class DiskLog {
           new LogScan(id, folder, segments, checkpoints, epochs, damage, plain, cache).read(tiered);
       if (found instanceof Observed.Known<ReplicaLog> known) {
         plain.check(known.value(), segments, epochs);
+        recallDamage(segments);
         trimmed = known.value().startOffset() > segments.present().firstKey();
         if (earlier.filter(before -> known.value().endOffset() < before.endOffset()).isPresent()) {
           damage.add("truncated while it was read: " + folder);
@@ -208,6 +209,21 @@ final class DiskLog {
       cache.failed(e);
       damage.add(DiskFile.reason(e));
       log = Observed.unknown(Reason.FAILED, DiskFile.reason(e));
+    }
+  }
+
+  /**
+   * A scan reads only the ends of segments, so it would miss what an earlier save has met inside
+   * one.
+   */
+  private void recallDamage(SegmentFiles segments) throws IOException {
+    if (!cache.damageSeen()) {
+      return;
+    }
+    for (DiskFile segment : segments.present().values()) {
+      if (cache.get(SegmentCache.Fact.DAMAGE_MET, segment).isPresent()) {
+        damage.add("damaged: " + segment);
+      }
     }
   }
 
