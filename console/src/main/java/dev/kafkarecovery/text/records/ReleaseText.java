@@ -73,7 +73,7 @@ public final class ReleaseText {
       return "records are missing in " + Words.count(result.holes().size(), "partition");
     }
     return result.failed().isEmpty()
-        ? "they serve all that they share with the disks"
+        ? "no fault was found in what they share with the disks"
         : Words.count(result.failed().size(), "log") + " could not be verified";
   }
 

@@ -48,6 +48,14 @@ final class ReleasePresenter {
         && offers.stream().anyMatch(offer -> offer.broker() == broker);
   }
 
+  /** Returns the reasons of the offers that are still open. */
+  List<String> reasons(List<Offer> offers) {
+    return offers.stream()
+        .filter(offer -> !verified.contains(offer.broker()))
+        .map(offer -> offer.title() + ". " + offer.reason())
+        .toList();
+  }
+
   List<StepRow> rows(List<Offer> offers) {
     if (running.isPresent()) {
       Running run = running.get();
@@ -92,7 +100,13 @@ final class ReleasePresenter {
               List<String> details = new ArrayList<>(ReleaseText.holes(found));
               details.addAll(ReleaseText.failures(found));
               ReleaseText.limit(found).ifPresent(details::add);
-              ended(offer, found.failed().isEmpty(), ReleaseText.outcome(found), details);
+              // A read-only console cannot journal a hole, so no save would include it.
+              boolean remembered = found.holes().isEmpty() || context.readOnly().isEmpty();
+              ended(
+                  offer,
+                  found.failed().isEmpty() && remembered,
+                  ReleaseText.outcome(found),
+                  details);
             },
             failure -> ended(offer, /* complete= */ false, RunText.cause(failure), List.of()));
   }

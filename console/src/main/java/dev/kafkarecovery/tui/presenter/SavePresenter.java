@@ -283,7 +283,12 @@ public final class SavePresenter {
                     || !Collections.disjoint(
                         comparison.notes().keySet(), console.state().lostBrokers())
                     || !console.state().decisions().isEmpty())
-        .map(Compared::verdicts)
+        .map(
+            comparison ->
+                Stream.concat(
+                        release.reasons(comparison.offers()).stream(),
+                        comparison.verdicts().stream())
+                    .toList())
         .orElse(List.of());
   }
 

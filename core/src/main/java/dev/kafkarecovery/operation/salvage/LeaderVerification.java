@@ -103,8 +103,8 @@ public record LeaderVerification(ClusterSnapshot snapshot, Set<Integer> brokers)
       reading.expectBytes(bytes());
       HoleSearch search = new HoleSearch(context.cluster()::readLog, stop);
       for (PartitionState partition : snapshot.partitions()) {
-        if (partition.offline()) {
-          result.failed().put(partition.id(), "no leader");
+        if (partition.log(partition.leader().orElse(-1)).isEmpty()) {
+          result.failed().put(partition.id(), "no leader has answered");
         }
         TopicPolicy policy = policies.get(partition.id().topic());
         List<LogTail> unsaved =

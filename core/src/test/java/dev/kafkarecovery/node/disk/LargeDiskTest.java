@@ -360,4 +360,15 @@ final class LargeDiskTest {
 
     assertThat(received() - before).isBetween(1_000_000L, 1_200_000L);
   }
+
+  @Test
+  void damage_that_a_save_meets_in_a_closed_segment_is_known_to_later_runs() throws IOException {
+    flip(log(MEGABYTE, 2, 10).file(0, "log"), 4_500_000);
+    assertThat(replica().state()).isEqualTo(Replica.State.ON_DISK);
+    LogFolder read = disk().logs(ID).get(0);
+    assertThat(read.diskLog().orElseThrow().chunk(read.log().orElseThrow(), 4, 1).startOffset())
+        .isEqualTo(5);
+
+    assertThat(replica().state()).isEqualTo(Replica.State.ON_DISK_DAMAGED);
+  }
 }
