@@ -12,6 +12,7 @@ import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SavedRange;
+import dev.kafkarecovery.text.nodes.StartRiskText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -167,7 +168,7 @@ final class ElectionEvidenceTest {
         Partitions.partition("suspect", 0).alive(1, "0:10").dead(3).leader(1).isr(1),
         Partitions.partition("sound", 0).alive(2, "0:10").dead(3).leader(2).isr(2));
     assertThat(tools.verb("check --output json").tree().get("steps").toString())
-        .contains("suspect-0")
-        .doesNotContain("sound-0");
+        .contains("suspect-0", "copy the volume")
+        .doesNotContain("sound-0", StartRiskText.WITHOUT_DISKS);
   }
 }

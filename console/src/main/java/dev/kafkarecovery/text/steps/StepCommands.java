@@ -333,7 +333,7 @@ public record StepCommands(Advice advice, Step step, String connection, boolean 
             Instruction.remark(
                 "A shell also shows a log recovery, and lets you save and elect while that goes on."));
       }
-      if (!advice.unsaved().electedWithout(step.nodes())) {
+      if (!new AdviceStepText(advice, step).startMayTruncate()) {
         lines.add(Instruction.remark(StartRiskText.WITHOUT_DISKS));
       }
     }
