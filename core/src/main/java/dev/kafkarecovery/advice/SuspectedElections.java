@@ -48,4 +48,12 @@ public final class SuspectedElections {
         .map(PartitionHealth::id)
         .toList();
   }
+
+  /**
+   * Whether an election is known or suspected to have gone without the logs of a step's brokers.
+   */
+  public static boolean startMayTruncate(Advice advice, Step step) {
+    return advice.unsaved().electedWithout(step.nodes())
+        || advice.findings().filter(found -> !of(step, found).isEmpty()).isPresent();
+  }
 }

@@ -220,13 +220,6 @@ public record AdviceStepText(Advice advice, Step step) {
     return step.action() == Action.REPAIR_DIRS ? step.nodes() : brokers;
   }
 
-  /**
-   * Whether an election is known or suspected to have gone without the logs of the step's brokers.
-   */
-  boolean startMayTruncate() {
-    return advice.unsaved().electedWithout(step.nodes()) || suspectedElections().isPresent();
-  }
-
   private Optional<String> suspectedElections() {
     return advice
         .findings()
@@ -246,7 +239,7 @@ public record AdviceStepText(Advice advice, Step step) {
 
   /** Returns what replaces the reading of a disk where only a provider has access. */
   String onManagedService() {
-    if (!startMayTruncate()) {
+    if (!SuspectedElections.startMayTruncate(advice, step)) {
       return "On a managed service, ask the provider for the broker with its data, wait, and check again.";
     }
     return step.partitionCount() > 0

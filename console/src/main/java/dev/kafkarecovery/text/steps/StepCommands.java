@@ -4,6 +4,7 @@ import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.OfflineGroup;
 import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.advice.SuspectedElections;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.groups.GroupCheck;
@@ -39,13 +40,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/**
- * The command lines that take a step.
- *
- * @param connection the options that reach this cluster
- * @param hasPlan whether the operator has a plan, which no other command may elect in place of
- */
-public record StepCommands(Advice advice, Step step, String connection, boolean hasPlan) {
+/** The command lines that take a step. */
+public final class StepCommands {
   private static final String ALL = "--all-offline-partitions";
   private static final int ELECTIONS_NAMED = 5;
   private static final Set<StartRisk.Kind> SETTLED_BY_DIRECTORIES =
@@ -86,6 +82,22 @@ public record StepCommands(Advice advice, Step step, String connection, boolean 
           ? AdviceLine.COMMAND + command.get()
           : "  " + text + ": " + command.get();
     }
+  }
+
+  private final Advice advice;
+  private final Step step;
+
+  /** The options that reach this cluster. */
+  private final String connection;
+
+  /** Whether the operator has a plan, which no other command may elect in place of. */
+  private final boolean hasPlan;
+
+  public StepCommands(Advice advice, Step step, String connection, boolean hasPlan) {
+    this.advice = advice;
+    this.step = step;
+    this.connection = connection;
+    this.hasPlan = hasPlan;
   }
 
   public StepCommands(Advice advice, Step step, String connection) {
@@ -333,7 +345,7 @@ public record StepCommands(Advice advice, Step step, String connection, boolean 
             Instruction.remark(
                 "A shell also shows a log recovery, and lets you save and elect while that goes on."));
       }
-      if (!new AdviceStepText(advice, step).startMayTruncate()) {
+      if (!SuspectedElections.startMayTruncate(advice, step)) {
         lines.add(Instruction.remark(StartRiskText.WITHOUT_DISKS));
       }
     }
