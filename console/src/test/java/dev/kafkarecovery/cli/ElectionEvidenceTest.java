@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -137,18 +136,7 @@ final class ElectionEvidenceTest {
   @Test
   void the_review_has_the_size_of_a_log_that_cannot_be_compared() {
     putIncomparableLogs();
-    Replica.Storage storage =
-        new Replica.Storage(
-            "/d",
-            3 << 20,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
-            OptionalLong.empty(),
-            Optional.empty(),
-            OptionalLong.empty(),
-            Optional.empty(),
-            Optional.empty());
+    Replica.Storage storage = new Replica.Storage("/d", 3 << 20);
     cluster.change(PAY, state -> state.mapReplicas(one -> one.withStorage(Optional.of(storage))));
     Rig.Run run = elect("--salvage-dir", "@saved");
     assertThat(run.out() + run.err()).contains("(3.0 MiB): pay-0");
@@ -170,5 +158,6 @@ final class ElectionEvidenceTest {
     assertThat(tools.verb("check --output json").tree().get("steps").toString())
         .contains("suspect-0", "copy the volume")
         .doesNotContain("sound-0", StartRiskText.WITHOUT_DISKS);
+    assertThat(tools.verb("check").out()).doesNotContain(StartRiskText.WITHOUT_DISKS);
   }
 }

@@ -139,8 +139,7 @@ final class ClusterOnKafka440IT extends ClusterContract {
   void console_elects_the_leader_that_was_chosen_there() throws Exception {
     try (Shell shell = new Shell(folder)) {
       console(shell, "payments.settlement-3", /* overrides= */ true, "elect 1");
-      // The next step warns of the other tests' elections, and can fill the pane of steps.
-      shell.await("Back online").await("20 saved").await("c next step").type("k").await("✔");
+      shell.await("✔").await("Back online");
       shell.type("q").await("status=0");
       assertThat(shell.screen()).contains("Full report:").doesNotContain("## Notes");
     }

@@ -318,20 +318,6 @@ public final class Advice {
     return true;
   }
 
-  /**
-   * The topics with an offline partition that needs another step than this one or a lossless
-   * election.
-   */
-  public Set<String> topicsWithOtherSteps(Step step) {
-    Set<String> topics = new HashSet<>();
-    for (OfflineGroup group : partitions.groups()) {
-      if (!group.lossless() && !step.groups().contains(group)) {
-        group.decisions().forEach(decision -> topics.add(decision.id().topic()));
-      }
-    }
-    return topics;
-  }
-
   /** Whether this step starts applications whose groups could still skip the restored records. */
   public boolean overtakesSkip(Step step) {
     boolean startsApplications =
@@ -373,17 +359,19 @@ public final class Advice {
         .toList();
   }
 
-  /** The stopped brokers whose disks would remove the risk of this start. */
-  public Set<Integer> unreadPeers(Step step) {
-    Set<Integer> peers = new TreeSet<>();
-    for (StartAdvice node : nodes.values()) {
-      for (StartRisk risk : node.outcome().risks()) {
-        if (risk.kind() == StartRisk.Kind.REPLICAS_UNREAD && step.nodes().contains(node.node())) {
-          peers.addAll(risk.brokers());
-        }
-      }
-    }
-    return peers;
+  /** Returns the risks of one kind in the verdicts on these nodes. */
+  public List<StartRisk> risks(Collection<Integer> ids, StartRisk.Kind kind) {
+    return nodes.values().stream()
+        .filter(node -> ids.contains(node.node()))
+        .flatMap(node -> node.outcome().risks().stream())
+        .filter(risk -> risk.kind() == kind)
+        .toList();
+  }
+
+  /** Whether an election is known or suspected to have gone without these brokers' logs. */
+  public boolean startMayTruncate(Collection<Integer> brokers) {
+    return unsaved().electedWithout(brokers)
+        || !risks(brokers, StartRisk.Kind.ELECTION_SUSPECTED).isEmpty();
   }
 
   /** Whether Kafka will not wait for an in-sync replica of this partition. */
@@ -489,7 +477,7 @@ public final class Advice {
 
   /** What the disks show while no broker answers. */
   public StoppedCluster stopped() {
-    return evidence.stopped().asOptional().orElse(StoppedCluster.NONE).named();
+    return evidence.comparedDisks();
   }
 
   /** Whether a broker is loading its logs, which it does only after it has reached a controller. */

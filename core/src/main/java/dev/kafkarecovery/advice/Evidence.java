@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.TopicPolicy;
@@ -79,6 +80,19 @@ public record Evidence(
   /** The verdict on the restart of each live broker that has a failed log directory. */
   Map<Integer, StartVerdict> restarts() {
     return findings.asOptional().map(found -> found.offline().restarts()).orElse(Map.of());
+  }
+
+  /**
+   * Returns what the disks show while no broker answers. They are compared without their stray
+   * folders, so a broker that needs one has no rank.
+   */
+  StoppedCluster comparedDisks() {
+    return stopped.asOptional().orElse(StoppedCluster.NONE).named().unranking(this::needsStrayLog);
+  }
+
+  private boolean needsStrayLog(int node) {
+    return start(node).faults().stream()
+        .anyMatch(fault -> fault.cause().equals(StartFault.STRAY_LOG));
   }
 
   BrokerStart start(int node) {

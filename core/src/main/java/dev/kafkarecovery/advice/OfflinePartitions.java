@@ -15,6 +15,7 @@ import dev.kafkarecovery.plan.RecoveryPlanner;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -246,5 +247,19 @@ public final class OfflinePartitions {
       decided.add(decide(partition, by));
     }
     return decided;
+  }
+
+  /**
+   * Returns the topics with a partition that needs another step than this one or a lossless
+   * election.
+   */
+  public Set<String> topicsWithOtherSteps(Step step) {
+    Set<String> topics = new HashSet<>();
+    for (OfflineGroup group : groups()) {
+      if (!group.lossless() && !step.groups().contains(group)) {
+        group.decisions().forEach(decision -> topics.add(decision.id().topic()));
+      }
+    }
+    return topics;
   }
 }

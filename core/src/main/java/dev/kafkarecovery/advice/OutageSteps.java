@@ -33,7 +33,7 @@ record OutageSteps(Evidence evidence, Map<Integer, StartAdvice> nodes, Set<Integ
         || nodes.values().stream().anyMatch(node -> node.outcome().hasMetadataGap())) {
       return List.of(Step.of(Stage.CONTROLLER, Action.KEEP_ALL_DOWN, List.of()));
     }
-    StoppedCluster disks = evidence.stopped().asOptional().orElse(StoppedCluster.NONE).named();
+    StoppedCluster disks = evidence.comparedDisks();
     List<Step> steps = new ArrayList<>();
     if (!disks.differences().tails().isEmpty()) {
       steps.add(Step.of(Stage.UNSAVED_RECORDS, Action.SAVE_DIFFERENCES, List.of()));

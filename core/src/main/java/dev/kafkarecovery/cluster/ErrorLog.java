@@ -22,6 +22,11 @@ public interface ErrorLog {
   /** Oldest first. Blocks for a limited time. */
   Observed<List<Entry>> of(Broker broker) throws InterruptedException;
 
+  /** Whether {@link #suspects} would read this broker's log. Does not block. */
+  default boolean watches(Broker broker) {
+    return false;
+  }
+
   /**
    * Returns the faults of its host or disk that a broker has logged lately. Blocks for a limited
    * time.

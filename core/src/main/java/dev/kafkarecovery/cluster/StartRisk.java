@@ -60,6 +60,8 @@ public record StartRisk(
      * live brokers that this names.
      */
     ELECTED_UNREAD(StartVerdict.Kind.UNKNOWN),
+    /** Its disk is unread, and brokers that had fallen behind it lead some of its partitions. */
+    ELECTION_SUSPECTED(StartVerdict.Kind.UNKNOWN),
     BEING_READ(StartVerdict.Kind.UNKNOWN),
     /** Its disk is unread now. An earlier run has read it, and left no records unsaved. */
     SAVED_EARLIER(StartVerdict.Kind.UNKNOWN),

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -39,6 +40,13 @@ public record StoppedCluster(
 
   public StoppedCluster with(DiskDifferences others) {
     return new StoppedCluster(brokers, behind, controllers, problems, others, beingRead);
+  }
+
+  /** Returns this comparison without the rank of some brokers. */
+  public StoppedCluster unranking(Predicate<Integer> unranked) {
+    Map<Integer, Integer> ranks = new TreeMap<>(behind);
+    ranks.keySet().removeIf(unranked);
+    return new StoppedCluster(brokers, ranks, controllers, problems, differences, beingRead);
   }
 
   /** Without the node whose log does not give its ID. */

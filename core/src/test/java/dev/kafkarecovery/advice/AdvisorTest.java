@@ -24,6 +24,8 @@ import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.file.JournalStore;
+import dev.kafkarecovery.node.DiskDifferences;
+import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.causes.Causes;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.ExecutionSettings;
@@ -548,5 +550,25 @@ final class AdvisorTest {
 
     assertThat(advice.steps().get(0).action()).isEqualTo(Action.READ_DISK);
     assertThat(advice.steps().get(0).partitionCount()).isEqualTo(2);
+  }
+
+  @Test
+  void a_broker_that_needs_a_stray_log_has_no_rank(@TempDir Path folder) {
+    StartVerdict verdict = StartVerdict.of(StartRisk.Kind.NO_CLUSTER, "");
+    put(
+        1,
+        BrokerRecovery.State.UNKNOWN,
+        verdict,
+        new StartFault(StartFault.STRAY_LOG, "", "", "", "", List.of(), ""));
+    put(2, BrokerRecovery.State.UNKNOWN, verdict);
+    collector.takeNodes(nodes);
+    collector.readJournals(
+        new StoppedCluster(
+            List.of(), Map.of(1, 0, 2, 0), Set.of(), List.of(), DiskDifferences.NONE, Set.of()),
+        new JournalStore(Optional.empty(), folder, folder, Clock.systemUTC()),
+        id -> false);
+
+    assertThat(Advisor.advise(collector.evidence(), NO_CHOICES).stopped().behind())
+        .containsOnlyKeys(2);
   }
 }

@@ -343,7 +343,7 @@ final class StartingBrokersTest {
             partition("mixed", 1).alive(1, "0:10").dead(4).isr(4));
     Step offer = advice.steps().stream().filter(Step::insteadOfWaiting).findFirst().orElseThrow();
 
-    assertThat(advice.topicsWithOtherSteps(offer)).containsExactly("mixed");
+    assertThat(advice.partitions().topicsWithOtherSteps(offer)).containsExactly("mixed");
   }
 
   @Test

@@ -340,8 +340,7 @@ public final class CommandAdvice {
   public List<String> verdicts(Advice advice) {
     List<String> lines = new ArrayList<>(AdviceLine.plain(new StartText(advice, options()).all()));
     for (Broker broker : advice.cluster().map(ClusterSnapshot::brokers).orElse(List.of())) {
-      List<StartFault> suspects =
-          broker.serving() ? collector.errorLog().suspects(broker) : List.of();
+      List<StartFault> suspects = collector.errorLog().suspects(broker);
       if (!suspects.isEmpty()) {
         lines.add("");
         lines.addAll(FaultText.whileServing(broker.id(), suspects.get(0)));

@@ -6,6 +6,7 @@ import dev.kafkarecovery.text.ComputedList;
 import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.Words;
 import java.time.Duration;
+import java.util.Collection;
 
 /** A sentence for each risk of starting a broker. {@link VerdictText} puts them together. */
 public final class StartRiskText {
@@ -17,9 +18,7 @@ public final class StartRiskText {
   static final String SUPPLY_DISK =
       "--broker-shell or --log-dirs does that. "
           + COST
-          + " "
-          + WITHOUT_DISKS
-          + " On a managed service, the provider has to do that.";
+          + " If you have neither, a copy of its volumes keeps its own records.";
 
   private StartRiskText() {}
 
@@ -36,6 +35,12 @@ public final class StartRiskText {
             Words.size(bytes),
             Words.duration(Duration.ofSeconds(bytes / 10_000_000)),
             Words.duration(Duration.ofSeconds(bytes / 200_000_000)));
+  }
+
+  /** Words {@link StartRisk.Kind#ELECTION_SUSPECTED}. */
+  public static String suspected(Collection<TopicPartition> ids) {
+    return "somebody may have elected uncleanly in %s, whose leaders are stale elsewhere. A start would then lose records, so read or copy the disk first."
+        .formatted(Words.partitions(ids));
   }
 
   /**
@@ -113,6 +118,7 @@ public final class StartRiskText {
               ? "%s may have records from before an unclean election, and would truncate them when this one leads again."
                   .formatted(brokers)
               : "another replica was elected without its log. Unless it has served or was compared since, its disk may have the only copy of acknowledged records.";
+      case ELECTION_SUSPECTED -> suspected(risk.partitions());
       case SAVED_EARLIER ->
           "records were saved from its disk earlier in this incident, and none that were seen there are left unsaved. The disk or the leaders may have changed since: give the disk again to confirm that.";
       case JOURNAL_UNREAD ->

@@ -4,7 +4,6 @@ import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.SourceReading;
 import dev.kafkarecovery.advice.Step;
-import dev.kafkarecovery.advice.SuspectedElections;
 import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingStep;
 import dev.kafkarecovery.check.Stage;
@@ -12,6 +11,7 @@ import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.UnsavedFolder;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.OfflineCase;
@@ -141,7 +141,7 @@ public record AdviceStepText(Advice advice, Step step) {
       sentences.add(
           "The disk does not show this fault, so the step stays until the next start. After the repair, go by the verdict on that start.");
     }
-    suspectedElections().ifPresent(sentences::add);
+    sentences.add(suspectedElections());
     sentences.addAll(ChangedIdText.caveats(advice, step));
     sentences.addAll(new RecoveringText(advice).caveats(step));
     advice
@@ -161,7 +161,10 @@ public record AdviceStepText(Advice advice, Step step) {
           "First copy what a save has left, since a start may delete it: %s."
               .formatted(Words.few(folders)));
     }
-    Set<Integer> unread = advice.unreadPeers(step);
+    Set<Integer> unread = new TreeSet<>();
+    advice
+        .risks(step.nodes(), StartRisk.Kind.REPLICAS_UNREAD)
+        .forEach(risk -> unread.addAll(risk.brokers()));
     if (!unread.isEmpty() && (step.action().starts() || step.action() == Action.FIX)) {
       sentences.add("If you can, first add the disk of %s.".formatted(Words.brokers(unread)));
     }
@@ -220,16 +223,20 @@ public record AdviceStepText(Advice advice, Step step) {
     return step.action() == Action.REPAIR_DIRS ? step.nodes() : brokers;
   }
 
-  private Optional<String> suspectedElections() {
-    return advice
-        .findings()
-        .filter(any -> step.action() == Action.READ_DISK)
-        .map(found -> SuspectedElections.of(step, found))
-        .filter(ids -> !ids.isEmpty())
-        .map(
-            ids ->
-                "Somebody may have elected uncleanly in %s, whose leaders are stale elsewhere. A start would then lose records, so read or copy the disk first."
-                    .formatted(Words.partitions(ids)));
+  /**
+   * Warns in the steps that lead to a broker's return, and in a move, after which it deletes its
+   * logs.
+   */
+  private String suspectedElections() {
+    Set<Integer> brokers = new TreeSet<>(step.movesFrom());
+    if (step.action() != Action.DECLARE_LOST) {
+      brokers.addAll(step.nodes());
+    }
+    Set<TopicPartition> ids = new TreeSet<>();
+    advice
+        .risks(brokers, StartRisk.Kind.ELECTION_SUSPECTED)
+        .forEach(risk -> ids.addAll(risk.partitions()));
+    return ids.isEmpty() ? "" : Words.capital(StartRiskText.suspected(ids));
   }
 
   private boolean onlyStartShowsRepair(int node) {
@@ -239,10 +246,11 @@ public record AdviceStepText(Advice advice, Step step) {
 
   /** Returns what replaces the reading of a disk where only a provider has access. */
   String onManagedService() {
-    if (!SuspectedElections.startMayTruncate(advice, step)) {
+    if (!advice.startMayTruncate(step.nodes())) {
       return "On a managed service, ask the provider for the broker with its data, wait, and check again.";
     }
-    return step.partitionCount() > 0
+    boolean anyRewind = advice.steps().stream().anyMatch(other -> other.stage() == Stage.REWINDS);
+    return step.partitionCount() > 0 || !anyRewind
         ? "On a managed service, have the provider copy the volume before it starts the broker."
         : "On a managed service, do the rewinds that are ready, then have the provider copy the volume and start the broker.";
   }

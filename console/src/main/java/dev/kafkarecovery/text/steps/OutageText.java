@@ -3,7 +3,6 @@ package dev.kafkarecovery.text.steps;
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.BrokerRecovery;
-import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.plan.StartAdvice;
@@ -142,12 +141,8 @@ public final class OutageText {
     return "Start order of the rest%s: %s.".formatted(when, starts);
   }
 
-  /** The comparison leaves out stray folders, so it says nothing of a broker that needs one. */
   private boolean ranked(int broker) {
-    boolean needsStray =
-        all.start(broker).faults().stream()
-            .anyMatch(fault -> fault.cause().equals(StartFault.STRAY_LOG));
-    return !needsStray && stopped.behind().size() > 1 && stopped.behind().containsKey(broker);
+    return stopped.behind().size() > 1 && stopped.behind().containsKey(broker);
   }
 
   private String logs(int broker) {

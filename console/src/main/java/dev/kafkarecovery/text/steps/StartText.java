@@ -111,7 +111,10 @@ public record StartText(Advice advice, String connection) {
       boolean hasDisk = start.verdict().isPresent() || start.pending();
       boolean warns = node.warns() || advice.toStop().contains(node.node());
       boolean known =
-          hasDisk || start.pod().isPresent() || node.verdict().has(StartRisk.Kind.SAVED_EARLIER);
+          hasDisk
+              || start.pod().isPresent()
+              || node.verdict().has(StartRisk.Kind.SAVED_EARLIER)
+              || node.verdict().has(StartRisk.Kind.ELECTION_SUSPECTED);
       Set<Integer> stopped = advice.stoppedFor(node);
       if (advice.quorumNeeds(stopped)) {
         lines.add(AdviceLine.of(""));

@@ -4,7 +4,6 @@ import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.OfflineGroup;
 import dev.kafkarecovery.advice.Step;
-import dev.kafkarecovery.advice.SuspectedElections;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.groups.GroupCheck;
@@ -345,7 +344,7 @@ public final class StepCommands {
             Instruction.remark(
                 "A shell also shows a log recovery, and lets you save and elect while that goes on."));
       }
-      if (!SuspectedElections.startMayTruncate(advice, step)) {
+      if (!advice.startMayTruncate(step.nodes())) {
         lines.add(Instruction.remark(StartRiskText.WITHOUT_DISKS));
       }
     }
@@ -368,7 +367,7 @@ public final class StepCommands {
       return lines;
     }
     boolean othersMayBeSpared =
-        !advice.recovery().isEmpty() && !advice.topicsWithOtherSteps(step).isEmpty();
+        !advice.recovery().isEmpty() && !advice.partitions().topicsWithOtherSteps(step).isEmpty();
     lines.add(
         othersMayBeSpared
             ? line(
@@ -470,7 +469,7 @@ public final class StepCommands {
 
   private List<Instruction> electionsByTopic() {
     Map<String, List<Decision>> offered = byTopic();
-    Set<String> mixed = advice.topicsWithOtherSteps(step);
+    Set<String> mixed = advice.partitions().topicsWithOtherSteps(step);
     List<Instruction> lines = new ArrayList<>();
     if (offered.size() > 1 && mixed.isEmpty()) {
       lines.add(line("For all topics", change(ALL)));

@@ -30,9 +30,9 @@ public final class ServingFaults {
 
   /** Reads each log in a job of its own, so that a slow one hides no other. */
   public void refresh(ClusterSnapshot snapshot) {
-    List<Broker> serving = snapshot.brokers().stream().filter(Broker::serving).toList();
-    found.keySet().retainAll(serving.stream().map(Broker::id).toList());
-    for (Broker broker : serving) {
+    List<Broker> watched = snapshot.brokers().stream().filter(logs::watches).toList();
+    found.keySet().retainAll(watched.stream().map(Broker::id).toList());
+    for (Broker broker : watched) {
       if (reading.add(broker.id())) {
         found.putIfAbsent(broker.id(), List.of());
         jobs.start(

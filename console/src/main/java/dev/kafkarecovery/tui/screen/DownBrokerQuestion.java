@@ -71,7 +71,7 @@ final class DownBrokerQuestion extends Screen {
 
   /** After an election, waiting is no answer: the broker would truncate its unsaved records. */
   static boolean mayWait(Advice advice, Step step) {
-    return applies(advice, step) && !advice.unsaved().electedWithout(step.nodes());
+    return applies(advice, step) && !advice.startMayTruncate(step.nodes());
   }
 
   static boolean applies(Advice advice, Step step) {

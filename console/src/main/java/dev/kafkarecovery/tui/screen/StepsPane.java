@@ -95,6 +95,10 @@ final class StepsPane {
     int own = 1 + below(list.items().get(cursor), width).size();
     int worthShowing = list.items().size() - (lines > FEW ? 0 : list.last());
     int wanted = list.done() ? Math.min(lines, worthShowing) : lines;
+    if (lines >= FEW && !list.done()) {
+      // A long caveat must not hide the step that has just ended.
+      wanted = Math.max(wanted, own + Math.min(1, cursor));
+    }
     int height = Math.max(own, Math.min(wanted, canvas.height() - 2 - beside));
     int count = height - own + 1;
     // What is optional waits for "Done", unless there is room to spare or the cursor is on it.

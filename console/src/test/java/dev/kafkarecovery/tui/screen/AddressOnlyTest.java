@@ -3,6 +3,8 @@ package dev.kafkarecovery.tui.screen;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.tui.terminal.Key;
+import dev.kafkarecovery.tui.widget.Binding;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -55,5 +57,18 @@ final class AddressOnlyTest {
     console.refresh();
 
     assertThat(console.row("early-0")).endsWith("unknown");
+  }
+
+  @Test
+  void waiting_is_no_answer_beside_a_suspected_election() {
+    ConsoleRig console = outage();
+    console.cluster.put(partition("elected", 0).alive(1, "0:100").dead(4).leader(1).isr(1));
+    console.refresh();
+
+    assertThat(console.step()).contains("elected-0");
+    assertThat(console.press("c").bindings())
+        .flatMap(Binding::keys)
+        .contains(Key.of('p'))
+        .doesNotContain(Key.of('w'));
   }
 }

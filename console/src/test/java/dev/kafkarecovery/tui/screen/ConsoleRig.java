@@ -158,6 +158,11 @@ class ConsoleRig implements Display {
               }
 
               @Override
+              public boolean watches(Broker broker) {
+                return loggedFaults.containsKey(broker.id());
+              }
+
+              @Override
               public List<StartFault> suspects(Broker broker) {
                 return loggedFaults.getOrDefault(broker.id(), List.of());
               }

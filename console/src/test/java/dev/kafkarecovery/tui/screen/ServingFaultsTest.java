@@ -21,7 +21,7 @@ final class ServingFaultsTest {
         .map(StepRow::state)
         .containsExactly(StepRow.State.OPTIONAL);
 
-    console.loggedFaults.clear();
+    console.loggedFaults.put(101, List.of());
     console.refresh();
     assertThat(console.session.steps()).noneMatch(row -> row.cost().equals("/d is full"));
   }

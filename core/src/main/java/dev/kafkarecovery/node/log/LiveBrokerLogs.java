@@ -44,10 +44,14 @@ public final class LiveBrokerLogs implements ErrorLog {
    * Only a log that was named or that of a broker with a failed directory is worth its transfer.
    */
   @Override
+  public boolean watches(Broker broker) {
+    return broker.serving() && (sources.named().contains(broker.id()) || disks.hasIdleLogs(broker));
+  }
+
+  @Override
   public List<StartFault> suspects(Broker broker) {
-    boolean wanted = sources.named().contains(broker.id()) || disks.hasIdleLogs(broker);
     try {
-      return wanted
+      return watches(broker)
           ? errors(broker).asOptional().map(Errors::suspects).orElse(List.of())
           : List.of();
     } catch (InterruptedException e) {
