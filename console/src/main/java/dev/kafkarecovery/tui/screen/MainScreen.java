@@ -402,7 +402,8 @@ final class MainScreen extends Screen {
   public void draw(Canvas canvas) {
     TitleBar.draw(canvas, session);
     Optional<ClusterSnapshot> snapshot = state.snapshot();
-    int stepLines = canvas.height() < 27 ? 2 : canvas.height() < 42 ? 4 : canvas.height() / 6;
+    int stepLines =
+        canvas.height() < 27 ? StepsPane.LEAST : canvas.height() < 42 ? 4 : canvas.height() / 6;
     if (snapshot.isEmpty() || state.withoutCluster()) {
       down.drawWithoutCluster(canvas, steps, stepLines);
       return;

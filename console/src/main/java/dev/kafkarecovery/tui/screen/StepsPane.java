@@ -18,6 +18,9 @@ final class StepsPane {
   private static final int LEFT = 7;
   private static final int GAUGE = 10;
 
+  /** The lines that the pane gets in a small window, which leave no room for the previous step. */
+  static final int LEAST = 2;
+
   /** With no more lines than this, the last screen leaves out the finished steps. */
   private static final int FEW = 5;
 
@@ -95,7 +98,7 @@ final class StepsPane {
     int own = 1 + below(list.items().get(cursor), width).size();
     int worthShowing = list.items().size() - (lines > FEW ? 0 : list.last());
     int wanted = list.done() ? Math.min(lines, worthShowing) : lines;
-    if (lines >= FEW && !list.done()) {
+    if (lines > LEAST && !list.done()) {
       // A long caveat must not hide the step that has just ended.
       wanted = Math.max(wanted, own + Math.min(1, cursor));
     }
@@ -154,7 +157,7 @@ final class StepsPane {
   private boolean showsPrevious(int cursor, int height) {
     boolean failed =
         cursor > 0 && list.items().get(cursor - 1).row().state() == StepRow.State.FAILED;
-    return !list.done() && (failed || height > 2);
+    return !list.done() && (failed || height > LEAST);
   }
 
   private String title() {
