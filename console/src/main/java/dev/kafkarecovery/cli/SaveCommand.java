@@ -295,8 +295,8 @@ final class SaveCommand extends VerbCommand {
                       after,
                       broker,
                       disk,
-                      SaveText.verdict(after, broker, disk, disks.layouts().inUse())
-                          + offer(after, broker, disk)));
+                      SaveText.verdict(after, broker, disk, disks.current())
+                          + offer(after, broker, disk, log)));
       output.line(SaveText.complete(after));
     } else {
       output.error(SaveText.incomplete(after.incomplete()));
@@ -329,14 +329,16 @@ final class SaveCommand extends VerbCommand {
       RecoveryContext context, SaveProposal proposal, SaveResult result, Output output)
       throws InterruptedException {
     LeaderVerification verification =
-        new LeaderVerification(proposal.snapshot(), proposal.brokers());
+        new LeaderVerification(
+            proposal.snapshot(), proposal.brokers(), context.history().observations());
     LeaderVerification.Result found = verification.run(context, environment.stop()::requested);
     output.line(
         "Verifying the leaders of %s: %s."
             .formatted(
-                Words.count(verification.partitions().size(), "partition"),
+                Words.count(
+                    verification.partitions().size() + (long) found.earlier().size(), "partition"),
                 ReleaseText.outcome(found)));
-    ReleaseText.limit(found).ifPresent(output::line);
+    ReleaseText.remarks(found).forEach(output::line);
     ReleaseText.holes(found).forEach(result::problem);
     ReleaseText.failures(found).forEach(result::problem);
     if (dryRun && !found.holes().isEmpty()) {
@@ -346,10 +348,9 @@ final class SaveCommand extends VerbCommand {
     return found.failed().isEmpty();
   }
 
-  private String offer(SaveProposal after, int broker, DiskContents disk) {
+  private String offer(SaveProposal after, int broker, DiskContents disk, IncidentLog log) {
     return after
-        .beforeRelease(broker, disk)
-        .filter(any -> !verifyLeaders)
+        .beforeRelease(broker, disk, log.history().observations())
         .map(
             verification ->
                 " %s To do that first: %s --verify-leaders %s"

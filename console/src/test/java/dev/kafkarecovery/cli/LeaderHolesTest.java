@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.compress.Compression;
@@ -23,6 +25,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The leader has lost offsets 3 to 5, which only the disk of broker 3 still has. */
 final class LeaderHolesTest {
@@ -31,6 +35,9 @@ final class LeaderHolesTest {
   private final Set<Integer> withHole = new HashSet<>(Set.of(1));
   private long corrupt = -1;
   private boolean refused;
+
+  /** The key of each of the first offsets. A capital is a tombstone. */
+  private String keys = "";
 
   @BeforeEach
   void stop_broker_3() throws IOException {
@@ -54,14 +61,24 @@ final class LeaderHolesTest {
     if (refused && broker == 1) {
       return Observed.unknown(Observed.Reason.FAILED, "refused");
     }
+    if (offset >= 30) {
+      return Observed.known(new LogChunk(ByteBuffer.allocate(0), 0, 30));
+    }
     long first = withHole.contains(broker) && offset >= 3 ? Math.max(6, offset) : offset;
     ByteBuffer batch =
-        MemoryRecords.withRecords(first, Compression.NONE, 0, new SimpleRecord(1, new byte[1]))
-            .buffer();
+        MemoryRecords.withRecords(first, Compression.NONE, 0, record(first)).buffer();
     if (broker == 1 && first == corrupt) {
       batch.put(batch.limit() - 2, (byte) 7);
     }
     return Observed.known(new LogChunk(batch, 0, Long.MAX_VALUE));
+  }
+
+  private SimpleRecord record(long offset) {
+    byte[] key = {
+      (byte) (offset < keys.length() ? Character.toLowerCase(keys.charAt((int) offset)) : 'z')
+    };
+    boolean tombstone = offset < keys.length() && Character.isUpperCase(keys.charAt((int) offset));
+    return new SimpleRecord(1, key, tombstone ? null : new byte[1]);
   }
 
   private JsonNode save(String... options) {
@@ -85,13 +102,15 @@ final class LeaderHolesTest {
   }
 
   @Test
-  void a_gap_that_the_disk_has_too_is_no_hole() {
+  void a_gap_that_the_disk_has_too_is_named_and_saves_nothing() {
     withHole.add(3);
     assertThat(records("--verify-leaders")).isEqualTo(10);
+    assertThat(rig.tools.verb("save @saved --log-dirs 3=@data --verify-leaders").out())
+        .contains("offsets 3 to 5");
   }
 
   @Test
-  void only_a_corrupt_batch_counts_in_a_compacted_topic() {
+  void a_corrupt_batch_counts_in_a_compacted_topic() {
     setCompacted(true);
     corrupt = 8;
     assertThat(records("--verify-leaders")).isEqualTo(12);
@@ -142,5 +161,33 @@ final class LeaderHolesTest {
         (id, broker, offset, bytes) ->
             broker == 1 && offset == 2 ? LogChunk.CORRUPT : read(broker, offset));
     assertThat(records("--verify-leaders")).isEqualTo(18);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"abcdefdef, 10", "abcdefde, 17", "abcdDee, 10", "abcAeee, 17", "abcAeeea, 10"})
+  void a_gap_in_a_compacted_topic_is_a_hole_if_it_changes_a_key(String written, int saved) {
+    setCompacted(true);
+    keys = written;
+    assertThat(records("--verify-leaders")).isEqualTo(saved);
+  }
+
+  @Test
+  void a_leader_is_verified_once_for_each_epoch() {
+    withHole.clear();
+    assertThat(save("--verify-leaders").at("/volumes/0/text").asText())
+        .doesNotContain("--verify-leaders");
+    refused = true;
+    assertThat(save("--verify-leaders").get("complete").asBoolean()).isTrue();
+
+    rig.cluster.lead(new TopicPartition("pay", 0), OptionalInt.of(1));
+    assertThat(save().at("/volumes/0/text").asText()).contains("--verify-leaders");
+  }
+
+  @Test
+  void a_log_that_was_saved_whole_leaves_the_sum_open() {
+    assertThat(records()).isEqualTo(10);
+    assertThat(rig.tools.verb("save @whole --whole-logs --log-dirs 3=@data").status()).isZero();
+    JsonNode net = rig.tools.verb("check --output json").tree().get("netResult");
+    assertThat(net.findValuesAsText("cause")).containsExactly("WHOLE_LOGS_NOT_COMPARED");
   }
 }

@@ -142,7 +142,7 @@ public final class Collector {
         recordsMissing,
         sources.readings(),
         pods,
-        disks.layouts().inUse());
+        disks.current());
   }
 
   /**

@@ -37,7 +37,7 @@ import java.util.TreeSet;
  * @param recordsMissing whether the last check found records lost, or could not count them
  * @param sources how far each one was read
  * @param pods of all nodes, also those that serve; empty outside Kubernetes
- * @param ownDisks the nodes whose configuration or log names the directories that are read
+ * @param ownDisks the nodes whose directories are shown to be no earlier copies
  */
 public record Evidence(
     Observed<ClusterSnapshot> cluster,

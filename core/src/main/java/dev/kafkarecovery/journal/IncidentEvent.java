@@ -25,6 +25,7 @@ import dev.kafkarecovery.salvage.RecordSpan;
 import dev.kafkarecovery.salvage.RemoteSegment;
 import dev.kafkarecovery.salvage.RestoredCopy;
 import dev.kafkarecovery.salvage.SavedContent;
+import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.salvage.StatusRange;
 import dev.kafkarecovery.salvage.UnverifiedWrite;
@@ -69,6 +70,7 @@ import java.util.TreeMap;
   @JsonSubTypes.Type(name = "segments", value = IncidentEvent.Segments.class),
   @JsonSubTypes.Type(name = "untracked", value = IncidentEvent.Untracked.class),
   @JsonSubTypes.Type(name = "unsaved", value = IncidentEvent.Unsaved.class),
+  @JsonSubTypes.Type(name = "leader-verified", value = IncidentEvent.LeaderVerified.class),
   @JsonSubTypes.Type(name = "whole-logs", value = IncidentEvent.WholeLogsSaved.class),
   @JsonSubTypes.Type(name = "quorum", value = IncidentEvent.QuorumSeen.class),
   @JsonSubTypes.Type(name = "quorum-rebuilt", value = IncidentEvent.QuorumRebuilt.class),
@@ -82,6 +84,22 @@ public sealed interface IncidentEvent {
 
   /** The logs of a partition were read. */
   record Read(PartitionReading reading) implements IncidentEvent {}
+
+  /**
+   * All that a leader shares with the disks of these brokers was read.
+   *
+   * @param holes what it does not serve, and a disk has; a run without an end begins at a corrupt
+   *     batch
+   * @param sharedGaps what it and the disks all lack, in a topic that is not compacted
+   */
+  record LeaderVerified(
+      TopicPartition id,
+      String topicId,
+      int leaderEpoch,
+      List<Integer> brokers,
+      List<SavedRange.Offsets> holes,
+      List<SavedRange.Offsets> sharedGaps)
+      implements IncidentEvent {}
 
   /** A partition's leader was asked which records it has. */
   record Answered(LeaderAnswer answer) implements IncidentEvent {}
@@ -333,8 +351,13 @@ public sealed interface IncidentEvent {
    * A save of whole logs began or ended. No leader was compared, so its records count in no total.
    *
    * @param saved the {@link UnsavedFolder#subject} of each folder that the salvage directory holds
+   * @param partitions of the saved folders; empty in older journals
    */
-  record WholeLogsSaved(String directory, List<String> saved, List<UnsavedFolder> unsaved)
+  record WholeLogsSaved(
+      String directory,
+      List<String> saved,
+      List<UnsavedFolder> unsaved,
+      Optional<List<TopicPartition>> partitions)
       implements IncidentEvent {}
 
   /** The operator no longer wants to be told of this. */

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.journal;
 
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.ledger.Observation;
 import dev.kafkarecovery.ledger.PartitionReading;
@@ -10,14 +11,22 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /** The journalled readings and leaders' answers of one incident, by partition. */
 public final class Observations {
   private record Seen(Instant at, Observation observation) {}
 
+  private record WholeLog(Instant at, String directory) {}
+
   private final Map<TopicPartition, List<Seen>> partitions = new HashMap<>();
   private final Set<TopicPartition> recreated = new HashSet<>();
+  private final Map<TopicPartition, List<IncidentEvent.LeaderVerified>> verified = new HashMap<>();
+
+  /** When each log was saved whole that no restore has compared with its topic since. */
+  private final Map<TopicPartition, WholeLog> wholeLogs = new HashMap<>();
+
   private boolean quorumRebuilt;
 
   Observations() {}
@@ -28,6 +37,19 @@ public final class Observations {
       add(read.reading(), at);
     } else if (event instanceof IncidentEvent.Answered answered) {
       add(answered.answer(), at);
+    } else if (event instanceof IncidentEvent.LeaderVerified log) {
+      verified.computeIfAbsent(log.id(), any -> new ArrayList<>()).add(log);
+    } else if (event instanceof IncidentEvent.WholeLogsSaved save) {
+      for (TopicPartition id : save.partitions().orElse(List.of())) {
+        if (!id.internal()) {
+          wholeLogs.put(id, new WholeLog(at, save.directory()));
+        }
+      }
+    } else if (event instanceof IncidentEvent.Accounted restore) {
+      WholeLog log = wholeLogs.get(restore.id());
+      if (log != null && restore.directories().contains(log.directory())) {
+        wholeLogs.remove(restore.id());
+      }
     }
   }
 
@@ -66,6 +88,8 @@ public final class Observations {
     partitions.values().forEach(all -> all.removeIf(seen -> !seen.at().isAfter(before)));
     partitions.values().removeIf(List::isEmpty);
     recreated.clear();
+    verified.clear();
+    wholeLogs.values().removeIf(log -> !log.at().isAfter(before));
     quorumRebuilt = false;
   }
 
@@ -78,6 +102,32 @@ public final class Observations {
   public boolean leaderHadFlaws(TopicPartition id) {
     return of(id).stream()
         .anyMatch(seen -> seen instanceof PartitionReading reading && reading.leaderHasFlaws());
+  }
+
+  /**
+   * Returns the verification of a partition's present leader beside these disks, if there was one.
+   */
+  public Optional<IncidentEvent.LeaderVerified> verified(
+      PartitionState partition, List<Integer> brokers) {
+    return verified.getOrDefault(partition.id(), List.of()).stream()
+        .filter(
+            log ->
+                log.topicId().equals(partition.topicId())
+                    && log.leaderEpoch() == partition.leaderEpoch()
+                    && log.brokers().containsAll(brokers))
+        .findFirst();
+  }
+
+  /** Whether a log of this partition was saved whole, and no restore has read it. */
+  boolean savedWhole(TopicPartition id) {
+    return wholeLogs.containsKey(id);
+  }
+
+  /** Returns the partitions that were read or saved without a leader to compare them with. */
+  Set<TopicPartition> seenWithoutLeader() {
+    Set<TopicPartition> ids = readOffline();
+    ids.addAll(wholeLogs.keySet());
+    return ids;
   }
 
   /** Whether the journals lack this observation. */

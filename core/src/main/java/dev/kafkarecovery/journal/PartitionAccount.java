@@ -493,6 +493,9 @@ final class PartitionAccount {
     if (unknown.isEmpty() && known.isEmpty() && onlyCommitShowsLoss()) {
       addUnknown(UnknownLoss.Cause.LAST_LEADER_UNKNOWN, Set.of());
     }
+    if (history.observations().savedWhole(id)) {
+      addUnknown(UnknownLoss.Cause.WHOLE_LOGS_NOT_COMPARED, Set.of());
+    }
     if (mayHaveLostCommitMarker()) {
       addUnknown(UnknownLoss.Cause.TRANSACTION_CUT, Set.of());
     }

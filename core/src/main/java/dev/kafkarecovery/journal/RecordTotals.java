@@ -240,11 +240,21 @@ public record RecordTotals(
     return !alarming() && allSeen();
   }
 
+  /** Returns the topics that have a {@link UnknownLoss.Cause#suspect} cause. */
+  public Set<String> suspectTopics() {
+    Set<String> topics = new TreeSet<>();
+    for (UnknownLoss loss : unknowns) {
+      if (loss.cause().suspect()) {
+        topics.addAll(loss.topics());
+      }
+    }
+    return topics;
+  }
+
   /** Whether no loss can have gone unnoticed. */
   public boolean allSeen() {
     return unreadLeaders().isEmpty()
-        && unknowns.stream()
-            .noneMatch(loss -> loss.cause() == UnknownLoss.Cause.LAST_LEADER_UNKNOWN)
+        && suspectTopics().isEmpty()
         && !has(Flag.UNWATCHED)
         && count(Term.UNVERIFIED) == 0;
   }

@@ -27,6 +27,7 @@ final class TopicReports {
         topic ->
             topic.outages().isEmpty()
                 && topic.balances().isEmpty()
+                && topic.totals().suspectTopics().isEmpty()
                 && !history
                     .observations()
                     .anyWithoutCluster(partitions.getOrDefault(topic.topic(), List.of())));

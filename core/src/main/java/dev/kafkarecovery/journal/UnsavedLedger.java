@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
@@ -136,7 +137,7 @@ public final class UnsavedLedger {
       events.add(new IncidentEvent.Dismissed(Unfinished.UNSAVED, tail.subject()));
     }
     if (!folders.isEmpty()) {
-      events.add(new IncidentEvent.WholeLogsSaved("", List.of(), folders()));
+      events.add(new IncidentEvent.WholeLogsSaved("", List.of(), folders(), Optional.empty()));
     }
     return events;
   }

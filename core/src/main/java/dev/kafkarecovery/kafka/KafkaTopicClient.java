@@ -215,6 +215,10 @@ final class KafkaTopicClient implements TopicClient {
     if (data.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()) {
       return new Fetched(ByteBuffer.allocate(0), logStart(partition), 0);
     }
+    if (data.errorCode() == Errors.CORRUPT_MESSAGE.code()) {
+      // Kafka calls this error retriable, but a damaged log stays damaged.
+      throw Errors.CORRUPT_MESSAGE.exception();
+    }
     router.check(data.errorCode(), null);
     if (FetchResponse.recordsOrFail(data) instanceof MemoryRecords records
         && records.sizeInBytes() > 0) {

@@ -40,12 +40,19 @@ public record UnknownLoss(Cause cause, Set<String> topics, Set<Integer> brokers)
     RETURNED_UNREAD,
     /** A disk or a commit shows a truncation, but not that the last leader had no more. */
     LAST_LEADER_UNKNOWN,
+    /** Logs were saved whole, and no restore has compared them with their topics. */
+    WHOLE_LOGS_NOT_COMPARED,
     /** Saved records count as unsaved, because their files are not where they were. */
     FILES_MISSING;
 
     /** Whether there is a reason to think that more was lost than is counted. */
     public boolean alarming() {
-      return this != RETURNED_UNREAD && this != LAST_LEADER_UNKNOWN && this != FILES_MISSING;
+      return this != RETURNED_UNREAD && this != FILES_MISSING && !suspect();
+    }
+
+    /** Whether something hints at a loss, and may have a harmless explanation too. */
+    public boolean suspect() {
+      return this == LAST_LEADER_UNKNOWN || this == WHOLE_LOGS_NOT_COMPARED;
     }
   }
 

@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Logs that look the same as a snapshot of their broker while it ran: they show no shutdown, and no
- * configuration names their directories.
+ * Logs that look the same as an earlier copy: no configuration names their directories, and they do
+ * not show the shutdown that ended their broker's last leadership.
  *
  * @param lastWrite of any of them, by the times of their files
  */
@@ -24,7 +24,7 @@ public record PossibleCopy(int broker, List<TopicPartition> partitions, Instant 
   /**
    * Returns one for each broker whose disk may stand for the newest log of these partitions.
    *
-   * @param ownDisks the brokers that are shown to use the directories that were read
+   * @param ownDisks the brokers whose directories are shown to be no copies
    */
   public static List<PossibleCopy> in(
       Collection<PartitionState> partitions, Set<Integer> ownDisks) {
@@ -38,15 +38,14 @@ public record PossibleCopy(int broker, List<TopicPartition> partitions, Instant 
             || (partition.offline() && !partition.wasInSync(broker))) {
           continue;
         }
-        Optional<Replica.Dated> openEnded =
+        Optional<Replica.Dated> written =
             replica
                 .storage()
-                .filter(disk -> disk.closedCleanly().isEmpty())
                 .flatMap(Replica.Storage::dated)
                 .filter(dated -> dated.writtenAtMs() < Long.MAX_VALUE);
-        if (openEnded.isPresent()) {
+        if (written.isPresent()) {
           ids.computeIfAbsent(broker, any -> new ArrayList<>()).add(partition.id());
-          lastWrites.merge(broker, openEnded.get().writtenAtMs(), Math::max);
+          lastWrites.merge(broker, written.get().writtenAtMs(), Math::max);
         }
       }
     }

@@ -6,14 +6,17 @@ import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** Reads a part of a leader's log, and finds the offsets that a consumer would not get. */
 public final class HoleSearch {
+  /** Keeps the search within a small heap. */
+  private static final int MOST_GAPS = 2_000_000;
+
   private final RangeSaver reader;
 
   public HoleSearch(LogSource source, BooleanSupplier stop) {
@@ -36,68 +39,85 @@ public final class HoleSearch {
   }
 
   /**
-   * Passes on each run of offsets that the leader skips, and in which the range's own broker has a
-   * batch. A corrupt batch ends the search, and counts as a run without an end.
+   * Reads a range from its leader, and adds each run of offsets that the log skips. A corrupt batch
+   * ends the search, and counts as a run without an end.
    *
-   * @param compacted whether skipped offsets may be the cleaner's work, and so prove nothing
-   * @throws SalvageException if a log cannot be read, or the search was stopped
+   * @throws SalvageException if the log cannot be read, or the search was stopped
    */
-  public void run(TruncatedRange range, boolean compacted, Consumer<Offsets> found)
-      throws InterruptedException {
-    ReadAhead.Reader leader =
-        reader.reader(
-            new TruncatedRange(
-                range.partition(),
-                range.topicId(),
-                range.leader(),
-                range.leader(),
-                range.from(),
-                range.to(),
-                range.leaderEnd()));
-    long next = range.from();
-    while (next < range.to()) {
-      LogChunk chunk = leader.read(next);
-      if (chunk.startOffset() > next) {
-        // Retention has overtaken the search.
-        next = chunk.startOffset();
-        continue;
-      }
-      List<Offsets> skipped = new ArrayList<>();
-      long reached = chunk.batches().hasRemaining() ? walk(chunk, next, skipped) : range.to();
-      if (!chunk.batches().hasRemaining()) {
-        skipped.add(new Offsets(next, range.to()));
-      }
-      for (Offsets gap : skipped) {
-        Offsets shared = new Offsets(gap.from(), Math.min(gap.to(), range.to()));
-        if (!compacted && shared.from() < shared.to() && hasBatchIn(range, shared)) {
-          found.accept(gap);
-        }
-      }
-      if (reached == next) {
-        found.accept(new Offsets(next, Long.MAX_VALUE));
-        return;
-      }
-      next = reached;
-    }
+  public void gaps(TruncatedRange range, List<Offsets> found) throws InterruptedException {
+    Consumer<Offsets> add =
+        gap -> {
+          if (found.size() == MOST_GAPS) {
+            throw new SalvageException("its leader skips offsets in too many places");
+          }
+          found.add(gap);
+        };
+    new LogWalk(leaderOf(range), add, batch -> {})
+        .run(range.from(), range.to())
+        .ifPresent(corrupt -> found.add(new Offsets(corrupt, Long.MAX_VALUE)));
   }
 
-  /** Returns the offset after the intact batches with which a chunk begins. */
-  private static long walk(LogChunk chunk, long from, List<Offsets> skipped) {
-    long next = from;
-    try {
-      for (RecordBatch batch : MemoryRecords.readableRecords(chunk.batches()).batches()) {
-        if (!batch.isValid() || batch.nextOffset() <= next) {
-          break;
-        }
-        if (batch.baseOffset() > next) {
-          skipped.add(new Offsets(next, batch.baseOffset()));
-        }
-        next = batch.nextOffset();
+  private ReadAhead.Reader leaderOf(TruncatedRange range) {
+    return reader.reader(
+        new TruncatedRange(
+            range.partition(),
+            range.topicId(),
+            range.leader(),
+            range.leader(),
+            range.from(),
+            range.to(),
+            range.leaderEnd()));
+  }
+
+  /**
+   * Returns those of a leader's {@link #gaps} that cost records which the range's own broker has,
+   * in order.
+   *
+   * @throws SalvageException if a log cannot be read, or the search was stopped
+   */
+  public List<Offsets> holes(TruncatedRange range, List<Offsets> gaps, boolean compacted)
+      throws InterruptedException {
+    List<Offsets> skipped = new ArrayList<>(gaps);
+    skipped.removeIf(gap -> gap.to() <= range.from() || gap.from() >= range.to());
+    Optional<Offsets> corrupt =
+        skipped.stream().filter(gap -> gap.to() == Long.MAX_VALUE).findFirst();
+    corrupt.ifPresent(skipped::remove);
+    List<Offsets> holes =
+        new ArrayList<>(
+            compacted
+                ? notCleaned(range, skipped, corrupt.map(Offsets::from).orElse(Long.MAX_VALUE))
+                : filled(range, skipped));
+    corrupt.ifPresent(holes::add);
+    return holes;
+  }
+
+  /** Returns those of a leader's gaps in which the range's own broker has a batch. */
+  private List<Offsets> filled(TruncatedRange range, List<Offsets> gaps)
+      throws InterruptedException {
+    List<Offsets> filled = new ArrayList<>();
+    for (Offsets gap : gaps) {
+      if (hasBatchIn(
+          range, new Offsets(Math.max(gap.from(), range.from()), Math.min(gap.to(), range.to())))) {
+        filled.add(gap);
       }
-    } catch (KafkaException | IllegalArgumentException damaged) {
-      // The next chunk begins with the damaged batch, and gets no further.
     }
-    return next;
+    return filled;
+  }
+
+  /**
+   * Returns those of a compacted leader's gaps that the cleaner cannot have made.
+   *
+   * @param readable the offset up to which the leader's log can be read
+   */
+  private List<Offsets> notCleaned(TruncatedRange range, List<Offsets> gaps, long readable)
+      throws InterruptedException {
+    if (gaps.isEmpty()) {
+      return List.of();
+    }
+    RemovedKeys keys = new RemovedKeys(gaps);
+    keys.readDisk(reader.reader(range), Math.max(range.from(), gaps.get(0).from()), range.to());
+    keys.readLeader(leaderOf(range), range.from(), readable);
+    return keys.holes();
   }
 
   private boolean hasBatchIn(TruncatedRange range, Offsets gap) throws InterruptedException {

@@ -9,7 +9,6 @@ import dev.kafkarecovery.text.nodes.StartRiskText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -20,7 +19,7 @@ public final class ReleaseText {
   private ReleaseText() {}
 
   public static String possibleCopy(PossibleCopy copy) {
-    return "In the directories of broker %d, the files of %s were last written at %s. Nothing shows that the broker stopped there. If they are a snapshot from while it ran, its real disk has records that are neither counted nor saved: name that with --log-dirs."
+    return "In the directories of broker %d, the files of %s were last written at %s. Nothing shows that the broker last ran on them. If they are a snapshot or a backup, and it has run since, its real disk has records that are neither counted nor saved: name that with --log-dirs."
         .formatted(
             copy.broker(), Words.partitions(copy.partitions()), Words.moment(copy.lastWrite()));
   }
@@ -72,16 +71,30 @@ public final class ReleaseText {
     if (!result.holes().isEmpty()) {
       return "records are missing in " + Words.count(result.holes().size(), "partition");
     }
+    if (!result.sharedGaps().isEmpty()) {
+      return "offsets are missing in %s, on the disks too"
+          .formatted(Words.count(result.sharedGaps().size(), "partition"));
+    }
     return result.failed().isEmpty()
         ? "no fault was found in what they share with the disks"
         : Words.count(result.failed().size(), "log") + " could not be verified";
   }
 
-  public static Optional<String> limit(LeaderVerification.Result result) {
-    return result.compacted().isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            "A hole looks like compaction, so only checksums were verified in %s."
-                .formatted(Words.partitions(result.compacted())));
+  /** Returns what else a verification has to tell. */
+  public static List<String> remarks(LeaderVerification.Result result) {
+    List<String> lines = new ArrayList<>();
+    result
+        .sharedGaps()
+        .forEach(
+            (id, gaps) ->
+                lines.add(
+                    "%s: its leader and the disks all have %s%s. Unless the topic was once compacted, those records are lost, or only on another replica: look at its other copies before you replace one."
+                        .formatted(id, hole(gaps.get(0)), gaps.size() > 1 ? ", and more" : "")));
+    if (!result.earlier().isEmpty()) {
+      lines.add(
+          "Not read again, since an earlier run has verified the same leaders: %s."
+              .formatted(Words.partitions(result.earlier())));
+    }
+    return lines;
   }
 }

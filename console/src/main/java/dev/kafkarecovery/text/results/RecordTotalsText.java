@@ -48,6 +48,10 @@ public record RecordTotalsText(RecordTotals net) {
       return net.open() ? "No record is known to be lost so far" + scope() : allClear();
     }
     long all = net.truncated();
+    if (!net.anyLoss() && !net.suspectTopics().isEmpty()) {
+      return "No loss was counted, but records of %s may be missing"
+          .formatted(Words.few(net.suspectTopics(), 3));
+    }
     if (!net.anyLoss()) {
       return "No loss was seen"
           + (net.open() ? " so far" : "")
@@ -160,6 +164,9 @@ public record RecordTotalsText(RecordTotals net) {
           net.lost() + internal.truncated() > 0
               ? new Part(0, "perhaps", "more", "", Part.Kind.UNKNOWN)
               : new Part(0, "unknown", "how many lost", "", Part.Kind.UNKNOWN));
+    }
+    if (!net.unknown() && !internal.unknown() && !net.suspectTopics().isEmpty()) {
+      terms.add(new Part(0, "some", "not counted", "", Part.Kind.UNKNOWN));
     }
     return terms;
   }

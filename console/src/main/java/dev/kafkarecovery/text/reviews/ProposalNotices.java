@@ -112,7 +112,8 @@ public final class ProposalNotices {
     for (PossibleCopy copy : proposal.possibleCopies(advice.ownDisks())) {
       notices.add(
           new Notice(
-              "If the disk of broker %d is a snapshot, more may be lost".formatted(copy.broker()),
+              "If the disk of broker %d is an earlier copy, more may be lost"
+                  .formatted(copy.broker()),
               ReleaseText.possibleCopy(copy),
               copy.partitions()));
     }

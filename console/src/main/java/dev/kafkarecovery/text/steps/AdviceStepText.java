@@ -16,6 +16,7 @@ import dev.kafkarecovery.journal.UnsavedFolder;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.text.ComputedList;
 import dev.kafkarecovery.text.Notice;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.findings.FindingText;
@@ -242,6 +243,21 @@ public record AdviceStepText(Advice advice, Step step) {
   private boolean onlyStartShowsRepair(int node) {
     StartAdvice known = advice.nodes().get(node);
     return known != null && known.faultOnlyLogged() && advice.start(node).diskChecked();
+  }
+
+  /**
+   * Warns of a restart that overtakes the reading of a disk, where live replicas would follow that
+   * broker. A pod has its hold instead.
+   */
+  public Optional<String> restartWarning() {
+    boolean outsidePods = step.nodes().stream().allMatch(node -> advice.pod(node).isEmpty());
+    List<TopicPartition> ids =
+        step.action() == Action.READ_DISK && outsidePods ? step.electable() : List.of();
+    return ids.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Until the disks are read, turn off automatic restarts. If a broker returns with fewer records than a live replica, that truncates them too, in %s."
+                .formatted(Words.few(ComputedList.of(ids, TopicPartition::toString), 3)));
   }
 
   /** Returns what replaces the reading of a disk where only a provider has access. */

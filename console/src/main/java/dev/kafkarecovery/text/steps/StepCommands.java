@@ -338,6 +338,10 @@ public final class StepCommands {
           Instruction.remark("If a disk cannot be read, begin with the broker that stopped last."));
     }
     List<Instruction> lines = new ArrayList<>(List.of(withDisks(checkAgain())));
+    new AdviceStepText(advice, step)
+        .restartWarning()
+        .map(Instruction::remark)
+        .ifPresent(lines::add);
     if (advice.returnWhole(step) > 0) {
       if (new RecoveringText(advice).mayLoadUnseen(step)) {
         lines.add(

@@ -7,10 +7,8 @@ import dev.kafkarecovery.text.records.ReleaseText;
 import dev.kafkarecovery.text.results.RunText;
 import dev.kafkarecovery.tui.widget.QuestionScreen;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** Offers to verify the leaders before the volume of a lost broker is released. */
@@ -33,27 +31,13 @@ final class ReleasePresenter {
   private final ConsoleContext console;
   private final Operations operations;
   private final Runnable compareAgain;
-  private final Set<Integer> verified = new HashSet<>();
+
   private Optional<Running> running = Optional.empty();
 
   ReleasePresenter(ConsoleContext console, Operations operations, Runnable compareAgain) {
     this.console = console;
     this.operations = operations;
     this.compareAgain = compareAgain;
-  }
-
-  /** Whether one of these offers is for a broker, and has not been taken to its end. */
-  boolean open(List<Offer> offers, int broker) {
-    return !verified.contains(broker)
-        && offers.stream().anyMatch(offer -> offer.broker() == broker);
-  }
-
-  /** Returns the reasons of the offers that are still open. */
-  List<String> reasons(List<Offer> offers) {
-    return offers.stream()
-        .filter(offer -> !verified.contains(offer.broker()))
-        .map(offer -> offer.title() + ". " + offer.reason())
-        .toList();
   }
 
   List<StepRow> rows(List<Offer> offers) {
@@ -63,11 +47,10 @@ final class ReleasePresenter {
           row(
               run.offer(),
               StepRow.State.RUNNING,
-              "STOP verifying? The next verification begins again.",
+              "STOP verifying? The next verification begins with the log that is being read.",
               () -> run.stop().set(true)));
     }
     return offers.stream()
-        .filter(offer -> !verified.contains(offer.broker()))
         .map(
             offer ->
                 row(
@@ -99,7 +82,7 @@ final class ReleasePresenter {
             found -> {
               List<String> details = new ArrayList<>(ReleaseText.holes(found));
               details.addAll(ReleaseText.failures(found));
-              ReleaseText.limit(found).ifPresent(details::add);
+              details.addAll(ReleaseText.remarks(found));
               // A read-only console cannot journal a hole, so no save would include it.
               boolean remembered = found.holes().isEmpty() || context.readOnly().isEmpty();
               ended(
@@ -113,9 +96,7 @@ final class ReleasePresenter {
 
   private void ended(Offer offer, boolean complete, String outcome, List<String> details) {
     running = Optional.empty();
-    if (complete) {
-      verified.add(offer.broker());
-    }
+
     operations.finish(
         complete ? StepRow.State.FINISHED : StepRow.State.FAILED, offer.title(), outcome, details);
     compareAgain.run();

@@ -6,7 +6,7 @@ import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.LogTail;
-import dev.kafkarecovery.journal.SalvageLedger;
+import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.election.LeaderOperation;
 import dev.kafkarecovery.operation.salvage.DiskComparison;
@@ -171,7 +171,7 @@ public final class SavePresenter {
   private Compared compare(DiskComparison comparison, Basis wanted) throws InterruptedException {
     SaveProposal proposal =
         comparison.propose(disks, wanted.disks().keySet(), wanted.lost()).ifDue(wanted.lost());
-    SalvageLedger ledger = comparison.context().log().history().salvage();
+    IncidentHistory history = comparison.context().log().history();
     Map<Integer, Note> notes = new HashMap<>();
     List<String> verdicts = new ArrayList<>();
     List<ReleasePresenter.Offer> offers = new ArrayList<>();
@@ -180,11 +180,11 @@ public final class SavePresenter {
       int broker = disk.getKey();
       SaveProposal.Volume volume = proposal.volume(broker, disk.getValue());
 
-      notes.put(broker, new Note(volume, ledger.anySavedFrom(broker)));
-      verdicts.add(SaveText.verdict(proposal, broker, disk.getValue(), disks.layouts().inUse()));
+      notes.put(broker, new Note(volume, history.salvage().anySavedFrom(broker)));
+      verdicts.add(SaveText.verdict(proposal, broker, disk.getValue(), disks.current()));
       if (wanted.lost().contains(broker)) {
         proposal
-            .beforeRelease(broker, disk.getValue())
+            .beforeRelease(broker, disk.getValue(), history.observations())
             .ifPresent(
                 verification -> offers.add(new ReleasePresenter.Offer(broker, verification)));
       }
@@ -213,7 +213,8 @@ public final class SavePresenter {
         .map(comparison -> comparison.notes().get(broker))
         .map(
             note ->
-                note.volume() == SaveProposal.Volume.RELEASABLE && release.open(offers(), broker)
+                note.volume() == SaveProposal.Volume.RELEASABLE
+                        && offers().stream().anyMatch(offer -> offer.broker() == broker)
                     ? "keep the volume until the leaders are verified"
                     : SaveText.note(note.volume(), note.saved(), lost, need));
   }
@@ -286,7 +287,8 @@ public final class SavePresenter {
         .map(
             comparison ->
                 Stream.concat(
-                        release.reasons(comparison.offers()).stream(),
+                        comparison.offers().stream()
+                            .map(offer -> offer.title() + ". " + offer.reason()),
                         comparison.verdicts().stream())
                     .toList())
         .orElse(List.of());

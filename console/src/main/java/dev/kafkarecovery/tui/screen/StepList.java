@@ -214,6 +214,7 @@ final class StepList {
     }
     ConsoleState state = session.state();
     List<String> lines = new ArrayList<>();
+    new AdviceStepText(state.advice(), step).restartWarning().ifPresent(lines::add);
     Set<OfflineCase> told = new HashSet<>();
     for (OfflineGroup group : step.groups()) {
       if (!state.advice().electedByKafka(group.first()) && told.add(group.offlineCase())) {

@@ -282,6 +282,17 @@ public final class BrokerDisks {
     return Optional.ofNullable(byBroker.get(broker)).flatMap(reader -> reader.oldCopy(lastUses));
   }
 
+  /** Returns the brokers whose directories are shown to be no earlier copies. Never blocks. */
+  public Set<Integer> current() {
+    Set<Integer> brokers = layouts().inUse();
+    for (DiskReader reader : byBroker.values()) {
+      if (lastUses.stoppedOn(reader.stopped())) {
+        brokers.add(reader.broker());
+      }
+    }
+    return brokers;
+  }
+
   /** What running nodes have shown of their paths. */
   public KnownPaths knownPaths() {
     return finder.known();

@@ -139,6 +139,12 @@ final class LastUses {
         : broker.disks().stream().filter(this::guessed).toList();
   }
 
+  /** Whether a broker's directories have both its last leader epoch and the shutdown after that. */
+  boolean stoppedOn(StoppedBroker broker) {
+    return broker.disks().stream().allMatch(DirectoryLogs::closedCleanly)
+        && LastUse.anyConfirmed(broker, this::of);
+  }
+
   private LastUse of(DirectoryLogs disk) {
     LastUse seen = known.get(Volume.of(disk));
     if (seen != null) {

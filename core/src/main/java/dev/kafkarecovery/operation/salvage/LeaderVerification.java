@@ -9,6 +9,8 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.journal.IncidentEvent;
+import dev.kafkarecovery.journal.IncidentEvent.LeaderVerified;
+import dev.kafkarecovery.journal.Observations;
 import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.plan.Truncation;
@@ -17,10 +19,10 @@ import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.salvage.TruncatedRange;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -31,41 +33,73 @@ import java.util.function.BooleanSupplier;
  * hole, and followers copy it, so such a disk may have the only intact copy.
  *
  * @param snapshot of the partitions on those disks
+ * @param journalled has the logs that need not be read again
  */
-public record LeaderVerification(ClusterSnapshot snapshot, Set<Integer> brokers) {
+public record LeaderVerification(
+    ClusterSnapshot snapshot, Set<Integer> brokers, Observations journalled) {
+  /** A topic that was once compacted has countless gaps. */
+  private static final int SHARED_GAPS_KEPT = 10;
+
   /**
    * What the reading found.
    *
    * @param holes the offsets that a leader does not serve; a run without an end begins at a corrupt
    *     batch
    * @param failed why a log was not read to its end
-   * @param compacted the partitions in which only corrupt batches could be found
+   * @param sharedGaps the offsets that a leader and the disks all lack, in topics that are not
+   *     compacted
+   * @param earlier the partitions that an earlier run has read
    */
   public record Result(
       Map<TopicPartition, List<Offsets>> holes,
       Map<TopicPartition, String> failed,
-      Set<TopicPartition> compacted) {}
+      Map<TopicPartition, List<Offsets>> sharedGaps,
+      Set<TopicPartition> earlier) {
+    private void add(LeaderVerified log) {
+      if (!log.holes().isEmpty()) {
+        holes.put(log.id(), log.holes());
+      }
+      if (!log.sharedGaps().isEmpty()) {
+        sharedGaps.put(log.id(), log.sharedGaps());
+      }
+    }
+  }
 
   /** Returns the partitions that it would read. */
   public List<TopicPartition> partitions() {
     return snapshot.partitions().stream()
-        .filter(partition -> !shared(partition).isEmpty())
+        .filter(partition -> !unread(partition).isEmpty())
         .map(PartitionState::id)
         .toList();
   }
 
-  /** Estimates how much it would read. */
+  /**
+   * Estimates how much it would read of the leaders. A compacted log can take three times its size.
+   */
   public long bytes() {
     long bytes = 0;
     for (PartitionState partition : snapshot.partitions()) {
-      for (TruncatedRange range : shared(partition)) {
+      long largest = 0;
+      for (TruncatedRange range : unread(partition)) {
         Replica disk = partition.replica(range.broker()).orElseThrow();
-        bytes +=
-            LogTail.of(partition, disk, range.from()).bytes().orElse(0)
-                - LogTail.of(partition, disk, range.to()).bytes().orElse(0);
+        largest =
+            Math.max(
+                largest,
+                LogTail.of(partition, disk, range.from()).bytes().orElse(0)
+                    - LogTail.of(partition, disk, range.to()).bytes().orElse(0));
       }
+      bytes += largest;
     }
     return bytes;
+  }
+
+  private Optional<LeaderVerified> earlier(PartitionState partition) {
+    return journalled.verified(
+        partition, shared(partition).stream().map(TruncatedRange::broker).toList());
+  }
+
+  private List<TruncatedRange> unread(PartitionState partition) {
+    return earlier(partition).isPresent() ? List.of() : shared(partition);
   }
 
   /** Returns the local offsets that each disk has in common with the leader, by their epochs. */
@@ -93,11 +127,11 @@ public record LeaderVerification(ClusterSnapshot snapshot, Set<Integer> brokers)
   }
 
   /**
-   * Blocks. Unless the context is read-only, it journals each hole, so that the next save includes
-   * its records.
+   * Blocks. Unless the context is read-only, it journals each log as it ends, so that the next save
+   * includes its holes and the next verification passes over it.
    */
   public Result run(RecoveryContext context, BooleanSupplier stop) throws InterruptedException {
-    Result result = new Result(new TreeMap<>(), new TreeMap<>(), new TreeSet<>());
+    Result result = new Result(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeSet<>());
     Map<String, TopicPolicy> policies = context.cluster().topicPolicies();
     try (Activity reading = Activity.begin("Verifying the leaders' logs")) {
       reading.expectBytes(bytes());
@@ -105,49 +139,94 @@ public record LeaderVerification(ClusterSnapshot snapshot, Set<Integer> brokers)
       for (PartitionState partition : snapshot.partitions()) {
         if (partition.log(partition.leader().orElse(-1)).isEmpty()) {
           result.failed().put(partition.id(), "no leader has answered");
-        }
-        TopicPolicy policy = policies.get(partition.id().topic());
-        List<LogTail> unsaved =
-            verify(partition, search, policy == null || policy.compacted(), result);
-        if (!unsaved.isEmpty() && context.readOnly().isEmpty()) {
-          PartitionReading seen =
-              PartitionReading.besideLeader(partition, context.sources())
-                  .withLeaderLacking(Objects.requireNonNull(result.holes().get(partition.id())));
-          context
-              .log()
-              .record(
-                  List.of(
-                      new IncidentEvent.Read(seen), new IncidentEvent.Unsaved(unsaved, List.of())));
+        } else if (earlier(partition).isPresent()) {
+          result.add(earlier(partition).get());
+          result.earlier().add(partition.id());
+        } else if (!shared(partition).isEmpty()) {
+          // Without the policy every gap counts, which can only save too much.
+          TopicPolicy policy = policies.get(partition.id().topic());
+          List<IncidentEvent> news =
+              verify(partition, search, policy != null && policy.compacted(), context, result);
+          if (context.readOnly().isEmpty()) {
+            context.log().record(news);
+          }
         }
       }
     }
     return result;
   }
 
-  /** Adds one partition to the result, and returns each disk's log from its first hole on. */
-  private List<LogTail> verify(
-      PartitionState partition, HoleSearch search, boolean compacted, Result result)
+  /** Adds one partition to the result, and returns what to journal of it. */
+  private List<IncidentEvent> verify(
+      PartitionState partition,
+      HoleSearch search,
+      boolean compacted,
+      RecoveryContext context,
+      Result result)
       throws InterruptedException {
+    List<TruncatedRange> ranges = shared(partition);
+    List<Offsets> gaps = new ArrayList<>();
+    Set<Offsets> holes = new TreeSet<>(Comparator.comparingLong(Offsets::from));
     List<LogTail> unsaved = new ArrayList<>();
-    Set<Offsets> all = new LinkedHashSet<>();
-    for (TruncatedRange range : shared(partition)) {
-      List<Offsets> holes = new ArrayList<>();
+    try {
+      search.gaps(span(ranges), gaps);
+    } catch (SalvageException e) {
+      result.failed().put(partition.id(), String.valueOf(e.getMessage()));
+    }
+    for (TruncatedRange range : ranges) {
       try {
-        search.run(range, compacted, holes::add);
+        List<Offsets> own = search.holes(range, gaps, compacted);
+        if (!own.isEmpty()) {
+          holes.addAll(own);
+          unsaved.add(
+              LogTail.of(
+                  partition,
+                  partition.replica(range.broker()).orElseThrow(),
+                  Math.max(range.from(), own.get(0).from())));
+        }
       } catch (SalvageException e) {
-        result.failed().put(partition.id(), String.valueOf(e.getMessage()));
-      }
-      if (compacted) {
-        result.compacted().add(partition.id());
-      }
-      if (!holes.isEmpty()) {
-        all.addAll(holes);
-        result.holes().put(partition.id(), List.copyOf(all));
-        unsaved.add(
-            LogTail.of(
-                partition, partition.replica(range.broker()).orElseThrow(), holes.get(0).from()));
+        result.failed().putIfAbsent(partition.id(), String.valueOf(e.getMessage()));
       }
     }
-    return unsaved;
+    boolean complete = !result.failed().containsKey(partition.id());
+    List<Offsets> sharedGaps =
+        compacted || !complete
+            ? List.of()
+            : gaps.stream().filter(gap -> !holes.contains(gap)).limit(SHARED_GAPS_KEPT).toList();
+    LeaderVerified log =
+        new LeaderVerified(
+            partition.id(),
+            partition.topicId(),
+            partition.leaderEpoch(),
+            ranges.stream().map(TruncatedRange::broker).toList(),
+            List.copyOf(holes),
+            sharedGaps);
+    result.add(log);
+
+    List<IncidentEvent> news = new ArrayList<>();
+    if (!holes.isEmpty()) {
+      news.add(
+          new IncidentEvent.Read(
+              PartitionReading.besideLeader(partition, context.sources())
+                  .withLeaderLacking(log.holes())));
+      news.add(new IncidentEvent.Unsaved(unsaved, List.of()));
+    }
+    if (complete) {
+      news.add(log);
+    }
+    return news;
+  }
+
+  /** Returns one range over all these, so that the leader is read once for all disks. */
+  private static TruncatedRange span(List<TruncatedRange> ranges) {
+    TruncatedRange first = ranges.get(0);
+    return new TruncatedRange(
+        first.partition(),
+        first.topicId(),
+        first.leader(),
+        first.leader(),
+        ranges.stream().mapToLong(TruncatedRange::from).min().orElseThrow(),
+        ranges.stream().mapToLong(TruncatedRange::to).max().orElseThrow(),
+        first.leaderEnd());
   }
 }

@@ -10,6 +10,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.Observations;
 import dev.kafkarecovery.plan.RecordSaver.Removal;
 import dev.kafkarecovery.plan.Truncation;
 import java.util.ArrayList;
@@ -222,11 +223,12 @@ public record SaveProposal(
 
   /**
    * Returns the verification to offer before a broker's volume is given up; empty if it is still
-   * needed, or shares no record.
+   * needed, or shares no record that is unverified.
    */
-  public Optional<LeaderVerification> beforeRelease(int broker, DiskContents disk) {
+  public Optional<LeaderVerification> beforeRelease(
+      int broker, DiskContents disk, Observations journalled) {
     Volume volume = volume(broker, disk);
-    LeaderVerification verification = new LeaderVerification(snapshot, Set.of(broker));
+    LeaderVerification verification = new LeaderVerification(snapshot, Set.of(broker), journalled);
     boolean dispensable = volume == Volume.RELEASABLE || volume == Volume.VOTER;
     return dispensable && !verification.partitions().isEmpty()
         ? Optional.of(verification)

@@ -2,6 +2,7 @@ package dev.kafkarecovery.operation.salvage;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.journal.IncidentEvent;
@@ -121,19 +122,23 @@ public final class WholeLogs {
       List<UnsavedFolder> refused,
       Function<LogTail, Optional<String>> whyUnsaved) {
     List<String> saved = new ArrayList<>();
+    List<TopicPartition> partitions = new ArrayList<>();
     List<UnsavedFolder> unsaved = new ArrayList<>(refused);
     for (WholeLogFolders disk : disks) {
       for (Map.Entry<Path, LogTail> folder : disk.savable().entrySet()) {
         int broker = folder.getValue().broker();
         String path = folder.getKey().toString();
-        whyUnsaved
-            .apply(folder.getValue())
-            .ifPresentOrElse(
-                why -> unsaved.add(new UnsavedFolder(broker, path, why)),
-                () -> saved.add(UnsavedFolder.subject(broker, path)));
+        Optional<String> why = whyUnsaved.apply(folder.getValue());
+        if (why.isPresent()) {
+          unsaved.add(new UnsavedFolder(broker, path, why.get()));
+        } else {
+          saved.add(UnsavedFolder.subject(broker, path));
+          partitions.add(folder.getValue().id());
+        }
       }
     }
-    return new IncidentEvent.WholeLogsSaved(directory.toAbsolutePath().toString(), saved, unsaved);
+    return new IncidentEvent.WholeLogsSaved(
+        directory.toAbsolutePath().toString(), saved, unsaved, Optional.of(partitions));
   }
 
   public static Result copy(

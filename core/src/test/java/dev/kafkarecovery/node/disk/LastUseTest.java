@@ -13,6 +13,7 @@ import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.host.Shells;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.journal.file.JournalStore;
+import dev.kafkarecovery.plan.PossibleCopy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -314,5 +315,16 @@ final class LastUseTest {
 
     assertThat(disk.outdated(disk.describe(List.of(idle)))).isEmpty();
     assertThat(inDoubt(later.with(List.of(disk)), idle)).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, true, 0", "4, false, 1", "3, true, 1"})
+  void only_a_shutdown_in_the_last_epoch_rules_out_a_copy(int epoch, boolean clean, int copies)
+      throws Exception {
+    BrokerDisks disks = disks(epoch, clean, "903=" + folder.resolve("d903"));
+    List<PartitionState> read =
+        disks.addLogs(List.of(PAY), Set.of(902), DiskHints.NONE, gaps, DiskWait.of(LIMIT));
+
+    assertThat(PossibleCopy.in(read, disks.current())).hasSize(copies);
   }
 }
