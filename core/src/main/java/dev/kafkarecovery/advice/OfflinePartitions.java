@@ -13,7 +13,6 @@ import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The planner's decisions about the offline partitions, in groups. Most refreshes change nothing or
@@ -73,8 +73,7 @@ public final class OfflinePartitions {
       same = same && before != null && decision.sameExceptTime(before);
       decided.put(decision.id(), decision);
     }
-    return new OfflinePartitions(
-        now, by, chosen, decided, same ? groups : group(decided.values(), chosen));
+    return new OfflinePartitions(now, by, chosen, decided, same ? groups : group(all, chosen));
   }
 
   private Decision decide(PartitionState partition, RecoveryPlanner by) {
@@ -82,27 +81,14 @@ public final class OfflinePartitions {
     return before == null ? by.decide(partition) : by.decide(partition, before, planner);
   }
 
-  private static List<OfflineGroup> group(Collection<Decision> decisions, OperatorChoices chosen) {
-    Map<List<Object>, List<Decision>> alike = new LinkedHashMap<>();
-    for (Decision decision : decisions) {
-      // A list is hashed much faster than a record.
-      List<Object> key =
-          List.of(
-              OfflineCase.of(decision),
-              state(decision, chosen),
-              decision.brokers(),
-              chosen.lost().isEmpty() ? List.of() : decision.partition().lastInSync(),
-              decision.partly(),
-              decision.better(),
-              decision.keepDown(),
-              decision.leader().isPresent(),
-              decision.risksRemote(),
-              decision.id().internal(),
-              decision.loss().lost().isPresent(),
-              decision.savableMeanwhile(),
-              allReadable(decision));
-      alike.computeIfAbsent(key, unused -> new ArrayList<>()).add(decision);
-    }
+  private static List<OfflineGroup> group(List<Decision> decisions, OperatorChoices chosen) {
+    Map<List<Object>, List<Decision>> alike =
+        decisions.parallelStream()
+            .collect(
+                Collectors.groupingBy(
+                    decision -> likeness(decision, chosen),
+                    LinkedHashMap::new,
+                    Collectors.toList()));
     List<OfflineGroup> groups = new ArrayList<>();
     for (List<Decision> members : alike.values()) {
       List<DataLoss> losses = new ArrayList<>(members.size());
@@ -118,6 +104,27 @@ public final class OfflinePartitions {
         Comparator.comparing((OfflineGroup group) -> group.offlineCase().step())
             .thenComparing(group -> -group.decisions().size()));
     return groups;
+  }
+
+  /**
+   * Returns what the partitions of a group have in common. A list is hashed much faster than a
+   * record.
+   */
+  private static List<Object> likeness(Decision decision, OperatorChoices chosen) {
+    return List.of(
+        OfflineCase.of(decision),
+        state(decision, chosen),
+        decision.brokers(),
+        chosen.lost().isEmpty() ? List.of() : decision.partition().lastInSync(),
+        decision.partly(),
+        decision.better(),
+        decision.keepDown(),
+        decision.leader().isPresent(),
+        decision.risksRemote(),
+        decision.id().internal(),
+        decision.loss().lost().isPresent(),
+        decision.savableMeanwhile(),
+        allReadable(decision));
   }
 
   private static OfflineGroup.State state(Decision decision, OperatorChoices chosen) {

@@ -49,6 +49,12 @@ final class ReturnRisks {
     return starting;
   }
 
+  /** Returns how many partitions of a group lack no record once these brokers are back. */
+  int whole(OfflineGroup group, List<Integer> brokers) {
+    return (int)
+        group.decisions().parallelStream().filter(decision -> !mayLack(decision, brokers)).count();
+  }
+
   /** Whether a partition may lack records although these brokers return. */
   boolean mayLack(Decision decision, List<Integer> brokers) {
     // An earlier step stops a stale broker that is still starting.

@@ -71,9 +71,7 @@ public record Step(
       boolean returns =
           group.offlineCase().returnsWhole() && nodes.stream().anyMatch(group::awaits);
       if (returns || group.lossless()) {
-        for (Decision decision : group.decisions()) {
-          count += risks.mayLack(decision, nodes) ? 0 : 1;
-        }
+        count += risks.whole(group, nodes);
       }
     }
     return count;

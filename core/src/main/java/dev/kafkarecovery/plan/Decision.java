@@ -142,8 +142,8 @@ public record Decision(
   public List<Integer> damaged() {
     return partition.brokers(
         replica ->
-            (replica.damaged() || replica.flaws().stream().anyMatch(LogFlaw::seen))
-                && brokers.contains(replica.broker()));
+            brokers.contains(replica.broker())
+                && (replica.damaged() || replica.flaws().stream().anyMatch(LogFlaw::seen)));
   }
 
   /** Those of {@code brokers} whose logs Kafka may replace with empty ones. */

@@ -6,7 +6,6 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -254,17 +253,7 @@ public record OfflineCase(
         decision.lastLeaderRestarted() ? Cause.LAST_LEADER_RESTARTED : unlessDiverged;
     Cause cause = decision.committedOnlyOnLeader() > 0 ? Cause.DIVERGED : undiverged;
 
-    List<Replica> awaited =
-        decision.brokers().stream()
-            .flatMap(broker -> decision.partition().replica(broker).stream())
-            .toList();
-    Evidence evidence =
-        awaited.stream().map(Evidence::of).max(Comparator.naturalOrder()).orElse(Evidence.NOT_READ);
-    List<Integer> worst =
-        awaited.stream()
-            .filter(replica -> Evidence.of(replica) == evidence)
-            .map(Replica::broker)
-            .toList();
+    Evidence evidence = worstEvidence(decision);
     BiFunction<Recommendation, List<Integer>, OfflineCase> next =
         (what, brokers) ->
             new OfflineCase(
@@ -274,7 +263,7 @@ public record OfflineCase(
       return next.apply(Recommendation.STOP_FIRST, List.of(wiped.get()));
     }
     if (evidence == Evidence.NOT_LOADABLE && decision.start() != StartAdvice.Need.REPAIR) {
-      return next.apply(Recommendation.FIX_LOG, worst);
+      return next.apply(Recommendation.FIX_LOG, awaitedWith(evidence, decision));
     }
     if (prefersLiveReplica(decision)) {
       return next.apply(Recommendation.KEEP_DOWN_AND_ELECT, decision.brokers());
@@ -283,7 +272,7 @@ public record OfflineCase(
       return next.apply(Recommendation.KEEP_DOWN, decision.heldBack().stream().sorted().toList());
     }
     if (evidence == Evidence.NOT_SUPPLIED) {
-      return next.apply(Recommendation.SUPPLY_DIRS, worst);
+      return next.apply(Recommendation.SUPPLY_DIRS, awaitedWith(evidence, decision));
     }
     if (decision.kind() == Decision.Kind.AWAIT_BROKER || decision.starting()) {
       return next.apply(Recommendation.WAIT, decision.brokers());
@@ -306,6 +295,29 @@ public record OfflineCase(
     return next.apply(step, onlyStopped ? decision.stopped() : decision.brokers());
   }
 
+  private static Evidence worstEvidence(Decision decision) {
+    Evidence worst = Evidence.NOT_NEEDED;
+    for (Replica replica : decision.partition().replicas()) {
+      if (decision.brokers().contains(replica.broker())) {
+        Evidence own = Evidence.of(replica);
+        worst = own.compareTo(worst) > 0 ? own : worst;
+      }
+    }
+    return worst == Evidence.NOT_NEEDED ? Evidence.NOT_READ : worst;
+  }
+
+  private static List<Integer> awaitedWith(Evidence evidence, Decision decision) {
+    return decision.brokers().stream()
+        .filter(
+            broker ->
+                decision
+                    .partition()
+                    .replica(broker)
+                    .filter(replica -> Evidence.of(replica) == evidence)
+                    .isPresent())
+        .toList();
+  }
+
   /**
    * Whether the logs that could return are damaged or behind, and add no record or must not be
    * started.
@@ -313,8 +325,8 @@ public record OfflineCase(
   private static boolean prefersLiveReplica(Decision decision) {
     boolean addsNothing = decision.loss().lost().orElse(-1) == 0;
     boolean damaged =
-        decision.damaged().containsAll(decision.brokers())
-            && (addsNothing || !decision.heldBack().isEmpty());
+        (addsNothing || !decision.heldBack().isEmpty())
+            && decision.damaged().containsAll(decision.brokers());
     boolean behind = decision.heldBack().containsAll(decision.brokers());
     for (int broker : decision.heldBack()) {
       Replica replica = decision.partition().replica(broker).orElseThrow();
