@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -171,5 +172,27 @@ final class ElectionEvidenceTest {
         .asString()
         .contains("pay-0")
         .doesNotContain("alone-0");
+  }
+
+  @Test
+  void a_suspected_election_outlasts_the_outage() {
+    cluster.put(
+        pay().alive(1, "0:10").dead(3).isr(3),
+        Partitions.partition("suspect", 0).alive(1, "0:10").dead(3).leader(1).isr(1));
+    tools.verb("check");
+    assertThat(elect().status()).isZero();
+
+    assertThat(tools.verb("brokers").out()).contains("suspect-0");
+    assertThat(tools.verb("check --output json").tree().at("/netResult/unknown").toString())
+        .contains("suspect");
+  }
+
+  @Test
+  void a_verdict_names_a_partition_that_was_elected_between_two_checks() {
+    cluster.put(pay().alive(1, "0:10").dead(3).isr(3));
+    tools.verb("check");
+    cluster.lead(PAY, OptionalInt.of(1));
+
+    assertThat(tools.verb("brokers").out()).contains(StartRiskText.suspected(List.of(PAY)));
   }
 }

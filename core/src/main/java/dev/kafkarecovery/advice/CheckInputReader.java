@@ -22,6 +22,7 @@ import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.operation.ElectionSearch;
 import dev.kafkarecovery.operation.LedgerUpdate;
 import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.operation.SuspectedElections;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.SalvagedEvidence;
 import java.time.Duration;
@@ -109,7 +110,8 @@ final class CheckInputReader {
             unsaved,
             stopped,
             lost,
-            minIsrOfOffline(health, stopped));
+            minIsrOfOffline(health, stopped),
+            SuspectedElections.byBroker(health, incident));
     return new CheckInput(
         health,
         incident,

@@ -31,7 +31,7 @@ final class EarlierSteps {
     boolean reached = false;
     for (Step step : advice.steps()) {
       reached |= step.stage() == stage;
-      boolean deferred = reached && step.finding().isEmpty();
+      boolean deferred = reached && (step.finding().isEmpty() || step.stage() == Stage.FOLLOWERS);
       if (deferred) {
         continue;
       }

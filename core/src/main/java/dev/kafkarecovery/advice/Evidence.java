@@ -77,6 +77,11 @@ public record Evidence(
     return ids;
   }
 
+  /** See {@link SuspectedElections#byBroker}. */
+  Map<Integer, Set<TopicPartition>> suspectedElections() {
+    return findings.asOptional().map(found -> found.offline().suspected()).orElse(Map.of());
+  }
+
   /** The verdict on the restart of each live broker that has a failed log directory. */
   Map<Integer, StartVerdict> restarts() {
     return findings.asOptional().map(found -> found.offline().restarts()).orElse(Map.of());

@@ -36,12 +36,9 @@ final class Verdicts {
   /** For each node that is down, that a source tells of, or that has unsaved records. */
   static Map<Integer, StartAdvice> of(Evidence evidence, Set<Integer> lost) {
     Map<Integer, StartAdvice> verdicts = new TreeMap<>();
-    Map<Integer, List<TopicPartition>> suspected = SuspectedElections.byBroker(evidence);
+
     partitionsByNode(evidence)
-        .forEach(
-            (node, own) ->
-                verdicts.put(
-                    node, of(node, own, suspected.getOrDefault(node, List.of()), evidence, lost)));
+        .forEach((node, own) -> verdicts.put(node, of(node, own, evidence, lost)));
     return verdicts;
   }
 
@@ -89,7 +86,7 @@ final class Verdicts {
                         journals.history().map(IncidentHistory::saves))));
     basis.add(evidence.beingRead());
     basis.add(evidence.electedByOthers());
-    basis.add(SuspectedElections.byBroker(evidence));
+    basis.add(evidence.suspectedElections());
     for (int node : nodes(evidence)) {
       BrokerStart start = evidence.start(node);
       basis.add(List.of(node, start.verdict(), start.remedy(), start.faults(), start.pending()));
@@ -105,13 +102,12 @@ final class Verdicts {
   }
 
   private static StartAdvice of(
-      int node,
-      List<PartitionState> own,
-      List<TopicPartition> suspected,
-      Evidence evidence,
-      Set<Integer> lost) {
+      int node, List<PartitionState> own, Evidence evidence, Set<Integer> lost) {
+
     BrokerStart start = evidence.start(node);
     StartVerdict verdict = asItIs(node, own, evidence);
+    List<TopicPartition> suspected =
+        List.copyOf(evidence.suspectedElections().getOrDefault(node, Set.of()));
     if (!suspected.isEmpty() && verdict.has(StartRisk.Kind.DISK_NOT_READ)) {
       verdict =
           verdict.with(

@@ -2,6 +2,7 @@ package dev.kafkarecovery.check;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import java.util.Collection;
 import java.util.List;
@@ -17,6 +18,8 @@ import java.util.Set;
  * @param nodes what the logs, disks and pods of the stopped ones show
  * @param lost those that the journals record as declared lost
  * @param minIsr of the topics with offline partitions; read only while a broker is starting
+ * @param suspected by broker, the partitions that an unrecorded election may have given a leader
+ *     without its records
  */
 public record OfflineBrokers(
     Map<Integer, List<String>> failedDirs,
@@ -24,7 +27,8 @@ public record OfflineBrokers(
     UnsavedRecords unsaved,
     Map<Integer, BrokerRecovery> nodes,
     Set<Integer> lost,
-    Map<String, Integer> minIsr) {
+    Map<String, Integer> minIsr,
+    Map<Integer, Set<TopicPartition>> suspected) {
 
   public boolean anyInPod(Collection<Integer> brokers) {
     return nodes.values().stream()

@@ -31,6 +31,7 @@ final class EventKinds {
     return event instanceof IncidentEvent.BrokerSeen
         || (event instanceof IncidentEvent.Read && !readWithoutCluster(event))
         || event instanceof IncidentEvent.Answered
+        || event instanceof IncidentEvent.ElectionsSuspected
         || event instanceof IncidentEvent.LeaderVerified
         || event instanceof IncidentEvent.FilesMissing
         || event instanceof IncidentEvent.Declared

@@ -71,6 +71,7 @@ import java.util.TreeMap;
   @JsonSubTypes.Type(name = "untracked", value = IncidentEvent.Untracked.class),
   @JsonSubTypes.Type(name = "unsaved", value = IncidentEvent.Unsaved.class),
   @JsonSubTypes.Type(name = "leader-verified", value = IncidentEvent.LeaderVerified.class),
+  @JsonSubTypes.Type(name = "suspected", value = IncidentEvent.ElectionsSuspected.class),
   @JsonSubTypes.Type(name = "whole-logs", value = IncidentEvent.WholeLogsSaved.class),
   @JsonSubTypes.Type(name = "quorum", value = IncidentEvent.QuorumSeen.class),
   @JsonSubTypes.Type(name = "quorum-rebuilt", value = IncidentEvent.QuorumRebuilt.class),
@@ -100,6 +101,16 @@ public sealed interface IncidentEvent {
       List<SavedRange.Offsets> holes,
       List<SavedRange.Offsets> sharedGaps)
       implements IncidentEvent {}
+
+  /** The unclean elections that no source has proven or ruled out. Replaces the last such event. */
+  record ElectionsSuspected(List<Suspicion> open) implements IncidentEvent {
+    /**
+     * A partition may have got its leader without the records of this broker.
+     *
+     * @param rejoined whether the broker was in sync since, so that its disk tells nothing
+     */
+    public record Suspicion(TopicPartition id, int broker, boolean rejoined) {}
+  }
 
   /** A partition's leader was asked which records it has. */
   record Answered(LeaderAnswer answer) implements IncidentEvent {}

@@ -417,7 +417,7 @@ public final class IncidentHistory {
     ids.addAll(salvage.partitions());
     ids.addAll(unsaved.checked().keySet());
     externalElections().forEach(election -> ids.add(election.id()));
-    ids.addAll(first.equals(Instant.MAX) ? Set.of() : observations.seenWithoutLeader());
+    ids.addAll(first.equals(Instant.MAX) ? Set.of() : observations.concerned());
     return ids;
   }
 

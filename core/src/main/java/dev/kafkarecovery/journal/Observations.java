@@ -2,6 +2,7 @@ package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.IncidentEvent.ElectionsSuspected.Suspicion;
 import dev.kafkarecovery.ledger.Observation;
 import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.ledger.RecordLedger;
@@ -13,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The journalled readings and leaders' answers of one incident, by partition. */
 public final class Observations {
@@ -27,6 +29,7 @@ public final class Observations {
   /** When each log was saved whole that no restore has compared with its topic since. */
   private final Map<TopicPartition, WholeLog> wholeLogs = new HashMap<>();
 
+  private Map<TopicPartition, List<Suspicion>> suspected = Map.of();
   private boolean quorumRebuilt;
 
   Observations() {}
@@ -37,6 +40,8 @@ public final class Observations {
       add(read.reading(), at);
     } else if (event instanceof IncidentEvent.Answered answered) {
       add(answered.answer(), at);
+    } else if (event instanceof IncidentEvent.ElectionsSuspected elections) {
+      suspected = elections.open().stream().collect(Collectors.groupingBy(Suspicion::id));
     } else if (event instanceof IncidentEvent.LeaderVerified log) {
       verified.computeIfAbsent(log.id(), any -> new ArrayList<>()).add(log);
     } else if (event instanceof IncidentEvent.WholeLogsSaved save) {
@@ -88,6 +93,7 @@ public final class Observations {
     partitions.values().forEach(all -> all.removeIf(seen -> !seen.at().isAfter(before)));
     partitions.values().removeIf(List::isEmpty);
     recreated.clear();
+    suspected = Map.of();
     verified.clear();
     wholeLogs.values().removeIf(log -> !log.at().isAfter(before));
     quorumRebuilt = false;
@@ -118,15 +124,26 @@ public final class Observations {
         .findFirst();
   }
 
+  public Set<Suspicion> suspicions() {
+    return suspected.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+  }
+
+  boolean electionSuspected(TopicPartition id) {
+    return suspected.containsKey(id);
+  }
+
   /** Whether a log of this partition was saved whole, and no restore has read it. */
   boolean savedWhole(TopicPartition id) {
     return wholeLogs.containsKey(id);
   }
 
-  /** Returns the partitions that were read or saved without a leader to compare them with. */
-  Set<TopicPartition> seenWithoutLeader() {
+  /**
+   * Returns the partitions that may have lost records, also if no outage of theirs is journalled.
+   */
+  Set<TopicPartition> concerned() {
     Set<TopicPartition> ids = readOffline();
     ids.addAll(wholeLogs.keySet());
+    ids.addAll(suspected.keySet());
     return ids;
   }
 

@@ -490,7 +490,8 @@ final class PartitionAccount {
           .forEach(broker -> toSave.putIfAbsent(broker, last().map(Outage::leaderEpoch).orElse(0)));
     }
     notCompared.ifPresent(cause -> addUnknown(cause, Set.of()));
-    if (unknown.isEmpty() && known.isEmpty() && onlyCommitShowsLoss()) {
+    boolean onlyCommit = unknown.isEmpty() && known.isEmpty() && onlyCommitShowsLoss();
+    if (onlyCommit || history.observations().electionSuspected(id)) {
       addUnknown(UnknownLoss.Cause.LAST_LEADER_UNKNOWN, Set.of());
     }
     if (history.observations().savedWhole(id)) {

@@ -38,7 +38,10 @@ public record UnknownLoss(Cause cause, Set<String> topics, Set<Integer> brokers)
      * These in-sync brokers returned unread, and nothing rules out an unclean election before that.
      */
     RETURNED_UNREAD,
-    /** A disk or a commit shows a truncation, but not that the last leader had no more. */
+    /**
+     * A disk, a commit or the metadata point to a truncation, and nothing shows that the last
+     * leader had no more.
+     */
     LAST_LEADER_UNKNOWN,
     /** Logs were saved whole, and no restore has compared them with their topics. */
     WHOLE_LOGS_NOT_COMPARED,

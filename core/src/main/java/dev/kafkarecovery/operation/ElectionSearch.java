@@ -168,6 +168,7 @@ public final class ElectionSearch {
     if (!news.isEmpty()) {
       events.add(new IncidentEvent.Repairs(new RepairEvent.SourcesSearched(searched)));
     }
+    SuspectedElections.news(health, history, searched).ifPresent(events::add);
     for (PartitionReading reading : tails.readings(tails.disks(health, elected).keySet())) {
       if (history.observations().isNews(reading)) {
         events.add(new IncidentEvent.Read(reading));

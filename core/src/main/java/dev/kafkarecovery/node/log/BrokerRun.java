@@ -108,6 +108,17 @@ public final class BrokerRun {
     }
   }
 
+  /** A controller has answered it, so its earlier attempts to reach one are over. */
+  void heartbeatAnswered() {
+    signs
+        .values()
+        .removeIf(
+            sighting ->
+                !dead
+                    && sighting.fault().retried()
+                    && sighting.fault().cause().is(Trait.NEEDS_CONTROLLER));
+  }
+
   Set<OrdinaryEvent> events() {
     return events;
   }

@@ -330,6 +330,9 @@ public final class ServerLog {
   }
 
   private boolean progress(LogLine line) {
+    if (!runs.isEmpty() && line.contains("The broker is in RECOVERY")) {
+      runs.newest().heartbeatAnswered();
+    }
     if (!runs.isEmpty() && line.contains("Completed load of")) {
       runs.newest().forgetWarnings();
     }

@@ -361,4 +361,20 @@ final class LogFormsTest {
     assertThat(Logs.causes(unknown)).isEmpty();
     assertThat(unknown.detail()).isNotEmpty().doesNotContainPattern("\\d");
   }
+
+  @Test
+  void an_answered_heartbeat_ends_the_timeouts_before_it() {
+    NodeLogs logs = new NodeLogs();
+    String line = "[2026-03-02 04:11:%d,000] INFO [BrokerLifecycleManager id=3] %s\n";
+    String timeout =
+        "Unable to send a heartbeat because the RPC got timed out before it could be sent.";
+    logs.add(
+        StandardCharsets.UTF_8.encode(line.formatted(10, timeout) + line.formatted(30, timeout)),
+        4e9);
+    BrokerRun run = logs.of(3).asOptional().orElseThrow().runs().get(0);
+    assertThat(run.suspects()).extracting(StartFault::cause).containsExactly("no-quorum");
+
+    logs.add(StandardCharsets.UTF_8.encode(line.formatted(32, "The broker is in RECOVERY.")), 4e9);
+    assertThat(run.suspects()).isEmpty();
+  }
 }
