@@ -104,10 +104,21 @@ final class StreamsApplication implements AutoCloseable {
     Files.delete(state.resolve(NAME).resolve("kafka-streams-process-metadata"));
   }
 
+  /**
+   * While a partition is below its minimum ISR, the application waits for ever to flush and to end
+   * its transaction. Interrupts stand in for the operator's kill.
+   */
   @Override
   public void close() {
     if (streams != null) {
-      assertThat(streams.close(Duration.ofSeconds(90)))
+      for (int attempt = 0; attempt < 18 && !streams.close(Duration.ofSeconds(5)); attempt++) {
+        for (Thread thread : Thread.getAllStackTraces().keySet()) {
+          if (thread.getName().matches(NAME + "-.*-StreamThread-\\d+")) {
+            thread.interrupt();
+          }
+        }
+      }
+      assertThat(streams.state().hasCompletedShutdown())
           .as(() -> "the application stops:" + threads())
           .isTrue();
       streams = null;
