@@ -107,6 +107,9 @@ final class LeaderHolesTest {
     assertThat(records("--verify-leaders")).isEqualTo(10);
     assertThat(rig.tools.verb("save @saved --log-dirs 3=@data --verify-leaders").out())
         .contains("offsets 3 to 5");
+    assertThat(
+            rig.tools.verb("check --output json").tree().get("netResult").findValuesAsText("cause"))
+        .containsExactly("OFFSETS_SKIPPED");
   }
 
   @Test

@@ -340,4 +340,15 @@ final class RestoreChoiceTest extends RestoreFixture {
     assertThat(incident.produce().status()).isZero();
     assertThat(incident.restored()).isEqualTo("x1");
   }
+
+  @Test
+  void a_cleaned_tail_warns_once_its_tombstones_can_be_gone() {
+    leader.config.putAll(Map.of("cleanup.policy", "compact", "delete.retention.ms", "86400000"));
+    incident.leaderGets(plain(0, 9, "deleted=0"));
+    incident.lose(plain(0, 10, "a=1"), plain(0, 12, "b=2"));
+    assertThat(incident.produce("--dry-run").err()).doesNotContain("delete.retention.ms");
+
+    leader.config.put("delete.retention.ms", "1000");
+    assertThat(incident.produce("--dry-run").err()).contains("pay-0", "delete.retention.ms");
+  }
 }

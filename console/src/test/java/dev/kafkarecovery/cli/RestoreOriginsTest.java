@@ -146,7 +146,7 @@ final class RestoreOriginsTest extends RestoreFixture {
             PAY,
             SalvageContents.readAll(incident.rig.folder().resolve("saved")),
             Set.of(),
-            new KnownRecords(current, abandoned, OffsetSet.EMPTY, OffsetSet.EMPTY),
+            new KnownRecords(current, abandoned, OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY),
             List.of(),
             List.of(),
             /* dismissed= */ false);

@@ -6,8 +6,10 @@ import dev.kafkarecovery.journal.IncidentEvent.ElectionsSuspected.Suspicion;
 import dev.kafkarecovery.ledger.Observation;
 import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.ledger.RecordLedger;
+import dev.kafkarecovery.ledger.UnknownLoss;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -128,13 +130,21 @@ public final class Observations {
     return suspected.values().stream().flatMap(List::stream).collect(Collectors.toSet());
   }
 
-  boolean electionSuspected(TopicPartition id) {
-    return suspected.containsKey(id);
-  }
-
-  /** Whether a log of this partition was saved whole, and no restore has read it. */
-  boolean savedWhole(TopicPartition id) {
-    return wholeLogs.containsKey(id);
+  /** Returns the hints at a loss in a partition that no reading of its logs carries. */
+  Set<UnknownLoss.Cause> hints(TopicPartition id) {
+    Set<UnknownLoss.Cause> hints = EnumSet.noneOf(UnknownLoss.Cause.class);
+    if (suspected.containsKey(id)) {
+      hints.add(UnknownLoss.Cause.LAST_LEADER_UNKNOWN);
+    }
+    if (wholeLogs.containsKey(id)) {
+      hints.add(UnknownLoss.Cause.WHOLE_LOGS_NOT_COMPARED);
+    }
+    for (IncidentEvent.LeaderVerified log : verified.getOrDefault(id, List.of())) {
+      if (!log.sharedGaps().isEmpty()) {
+        hints.add(UnknownLoss.Cause.OFFSETS_SKIPPED);
+      }
+    }
+    return hints;
   }
 
   /**
@@ -144,6 +154,7 @@ public final class Observations {
     Set<TopicPartition> ids = readOffline();
     ids.addAll(wholeLogs.keySet());
     ids.addAll(suspected.keySet());
+    verified.keySet().stream().filter(id -> !hints(id).isEmpty()).forEach(ids::add);
     return ids;
   }
 

@@ -490,13 +490,10 @@ final class PartitionAccount {
           .forEach(broker -> toSave.putIfAbsent(broker, last().map(Outage::leaderEpoch).orElse(0)));
     }
     notCompared.ifPresent(cause -> addUnknown(cause, Set.of()));
-    boolean onlyCommit = unknown.isEmpty() && known.isEmpty() && onlyCommitShowsLoss();
-    if (onlyCommit || history.observations().electionSuspected(id)) {
+    if (unknown.isEmpty() && known.isEmpty() && onlyCommitShowsLoss()) {
       addUnknown(UnknownLoss.Cause.LAST_LEADER_UNKNOWN, Set.of());
     }
-    if (history.observations().savedWhole(id)) {
-      addUnknown(UnknownLoss.Cause.WHOLE_LOGS_NOT_COMPARED, Set.of());
-    }
+    history.observations().hints(id).forEach(cause -> addUnknown(cause, Set.of()));
     if (mayHaveLostCommitMarker()) {
       addUnknown(UnknownLoss.Cause.TRANSACTION_CUT, Set.of());
     }

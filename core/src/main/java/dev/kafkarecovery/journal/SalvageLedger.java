@@ -264,7 +264,8 @@ public final class SalvageLedger {
         statuses.current(),
         ambiguous ? OffsetSet.EMPTY : statuses.abandoned(),
         statuses.served(),
-        statuses.revived());
+        statuses.revived(),
+        statuses.ledger().flawsOfLeaders());
   }
 
   /**

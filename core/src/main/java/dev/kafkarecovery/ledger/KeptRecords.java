@@ -124,6 +124,10 @@ final class KeptRecords {
     }
   }
 
+  OffsetSet flaws() {
+    return flawsOfLeaders.values().stream().reduce(OffsetSet.EMPTY, OffsetSet::union);
+  }
+
   Set<Integer> flawedLeaders(OffsetSet putBack) {
     Set<Integer> brokers = new TreeSet<>();
     flawsOfLeaders.forEach(

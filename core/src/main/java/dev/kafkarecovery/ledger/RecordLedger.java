@@ -478,6 +478,11 @@ public final class RecordLedger {
         stopped);
   }
 
+  /** Returns the offsets that a full read has found any leader not to serve. */
+  public OffsetSet flawsOfLeaders() {
+    return leaders.flaws();
+  }
+
   /** Returns the brokers that were found to lead with a flaw outside these offsets. */
   public Set<Integer> flawedLeaders(OffsetSet putBack) {
     return leaders.flawedLeaders(putBack);

@@ -45,6 +45,8 @@ public record UnknownLoss(Cause cause, Set<String> topics, Set<Integer> brokers)
     LAST_LEADER_UNKNOWN,
     /** Logs were saved whole, and no restore has compared them with their topics. */
     WHOLE_LOGS_NOT_COMPARED,
+    /** A leader and the disks all skip offsets, in a topic that is not compacted now. */
+    OFFSETS_SKIPPED,
     /** Saved records count as unsaved, because their files are not where they were. */
     FILES_MISSING;
 
@@ -55,7 +57,9 @@ public record UnknownLoss(Cause cause, Set<String> topics, Set<Integer> brokers)
 
     /** Whether something hints at a loss, and may have a harmless explanation too. */
     public boolean suspect() {
-      return this == LAST_LEADER_UNKNOWN || this == WHOLE_LOGS_NOT_COMPARED;
+      return this == LAST_LEADER_UNKNOWN
+          || this == WHOLE_LOGS_NOT_COMPARED
+          || this == OFFSETS_SKIPPED;
     }
   }
 

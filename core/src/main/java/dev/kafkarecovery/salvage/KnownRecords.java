@@ -11,9 +11,11 @@ import dev.kafkarecovery.cluster.OffsetSet;
  * @param served records that a leader was shown to have, and none to lack since
  * @param revived current records that one election dropped and a later one brought back, so that
  *     their producers may have sent them again
+ * @param holes offsets that a leader was found to lack, although no cleaner removed them
  */
 public record KnownRecords(
-    OffsetSet current, OffsetSet abandoned, OffsetSet served, OffsetSet revived) {
+    OffsetSet current, OffsetSet abandoned, OffsetSet served, OffsetSet revived, OffsetSet holes) {
   public static final KnownRecords NONE =
-      new KnownRecords(OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY);
+      new KnownRecords(
+          OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY);
 }

@@ -2,7 +2,6 @@ package dev.kafkarecovery.salvage;
 
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -12,6 +11,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -21,7 +21,8 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * Tells a hole in a compacted log from the cleaner's work. The cleaner removes a value only for a
- * later record of its key, and a tombstone only after the key's earlier records.
+ * later record of its key, and a tombstone only after the key's earlier records. It keeps a marker
+ * as long as any record of its transaction.
  */
 final class RemovedKeys {
   /** Keeps the search within a small heap. */
@@ -38,6 +39,15 @@ final class RemovedKeys {
   /** The removed keys of which the leader still has an earlier value. */
   private final Set<UUID> outdated = new HashSet<>();
 
+  /** The producer of each of the disk's markers that lies in a gap, by offset. */
+  private final NavigableMap<Long, Long> removedMarkers = new TreeMap<>();
+
+  /** The offsets of those whose transactions still have records on the leader. */
+  private final Set<Long> neededMarkers = new HashSet<>();
+
+  /** The records of the transactions that are open in the log being read, by producer. */
+  private final Map<Long, List<Entry>> open = new HashMap<>();
+
   RemovedKeys(List<Offsets> gapsOfLeader) {
     gapsOfLeader.forEach(gap -> gaps.put(gap.from(), gap));
   }
@@ -47,12 +57,13 @@ final class RemovedKeys {
         disk,
         from,
         to,
+        this::noteMarker,
         entry -> {
           dropReplacedBy(entry);
           if (gapAt(entry.offset()).isPresent()) {
             removed.putIfAbsent(entry.key(), entry);
           }
-          if (removed.size() > MOST_KEYS) {
+          if (removed.size() + removedMarkers.size() > MOST_KEYS) {
             throw new SalvageException(
                 "its leader has removed the records of too many keys to tell a hole from compaction");
           }
@@ -60,29 +71,49 @@ final class RemovedKeys {
   }
 
   void readLeader(ReadAhead.Reader leader, long from, long to) throws InterruptedException {
-    if (removed.isEmpty()) {
+    if (removed.isEmpty() && removedMarkers.isEmpty()) {
       return;
     }
     readCommitted(
         leader,
         from,
         to,
+        batch -> passMarkersBefore(batch.baseOffset()),
         entry -> {
           dropReplacedBy(entry);
           if (removed.containsKey(entry.key()) && !entry.tombstone()) {
             outdated.add(entry.key());
           }
         });
+    passMarkersBefore(to);
   }
 
   /** Returns the gaps that change what a consumer gets for some key, in order. */
   List<Offsets> holes() {
-    return removed.values().stream()
-        .filter(entry -> !entry.tombstone() || outdated.contains(entry.key()))
-        .map(entry -> gapAt(entry.offset()).orElseThrow())
-        .distinct()
-        .sorted(Comparator.comparingLong(Offsets::from))
-        .toList();
+    Set<Long> offsets = new TreeSet<>(neededMarkers);
+    for (Entry entry : removed.values()) {
+      if (!entry.tombstone() || outdated.contains(entry.key())) {
+        offsets.add(entry.offset());
+      }
+    }
+    return offsets.stream().map(offset -> gapAt(offset).orElseThrow()).distinct().toList();
+  }
+
+  private void noteMarker(RecordBatch batch) {
+    if (batch.isControlBatch() && gapAt(batch.baseOffset()).isPresent()) {
+      removedMarkers.put(batch.baseOffset(), batch.producerId());
+    }
+  }
+
+  private void passMarkersBefore(long offset) {
+    Map<Long, Long> passed = removedMarkers.headMap(offset);
+    passed.forEach(
+        (marker, producer) -> {
+          if (open.containsKey(producer)) {
+            neededMarkers.add(marker);
+          }
+        });
+    passed.clear();
   }
 
   private void dropReplacedBy(Entry entry) {
@@ -99,12 +130,16 @@ final class RemovedKeys {
   }
 
   /** Passes on a transaction's records when it commits, since the cleaner removes aborted ones. */
-  private static void readCommitted(
-      ReadAhead.Reader log, long from, long to, Consumer<Entry> committed)
+  private void readCommitted(
+      ReadAhead.Reader log,
+      long from,
+      long to,
+      Consumer<RecordBatch> before,
+      Consumer<Entry> committed)
       throws InterruptedException {
-    Map<Long, List<Entry>> open = new HashMap<>();
+    open.clear();
     OptionalLong corrupt =
-        new LogWalk(log, gap -> {}, batch -> take(batch, open, committed)).run(from, to);
+        new LogWalk(log, gap -> {}, before.andThen(batch -> take(batch, committed))).run(from, to);
     if (corrupt.isPresent()) {
       throw new SalvageException(
           "a corrupt batch at offset %d hides which keys are missing"
@@ -112,8 +147,7 @@ final class RemovedKeys {
     }
   }
 
-  private static void take(
-      RecordBatch batch, Map<Long, List<Entry>> open, Consumer<Entry> committed) {
+  private void take(RecordBatch batch, Consumer<Entry> committed) {
     for (Record record : batch) {
       if (batch.isControlBatch()) {
         List<Entry> ended = open.remove(batch.producerId());

@@ -87,6 +87,16 @@ public final class RestoreText {
           "The target has fewer partitions, so records go from %s."
               .formatted(Words.few(renumbered)));
     }
+    List<TopicPartition> undeleted =
+        proposal.partitions().stream()
+            .filter(PartitionReview::missedTombstones)
+            .map(partition -> partition.task().target())
+            .toList();
+    if (!undeleted.isEmpty()) {
+      lines.add(
+          "%s: deleted keys may be back. The leader was behind for longer than delete.retention.ms, and the saved log may have lost tombstones to the cleaner. Compare the keys with their source, or with the old leader's disk before it starts."
+              .formatted(Words.partitions(undeleted)));
+    }
     List<String> overfull =
         proposal.partitions().stream()
             .filter(PartitionReview::exceedsRetention)

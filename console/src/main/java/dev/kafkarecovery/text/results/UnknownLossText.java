@@ -59,6 +59,8 @@ final class UnknownLossText {
           "whether the last leader had more than was found. If somebody else elected, a check with --metadata-log may settle that.";
       case WHOLE_LOGS_NOT_COMPARED ->
           "which records of the logs that were saved whole the cluster lacks. Keep that salvage directory: a restore of it puts them back and counts them.";
+      case OFFSETS_SKIPPED ->
+          "what was at the offsets that the leader and the disks all skip. Unless the topic was once compacted, those records are lost, or only on another replica.";
       case FILES_MISSING ->
           "where their saved files are, so those records count as unsaved. Put the salvage directory back, or restore from its new place.";
     };

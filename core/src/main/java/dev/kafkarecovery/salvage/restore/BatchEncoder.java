@@ -191,7 +191,7 @@ final class BatchEncoder {
       if (!options.plain()) {
         origin = origin != null && origin.fits(record) ? origin : new OriginHeaders(record, source);
         origin.add(record, described, headers);
-        if (described && rules.compacted()) {
+        if (described) {
           headers.add(producer);
         }
       }

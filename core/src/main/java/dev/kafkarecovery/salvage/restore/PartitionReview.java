@@ -20,6 +20,8 @@ import java.util.OptionalLong;
  * @param blocked the records at and after the blocker; empty if the target could not be compared
  * @param renewed how many records get a new timestamp
  * @param exceedsRetention whether the saved files are larger than {@code retention.bytes}
+ * @param missedTombstones whether tombstones may be gone from the saved range, whose keys the
+ *     target still has
  * @param traffic what goes on in the target beside the restore
  * @param statuses for the journal, by source partition
  * @param copies where the target has its own restored records
@@ -33,6 +35,7 @@ public record PartitionReview(
     Optional<RestoreBlocker> blocker,
     long renewed,
     boolean exceedsRetention,
+    boolean missedTombstones,
     Traffic traffic,
     Map<TopicPartition, List<StatusRange>> statuses,
     List<RestoredCopy> copies,
@@ -70,6 +73,7 @@ public record PartitionReview(
         Optional.of(blocker),
         0,
         /* exceedsRetention= */ false,
+        /* missedTombstones= */ false,
         Traffic.NOT_SEEN,
         Map.of(),
         List.of(),

@@ -137,6 +137,7 @@ public final class PartitionReviewer {
         blocker.or(() -> incomplete),
         renewed,
         !sending.isEmpty() && bytes > comparison.rules.retentionBytes(),
+        comparison.log.mayHaveMissedTombstones(nowMs),
         traffic(endBefore),
         statuses,
         comparison.log.copies.toList(),

@@ -9,6 +9,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -31,6 +32,8 @@ final class RangeOutline {
   final Map<Long, Unfinished> unfinished = new HashMap<>();
 
   private long maxTimestampMs = -1;
+  private long firstTimestampMs = Long.MAX_VALUE;
+  private long records;
   private boolean hasMarkers;
 
   RangeOutline(Path salvage, SavedRange saved) {
@@ -47,6 +50,8 @@ final class RangeOutline {
     int epoch = batch.partitionLeaderEpoch();
     epochEnds.put(epoch, batch.nextOffset());
     maxTimestampMs = Math.max(maxTimestampMs, batch.maxTimestamp());
+    firstTimestampMs = Math.min(firstTimestampMs, batch.maxTimestamp());
+    records += Objects.requireNonNullElse(batch.countOrNull(), 1);
     if (batch.isControlBatch()) {
       hasMarkers = true;
       unfinished.remove(batch.producerId());
@@ -64,6 +69,15 @@ final class RangeOutline {
 
   boolean hasMarkers() {
     return hasMarkers;
+  }
+
+  /** Whether some of its offsets have no record. */
+  boolean cleaned() {
+    return records < saved.range().to() - saved.range().from();
+  }
+
+  long firstTimestampMs() {
+    return firstTimestampMs;
   }
 
   int firstEpoch() {

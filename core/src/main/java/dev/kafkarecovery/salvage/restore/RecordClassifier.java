@@ -98,6 +98,10 @@ final class RecordClassifier implements AutoCloseable {
 
   RecordDecision judge(SalvagedRecord record) {
     RecordStatus found = find(record);
+    if (severalEpochs && found == RecordStatus.NOT_TRUNCATED && record.kind() == Kind.COMMITTED) {
+      // A later election has brought the original back, so a saved copy of it is a duplicate.
+      takenPositions.add(record.position());
+    }
     if (found != RecordStatus.PENDING && found != RecordStatus.POSSIBLY_RESENT) {
       return new RecordDecision(record, found, /* send= */ false);
     }

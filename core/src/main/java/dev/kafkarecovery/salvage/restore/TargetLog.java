@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage.restore;
 
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.salvage.BatchRecords;
@@ -71,8 +72,11 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
   /** Records up to this leader epoch have survived the outage, wherever they lie. */
   private final int lastOldEpoch;
 
-  /** The end of each run of offsets that is missing although the topic is not compacted. */
+  /** The end of each run of offsets that is missing, and not through compaction. */
   private final TreeMap<Long, Long> holes = new TreeMap<>();
+
+  /** The offsets at which a gap is a hole. */
+  private final OffsetSet notCleaned;
 
   /** Where the reading begins. */
   private final long start;
@@ -104,6 +108,10 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
     kind = task.purpose().kind();
     this.home = home;
     sources = SourceTopic.of(task);
+    notCleaned =
+        rules.compacted()
+            ? task.home().map(source -> source.known().holes()).orElse(OffsetSet.EMPTY)
+            : OffsetSet.plain(0, Long.MAX_VALUE);
     reader = new TargetReader(id, this);
     markers = new LateMarkers(home);
     resends =
@@ -312,8 +320,12 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
         batch.baseOffset() > Math.max(end, elected)
             || (batch.lastOffset() >= elected
                 && (count == null || count < batch.nextOffset() - batch.baseOffset()));
-    if (batch.baseOffset() > end && !rules.compacted()) {
-      holes.put(end, batch.baseOffset());
+    if (batch.baseOffset() > end) {
+      notCleaned
+          .from(end)
+          .before(batch.baseOffset())
+          .ranges()
+          .forEach(hole -> holes.put(hole.from(), hole.to()));
     }
     end = batch.nextOffset();
     epochEnds.put(batch.partitionLeaderEpoch(), end);
@@ -513,6 +525,23 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
 
   boolean tombstonesMayBeGone() {
     return tombstonesMayBeGone;
+  }
+
+  /** Whether the old leader's cleaner may have removed tombstones that this log never got. */
+  boolean mayHaveMissedTombstones(long nowMs) {
+    if (!rules.compacted() || divergence <= logStart) {
+      return false;
+    }
+    for (RangeOutline range : home) {
+      if (range.cleaned()) {
+        long partedMs =
+            fetch(divergence - 1).map(SalvagedRecord::timestampMs).orElse(range.firstTimestampMs());
+        if (nowMs - partedMs >= rules.tombstoneRetentionMs()) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   /** A producer's last sequence in what was read or passed over. */
