@@ -185,6 +185,7 @@ final class ElectionEvidenceTest {
     assertThat(tools.verb("brokers").out()).contains("suspect-0");
     assertThat(tools.verb("check --output json").tree().at("/netResult/unknown").toString())
         .contains("suspect");
+    assertThat(tools.verb("report").out()).contains("suspect-0");
   }
 
   @Test

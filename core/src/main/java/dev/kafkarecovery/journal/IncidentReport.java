@@ -65,7 +65,11 @@ public record IncidentReport(
    */
   public record Parting(int partition, long offset, Optional<Instant> at) {}
 
-  /** What the owners of a topic ask about. */
+  /**
+   * What the owners of a topic ask about.
+   *
+   * @param suspected the partitions in which an election by others is neither proven nor ruled out
+   */
   public record Topic(
       String topic,
       List<Outage> outages,
@@ -73,7 +77,8 @@ public record IncidentReport(
       List<IncidentEvent.Restored> restored,
       List<SalvageBalance> balances,
       @JsonIgnore RecordTotals totals,
-      @JsonIgnore List<Parting> partings) {
+      @JsonIgnore List<Parting> partings,
+      @JsonIgnore List<TopicPartition> suspected) {
     public boolean internal() {
       return new TopicPartition(topic, 0).internal();
     }
@@ -243,7 +248,8 @@ public record IncidentReport(
                   topic.restored,
                   List.of(),
                   topic.totals,
-                  topic.partings));
+                  topic.partings,
+                  topic.suspected));
 
       // One tree of 100,000 outages would not fit into the heap.
       topic.outages.forEach(

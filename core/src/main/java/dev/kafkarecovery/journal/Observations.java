@@ -130,10 +130,14 @@ public final class Observations {
     return suspected.values().stream().flatMap(List::stream).collect(Collectors.toSet());
   }
 
+  boolean suspected(TopicPartition id) {
+    return suspected.containsKey(id);
+  }
+
   /** Returns the hints at a loss in a partition that no reading of its logs carries. */
   Set<UnknownLoss.Cause> hints(TopicPartition id) {
     Set<UnknownLoss.Cause> hints = EnumSet.noneOf(UnknownLoss.Cause.class);
-    if (suspected.containsKey(id)) {
+    if (suspected(id)) {
       hints.add(UnknownLoss.Cause.LAST_LEADER_UNKNOWN);
     }
     if (wholeLogs.containsKey(id)) {

@@ -63,7 +63,8 @@ final class TopicReports {
         restored,
         balances,
         RecordTotals.sum(totals),
-        ids.stream().sorted().flatMap(id -> partings(id, history).stream()).toList());
+        ids.stream().sorted().flatMap(id -> partings(id, history).stream()).toList(),
+        ids.stream().filter(history.observations()::suspected).sorted().toList());
   }
 
   /**

@@ -113,6 +113,7 @@ public record ReportText(IncidentReport report, String cluster) {
   /** What the sums do not cover. */
   public List<String> limits(RecordTotals net) {
     List<String> limits = new ArrayList<>(UnknownLossText.of(RecordTotals.of(report.topics())));
+    suspected().ifPresent(limits::add);
     recreated().ifPresent(limits::add);
     internalLoss().ifPresent(limits::add);
     new RecordTotalsText(net).unverified().ifPresent(limits::add);
@@ -121,6 +122,16 @@ public record ReportText(IncidentReport report, String cluster) {
       limits.add("The report is incomplete: see its notes.");
     }
     return limits;
+  }
+
+  private Optional<String> suspected() {
+    List<TopicPartition> ids =
+        report.topics().stream().flatMap(topic -> topic.suspected().stream()).toList();
+    return ids.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Somebody may have elected a stale replica in %s, whose consumers may then skip records."
+                .formatted(Words.partitions(ids)));
   }
 
   private Optional<String> recreated() {
@@ -312,6 +323,7 @@ public record ReportText(IncidentReport report, String cluster) {
     topics(lines, report.topics(), Integer.MAX_VALUE, markdown);
     List<String> advice = new ArrayList<>(new RecordTotalsText(report.net()).details());
     advice.addAll(UnknownLossText.of(report.net()));
+    suspected().ifPresent(advice::add);
     advice.addAll(OwnerText.advice(report.net()));
     section(lines, "## For the owners", advice, markdown);
     List<String> notes = new ArrayList<>(List.of(TIMES));

@@ -11,6 +11,7 @@ import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.nodes.ConnectionText;
 import dev.kafkarecovery.text.nodes.MissingEvidenceText;
+import dev.kafkarecovery.text.partitions.StatusText;
 import dev.kafkarecovery.text.results.ResultText;
 import dev.kafkarecovery.text.results.RunText;
 import dev.kafkarecovery.text.shell.KafkaTools;
@@ -223,6 +224,7 @@ final class Session {
 
   /** Takes in a look at the cluster, and tells of the first leader that came back with a loss. */
   void see(Watcher.Refresh refresh) {
+    app.withdraw(StatusText.NO_METADATA);
     for (Broker broker : state.snapshot().map(ClusterSnapshot::brokers).orElse(List.of())) {
       if (!broker.live()
           && refresh.snapshot().broker(broker.id()).filter(Broker::live).isPresent()) {

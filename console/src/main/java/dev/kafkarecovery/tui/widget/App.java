@@ -109,6 +109,13 @@ public final class App {
     message = sentence;
   }
 
+  /** Removes a message that no longer holds. */
+  public void withdraw(String sentence) {
+    if (message.equals(sentence)) {
+      message = "";
+    }
+  }
+
   /** Has the terminal copy this text with the next frame. */
   void copy(String text) {
     clipboard = Optional.of(text);

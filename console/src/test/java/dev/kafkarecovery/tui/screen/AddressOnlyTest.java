@@ -3,6 +3,7 @@ package dev.kafkarecovery.tui.screen;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.text.partitions.StatusText;
 import dev.kafkarecovery.tui.terminal.Key;
 import dev.kafkarecovery.tui.widget.Binding;
 import java.nio.file.Path;
@@ -70,5 +71,14 @@ final class AddressOnlyTest {
         .flatMap(Binding::keys)
         .contains(Key.of('p'))
         .doesNotContain(Key.of('w'));
+  }
+
+  @Test
+  void the_first_snapshot_ends_the_message_that_there_is_none() {
+    ConsoleRig console = new ConsoleRig(folder, true, "", false);
+    console.cluster.put(partition("pay", 0).alive(1, "0:100").dead(4).isr(4));
+    assertThat(console.press("c").text()).contains(StatusText.NO_METADATA);
+    console.refresh();
+    assertThat(console.text()).doesNotContain(StatusText.NO_METADATA);
   }
 }
