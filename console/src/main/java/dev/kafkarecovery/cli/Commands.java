@@ -133,6 +133,8 @@ final class Commands {
   static void prepareElection() {
     Json.prepare(
         IncidentEvent[].class,
+        IncidentEvent.BrokerSeen.class,
+        IncidentEvent.Read.class,
         IncidentEvent.Offline.class,
         IncidentEvent.Decided.class,
         ResumeEvent[].class,
@@ -154,6 +156,11 @@ final class Commands {
         IncidentEvent.Offline.class,
         IncidentEvent.Decided.class,
         IncidentEvent.Settled.class,
+        IncidentEvent.BrokerSeen.class,
+        IncidentEvent.Read.class,
+        IncidentEvent.Answered.class,
+        RepairEvent.Reported.class,
+        RepairEvent.Checked.class,
         IncidentEvent.Repairs.class,
         RepairEvent.Diverged.class);
   }

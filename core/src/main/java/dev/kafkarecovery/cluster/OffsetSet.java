@@ -107,21 +107,27 @@ public record OffsetSet(List<EpochRange> ranges) {
 
   /** Returns the part from this offset on. */
   public OffsetSet from(long offset) {
-    return without(plain(0, offset), /* inEveryEpoch= */ true);
+    return isEmpty() ? this : without(plain(0, offset), /* inEveryEpoch= */ true);
   }
 
   /** Returns the part before this offset. */
   public OffsetSet before(long offset) {
-    return without(plain(offset, Long.MAX_VALUE), /* inEveryEpoch= */ true);
+    return isEmpty() ? this : without(plain(offset, Long.MAX_VALUE), /* inEveryEpoch= */ true);
   }
 
   public OffsetSet inEpochs(IntPredicate wanted) {
+    if (isEmpty()) {
+      return this;
+    }
     List<EpochRange> chosen = new ArrayList<>(ranges);
     return chosen.removeIf(range -> !wanted.test(range.epoch())) ? new OffsetSet(chosen) : this;
   }
 
   /** Returns each offset once, however many epochs have written it. */
   public OffsetSet withoutEpochs() {
+    if (isEmpty()) {
+      return this;
+    }
     List<EpochRange> plain = new ArrayList<>(ranges);
     plain.replaceAll(range -> new EpochRange(ReplicaLog.NO_EPOCH, range.from(), range.to()));
     return new OffsetSet(plain);

@@ -19,6 +19,7 @@ import dev.kafkarecovery.salvage.StatusRange;
 import dev.kafkarecovery.salvage.Unrestored;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -157,6 +158,11 @@ public final class SalvageLedger {
 
   PartitionAccount.Summary summary(TopicPartition id) {
     return summaries.computeIfAbsent(id, any -> accountOf(id).sum());
+  }
+
+  /** Works out the accounts of these partitions on all cores, ahead of the questions about each. */
+  public void sumUp(Collection<TopicPartition> ids) {
+    ids.parallelStream().forEach(this::summary);
   }
 
   /**
@@ -435,7 +441,9 @@ public final class SalvageLedger {
     List<StatusRange> restored = new ArrayList<>();
     Optional.ofNullable(earlier.get(source))
         .ifPresent(events -> restored.addAll(ofEarlier(events).restoredForGood(topic)));
-    restored.addAll(accountOf(source).statuses().restoredForGood(topic));
+    if (!of(source).accounts().isEmpty()) {
+      restored.addAll(accountOf(source).statuses().restoredForGood(topic));
+    }
     return restored;
   }
 

@@ -11,9 +11,11 @@ import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentHistory;
+import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.ledger.LeaderAnswer;
 import dev.kafkarecovery.ledger.LeaderQuestion;
+import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.store.FileException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -83,16 +85,17 @@ public record LedgerUpdate(RecoveryContext context) {
       IncidentHistory history, List<IncidentEvent> news, Consumer<FileException> notJournalled) {
     IncidentHistory updated = context.withEvents(history, news, notJournalled);
     List<IncidentEvent> divergences = new ArrayList<>();
+    List<LeaderAnswer> answers = new ArrayList<>();
     for (IncidentEvent event : news) {
       if (event instanceof IncidentEvent.Answered answered) {
-        updated
-            .salvage()
-            .cutByReturns(answered.answer())
-            .forEach(
-                cut ->
-                    divergences.add(
-                        new IncidentEvent.Repairs(
-                            new RepairEvent.Diverged(cut, Optional.of(true)))));
+        answers.add(answered.answer());
+      }
+    }
+    updated.salvage().sumUp(answers.stream().map(LeaderAnswer::id).toList());
+    for (LeaderAnswer answer : answers) {
+      for (Divergence cut : updated.salvage().cutByReturns(answer)) {
+        divergences.add(
+            new IncidentEvent.Repairs(new RepairEvent.Diverged(cut, Optional.of(true))));
       }
     }
     return context.withEvents(updated, divergences, notJournalled);
@@ -104,19 +107,18 @@ public record LedgerUpdate(RecoveryContext context) {
    */
   IncidentHistory withOpenAnswers(IncidentHistory history) {
     Set<String> topics = new TreeSet<>();
-    history
-        .outages()
-        .forEach(
-            (id, outage) -> {
-              if (outage.backOnlineAt().isPresent()
-                  && history
-                      .salvage()
-                      .question(id)
-                      .filter(question -> question.answeredIn().isEmpty())
-                      .isPresent()) {
-                topics.add(id.topic());
-              }
-            });
+    Map<TopicPartition, Outage> ended = history.outages();
+    ended.values().removeIf(outage -> outage.backOnlineAt().isEmpty());
+    history.salvage().sumUp(ended.keySet());
+    for (TopicPartition id : ended.keySet()) {
+      if (history
+          .salvage()
+          .question(id)
+          .filter(question -> question.answeredIn().isEmpty())
+          .isPresent()) {
+        topics.add(id.topic());
+      }
+    }
     try {
       if (!topics.isEmpty()) {
         ClusterHealth health =
@@ -141,13 +143,13 @@ public record LedgerUpdate(RecoveryContext context) {
     Set<Integer> live = health.liveBrokers();
     Map<TopicPartition, Set<Integer>> epochs = new TreeMap<>();
     Map<TopicPartition, List<Integer>> following = new HashMap<>();
-    for (TopicPartition id : history.concerned()) {
-      PartitionHealth partition = health.partition(id).orElse(null);
-      LeaderQuestion question =
-          partition == null || partition.offline()
-              ? null
-              : history.salvage().question(id).orElse(null);
-      if (partition == null || question == null) {
+    Set<TopicPartition> led = history.concerned();
+    led.removeIf(id -> health.partition(id).filter(partition -> !partition.offline()).isEmpty());
+    history.salvage().sumUp(led);
+    for (TopicPartition id : led) {
+      PartitionHealth partition = health.partition(id).orElseThrow();
+      LeaderQuestion question = history.salvage().question(id).orElse(null);
+      if (question == null) {
         continue;
       }
       // A broker removes a log that was moved away from it, and keeps one in a failed directory.

@@ -35,14 +35,16 @@ final class PossibleCopyTest {
   }
 
   @Test
-  void only_an_in_sync_log_without_a_shutdown_or_a_configuration_is_in_doubt() {
+  void an_in_sync_log_is_in_doubt_unless_its_disk_is_shown_to_be_current() {
     List<PartitionState> all =
         List.of(
             onDisk(1, 3, Optional.empty()),
             onDisk(2, 3, Optional.of(true)),
             onDisk(3, 4, Optional.empty()));
     assertThat(PossibleCopy.in(all, Set.of()))
-        .containsExactly(new PossibleCopy(3, List.of(all.get(0).id()), Instant.ofEpochSecond(1)));
+        .containsExactly(
+            new PossibleCopy(
+                3, List.of(all.get(0).id(), all.get(1).id()), Instant.ofEpochSecond(2)));
     assertThat(PossibleCopy.in(all, Set.of(3))).isEmpty();
   }
 }
