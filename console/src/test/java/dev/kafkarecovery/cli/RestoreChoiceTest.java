@@ -351,4 +351,14 @@ final class RestoreChoiceTest extends RestoreFixture {
     leader.config.put("delete.retention.ms", "1000");
     assertThat(incident.produce("--dry-run").err()).contains("pay-0", "delete.retention.ms");
   }
+
+  @Test
+  void the_added_headers_count_towards_the_size_limit() {
+    incident.lose(plain(0, 10, "a b c d"));
+    leader.config.put("retention.bytes", "1000000000");
+    assertThat(incident.produce("--dry-run").err()).doesNotContain("retention.bytes");
+
+    leader.config.put("retention.bytes", "50000");
+    assertThat(incident.produce("--dry-run").err()).contains("retention.bytes");
+  }
 }

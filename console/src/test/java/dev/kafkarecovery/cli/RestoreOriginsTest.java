@@ -307,4 +307,33 @@ final class RestoreOriginsTest extends RestoreFixture {
 
     assertThat(incident.restored()).isEqualTo("a");
   }
+
+  @Test
+  void a_copy_is_left_out_if_a_second_election_brought_its_original_back() {
+    leader.config.put("cleanup.policy", "compact");
+    incident.lose(plain(0, 10, "k=old k=new"));
+    Header[] origin = {new RecordHeader("salvage.position", Utils.utf8("pay-0@0:10"))};
+    incident.holds(
+        1,
+        MemoryRecords.withRecords(
+            10,
+            Compression.NONE,
+            2,
+            new SimpleRecord(RestoreRig.WRITTEN_MS, Utils.utf8("k"), Utils.utf8("old"), origin)),
+        plain(2, 11, "other=b"));
+    incident.elect(pay().onDisk(1, "0:10 2:12").alive(3, "0:12").isr(1));
+    incident.leaderGets(plain(0, 11, "k=new"));
+
+    incident.produce();
+    assertThat(incident.restored()).isEqualTo("b");
+  }
+
+  @Test
+  void every_restored_record_names_its_producer() {
+    incident.lose(plain(0, 10, "a"));
+    incident.produce();
+    assertThat(leader.produced(PAY).get(0).headers())
+        .extracting(Header::key)
+        .contains("salvage.producer");
+  }
 }

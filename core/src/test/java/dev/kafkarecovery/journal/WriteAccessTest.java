@@ -45,7 +45,14 @@ final class WriteAccessTest {
             Optional.empty());
     IncidentReport.Topic topic =
         new IncidentReport.Topic(
-            "pay", List.of(outage), List.of(), List.of(), List.of(), RecordTotals.NONE, List.of());
+            "pay",
+            List.of(outage),
+            List.of(),
+            List.of(),
+            List.of(),
+            RecordTotals.NONE,
+            List.of(),
+            List.of());
     IncidentReport report =
         new IncidentReport(
             1,

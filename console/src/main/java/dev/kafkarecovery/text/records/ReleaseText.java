@@ -1,5 +1,9 @@
 package dev.kafkarecovery.text.records;
 
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.salvage.LeaderVerification;
 import dev.kafkarecovery.plan.PossibleCopy;
@@ -7,8 +11,10 @@ import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.nodes.StartRiskText;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -22,6 +28,31 @@ public final class ReleaseText {
     return "In the directories of broker %d, the files of %s were last written at %s. Nothing shows that the broker last ran on them. If they are a snapshot or a backup, and it has run since, its real disk has records that are neither counted nor saved: name that with --log-dirs."
         .formatted(
             copy.broker(), Words.partitions(copy.partitions()), Words.moment(copy.lastWrite()));
+  }
+
+  /**
+   * Warns that the verdict behind a start may rest on a copy, where an election went without that
+   * broker.
+   */
+  public static Optional<String> startOnCopy(Advice advice, Step step) {
+    List<Integer> brokers = new ArrayList<>(step.nodes());
+    brokers.removeIf(id -> advice.ownDisks().contains(id) || !advice.hasDiskSource(id));
+    Findings found = advice.findings().orElse(null);
+    if (found == null || !step.action().starts() || brokers.isEmpty()) {
+      return Optional.empty();
+    }
+    List<TopicPartition> elected = new ArrayList<>();
+    for (ReplicaCheck.Affected affected : found.evidence(ReplicaCheck.REPLICAS_OFFLINE)) {
+      if (!Collections.disjoint(affected.partition().down(), brokers)
+          && !found.history().elections(affected.partition()).isEmpty()) {
+        elected.add(affected.id());
+      }
+    }
+    return elected.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "If what was read is a copy, and the broker has run since, read its real disk first: it may truncate records of %s."
+                .formatted(Words.partitions(elected)));
   }
 
   /** Returns why to verify the leaders, and at what cost. */

@@ -99,12 +99,17 @@ public final class RestoreText {
     }
     List<String> overfull =
         proposal.partitions().stream()
-            .filter(PartitionReview::exceedsRetention)
-            .map(partition -> partition.task().target().toString())
+            .filter(partition -> partition.againstRetention().isPresent())
+            .map(
+                partition ->
+                    "%s (up to %s)"
+                        .formatted(
+                            partition.task().target(),
+                            Words.size(partition.againstRetention().getAsLong())))
             .toList();
     if (!overfull.isEmpty()) {
       lines.add(
-          "%s: the records exceed retention.bytes, so Kafka may delete current and restored records. Raise it first."
+          "%s: the records and their added headers count towards retention.bytes, so Kafka may delete the oldest records, also unread ones. Unless there is that much room, raise it first."
               .formatted(Words.few(overfull)));
     }
     return lines;

@@ -29,6 +29,7 @@ import dev.kafkarecovery.text.partitions.CostText;
 import dev.kafkarecovery.text.partitions.LossText;
 import dev.kafkarecovery.text.partitions.OfflineCaseText;
 import dev.kafkarecovery.text.records.DifferencesText;
+import dev.kafkarecovery.text.records.ReleaseText;
 import dev.kafkarecovery.text.records.SegmentText;
 import java.util.ArrayList;
 import java.util.List;
@@ -143,6 +144,7 @@ public record AdviceStepText(Advice advice, Step step) {
           "The disk does not show this fault, so the step stays until the next start. After the repair, go by the verdict on that start.");
     }
     sentences.add(suspectedElections());
+    ReleaseText.startOnCopy(advice, step).ifPresent(sentences::add);
     sentences.addAll(ChangedIdText.caveats(advice, step));
     sentences.addAll(new RecoveringText(advice).caveats(step));
     advice

@@ -139,10 +139,14 @@ final class LastUses {
         : broker.disks().stream().filter(this::guessed).toList();
   }
 
-  /** Whether a broker's directories have both its last leader epoch and the shutdown after that. */
+  /**
+   * Whether each directory with logs has both its broker's last leader epoch and the shutdown after
+   * that.
+   */
   boolean stoppedOn(StoppedBroker broker) {
-    return broker.disks().stream().allMatch(DirectoryLogs::closedCleanly)
-        && LastUse.anyConfirmed(broker, this::of);
+    return broker.disks().stream()
+        .filter(disk -> !disk.logs().isEmpty())
+        .allMatch(disk -> disk.closedCleanly() && of(disk) == LastUse.CONFIRMED);
   }
 
   private LastUse of(DirectoryLogs disk) {

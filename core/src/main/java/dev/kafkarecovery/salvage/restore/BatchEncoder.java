@@ -20,7 +20,7 @@ final class BatchEncoder {
   private static final int BATCH_BYTES = 1024 * 1024;
 
   /** More than a record's framing and origin headers take, apart from the topic's name and IDs. */
-  private static final int OVERHEAD_BYTES = 390;
+  static final int OVERHEAD_BYTES = 390;
 
   private static final int STRONG_ZSTD = 19;
   private static final int STRONG_GZIP = 9;

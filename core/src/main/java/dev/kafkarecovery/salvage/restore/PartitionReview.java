@@ -19,7 +19,8 @@ import java.util.OptionalLong;
  * @param skipped the records to leave out; PENDING for those up to the position to resume after
  * @param blocked the records at and after the blocker; empty if the target could not be compared
  * @param renewed how many records get a new timestamp
- * @param exceedsRetention whether the saved files are larger than {@code retention.bytes}
+ * @param againstRetention about how many bytes are written, if that is a notable part of {@code
+ *     retention.bytes}
  * @param missedTombstones whether tombstones may be gone from the saved range, whose keys the
  *     target still has
  * @param traffic what goes on in the target beside the restore
@@ -34,7 +35,7 @@ public record PartitionReview(
     OptionalLong blocked,
     Optional<RestoreBlocker> blocker,
     long renewed,
-    boolean exceedsRetention,
+    OptionalLong againstRetention,
     boolean missedTombstones,
     Traffic traffic,
     Map<TopicPartition, List<StatusRange>> statuses,
@@ -72,7 +73,7 @@ public record PartitionReview(
         OptionalLong.empty(),
         Optional.of(blocker),
         0,
-        /* exceedsRetention= */ false,
+        OptionalLong.empty(),
         /* missedTombstones= */ false,
         Traffic.NOT_SEEN,
         Map.of(),

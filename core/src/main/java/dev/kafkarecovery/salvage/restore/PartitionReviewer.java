@@ -136,12 +136,24 @@ public final class PartitionReviewer {
         incomplete.isEmpty() ? OptionalLong.of(blocked) : OptionalLong.empty(),
         blocker.or(() -> incomplete),
         renewed,
-        !sending.isEmpty() && bytes > comparison.rules.retentionBytes(),
+        againstRetention(bytes),
         comparison.log.mayHaveMissedTombstones(nowMs),
         traffic(endBefore),
         statuses,
         comparison.log.copies.toList(),
         samples);
+  }
+
+  /**
+   * A log that is near its limit loses as many old bytes as it gets, and headers can be most of
+   * them.
+   */
+  private OptionalLong againstRetention(long savedBytes) {
+    long records = sending.values().stream().mapToLong(Long::longValue).sum();
+    long bytes = savedBytes + (task.options().plain() ? 0 : records * BatchEncoder.OVERHEAD_BYTES);
+    return records > 0 && bytes > comparison.rules.retentionBytes() / 100
+        ? OptionalLong.of(bytes)
+        : OptionalLong.empty();
   }
 
   private PartitionReview.Traffic traffic(long endBefore) {

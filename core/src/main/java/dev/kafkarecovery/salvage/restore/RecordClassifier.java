@@ -98,7 +98,8 @@ final class RecordClassifier implements AutoCloseable {
 
   RecordDecision judge(SalvagedRecord record) {
     RecordStatus found = find(record);
-    if (severalEpochs && found == RecordStatus.NOT_TRUNCATED && record.kind() == Kind.COMMITTED) {
+    boolean visible = record.kind() == Kind.PLAIN || record.kind() == Kind.COMMITTED;
+    if (severalEpochs && found == RecordStatus.NOT_TRUNCATED && visible) {
       // A later election has brought the original back, so a saved copy of it is a duplicate.
       takenPositions.add(record.position());
     }
@@ -240,7 +241,9 @@ final class RecordClassifier implements AutoCloseable {
     for (Position origin : log.origins(record)) {
       if (origin.partition().equals(source.id())
           && !OriginHeaders.inherited(record)
-          && (log.restored.contains(origin) || takenPositions.contains(origin))) {
+          && (log.restored.contains(origin)
+              || takenPositions.contains(origin)
+              || revived(origin))) {
         return true;
       }
     }
@@ -249,6 +252,13 @@ final class RecordClassifier implements AutoCloseable {
     }
     Fingerprint sent = Fingerprint.of(record).sentAs(record);
     return takenSequences.get(sent.high(), sent.low()) != 0;
+  }
+
+  /** Whether the journals and the leader agree that an election has brought an original back. */
+  private boolean revived(Position origin) {
+    return home
+        && source.known().revived().contains(origin.leaderEpoch(), origin.offset())
+        && log.hasOriginal(origin);
   }
 
   private void take(SalvagedRecord record) {
