@@ -100,7 +100,7 @@ final class SaveCommand extends VerbCommand {
   @Option(
       names = "--verify-leaders",
       description =
-          "First read all that the leaders share with these disks, and also save what they lack in a hole. It can take long.")
+          "First read all that the live replicas share with these disks, and also save what a leader lacks in a hole. It can take long.")
   private boolean verifyLeaders;
 
   @Option(names = "--dry-run", description = "Show what would be saved; write nothing.")
@@ -217,7 +217,7 @@ final class SaveCommand extends VerbCommand {
           boolean verified = verify(context, proposal, result, output);
           proposal = new DiskComparison(context).propose(disks, brokers, lost);
           if (!verified) {
-            proposal = proposal.keepingVolumes("a leader was not read in full");
+            proposal = proposal.keepingVolumes("a live replica is not verified");
             status = ExitStatus.FAILED;
           }
         }

@@ -193,4 +193,19 @@ final class LeaderHolesTest {
     JsonNode net = rig.tools.verb("check --output json").tree().get("netResult");
     assertThat(net.findValuesAsText("cause")).containsExactly("WHOLE_LOGS_NOT_COMPARED");
   }
+
+  @ParameterizedTest
+  @CsvSource({"false, UNVERIFIED", "true, RELEASABLE"})
+  void a_hole_of_the_follower_alone_keeps_the_volume(boolean leaderToo, String volume) {
+    withHole.clear();
+    withHole.addAll(leaderToo ? Set.of(1, 2) : Set.of(2));
+    rig.cluster.put(
+        partition("pay", 0)
+            .alive(1, "0:10")
+            .alive(2, "0:10")
+            .onDisk(3, "0:20")
+            .leader(1)
+            .isr(1, 2));
+    assertThat(save("--verify-leaders").at("/volumes/0/state").asText()).isEqualTo(volume);
+  }
 }

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +19,8 @@ import java.util.TreeMap;
  * Logs that look the same as an earlier copy: no configuration names their directories, and they do
  * not show the shutdown that ended their broker's last leadership.
  *
- * @param lastWrite of any of them, by the times of their files
+ * @param lastWrite in the directory that was written least recently, since only one of several may
+ *     be a copy
  */
 public record PossibleCopy(int broker, List<TopicPartition> partitions, Instant lastWrite) {
   /**
@@ -29,7 +31,7 @@ public record PossibleCopy(int broker, List<TopicPartition> partitions, Instant 
   public static List<PossibleCopy> in(
       Collection<PartitionState> partitions, Set<Integer> ownDisks) {
     Map<Integer, List<TopicPartition>> ids = new TreeMap<>();
-    Map<Integer, Long> lastWrites = new HashMap<>();
+    Map<Integer, Map<String, Long>> lastWrites = new HashMap<>();
     for (PartitionState partition : partitions) {
       for (Replica replica : partition.replicas()) {
         int broker = replica.broker();
@@ -45,7 +47,10 @@ public record PossibleCopy(int broker, List<TopicPartition> partitions, Instant 
                 .filter(dated -> dated.writtenAtMs() < Long.MAX_VALUE);
         if (written.isPresent()) {
           ids.computeIfAbsent(broker, any -> new ArrayList<>()).add(partition.id());
-          lastWrites.merge(broker, written.get().writtenAtMs(), Math::max);
+          lastWrites
+              .computeIfAbsent(broker, any -> new HashMap<>())
+              .merge(
+                  replica.storage().orElseThrow().logDir(), written.get().writtenAtMs(), Math::max);
         }
       }
     }
@@ -56,7 +61,9 @@ public record PossibleCopy(int broker, List<TopicPartition> partitions, Instant 
                 new PossibleCopy(
                     broker,
                     own,
-                    Instant.ofEpochMilli(Objects.requireNonNull(lastWrites.get(broker))))));
+                    Instant.ofEpochMilli(
+                        Collections.min(
+                            Objects.requireNonNull(lastWrites.get(broker)).values())))));
     return copies;
   }
 }

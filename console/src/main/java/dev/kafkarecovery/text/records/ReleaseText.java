@@ -25,7 +25,7 @@ public final class ReleaseText {
   private ReleaseText() {}
 
   public static String possibleCopy(PossibleCopy copy) {
-    return "In the directories of broker %d, the files of %s were last written at %s. Nothing shows that the broker last ran on them. If they are a snapshot or a backup, and it has run since, its real disk has records that are neither counted nor saved: name that with --log-dirs."
+    return "Nothing shows that broker %d last ran on the directories with %s, of which the oldest was last written at %s. If they are a snapshot or a backup, and it has run since, its real disk has records that are neither counted nor saved: name that with --log-dirs."
         .formatted(
             copy.broker(), Words.partitions(copy.partitions()), Words.moment(copy.lastWrite()));
   }
@@ -57,7 +57,7 @@ public final class ReleaseText {
 
   /** Returns why to verify the leaders, and at what cost. */
   public static String offer(LeaderVerification verification) {
-    return "If a leader has a hole or a corrupt batch in %s, the last intact copy may be on %s. Only a full read shows that (%s)."
+    return "If a live replica has a hole or a corrupt batch in %s, the last intact copy may be on %s. Only a full read shows that (%s)."
         .formatted(
             Words.partitions(verification.partitions()),
             Words.brokers(verification.brokers()),

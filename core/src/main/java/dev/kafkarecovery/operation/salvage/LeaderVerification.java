@@ -2,6 +2,7 @@ package dev.kafkarecovery.operation.salvage;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
@@ -29,8 +30,8 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 /**
- * Reads all that the leaders share with stopped brokers' disks. Epochs and log ends do not show a
- * hole, and followers copy it, so such a disk may have the only intact copy.
+ * Reads all that the leaders and their followers share with stopped brokers' disks. Epochs and log
+ * ends do not show a hole, and followers copy it, so such a disk may have the only intact copy.
  *
  * @param snapshot of the partitions on those disks
  * @param journalled has the logs that need not be read again
@@ -45,7 +46,7 @@ public record LeaderVerification(
    *
    * @param holes the offsets that a leader does not serve; a run without an end begins at a corrupt
    *     batch
-   * @param failed why a log was not read to its end
+   * @param failed why a log was not read to its end, or a follower is unfit to lead
    * @param sharedGaps the offsets that a leader and the disks all lack, in topics that are not
    *     compacted
    * @param earlier the partitions that an earlier run has read
@@ -74,7 +75,8 @@ public record LeaderVerification(
   }
 
   /**
-   * Estimates how much it would read of the leaders. A compacted log can take three times its size.
+   * Estimates how much it would read of the live replicas. A compacted log can take three times its
+   * size.
    */
   public long bytes() {
     long bytes = 0;
@@ -88,7 +90,7 @@ public record LeaderVerification(
                 LogTail.of(partition, disk, range.from()).bytes().orElse(0)
                     - LogTail.of(partition, disk, range.to()).bytes().orElse(0));
       }
-      bytes += largest;
+      bytes += largest * partition.brokers(Replica::online).size();
     }
     return bytes;
   }
@@ -104,8 +106,12 @@ public record LeaderVerification(
 
   /** Returns the local offsets that each disk has in common with the leader, by their epochs. */
   private List<TruncatedRange> shared(PartitionState partition) {
+    return shared(partition, partition.leader().orElse(-1));
+  }
+
+  /** Returns what each disk has in common with a live replica that leads, or may lead later. */
+  private List<TruncatedRange> shared(PartitionState partition, int leader) {
     List<TruncatedRange> ranges = new ArrayList<>();
-    int leader = partition.leader().orElse(-1);
     ReplicaLog led = partition.log(leader).orElse(null);
     for (int broker : partition.brokers(Replica::onDisk)) {
       ReplicaLog own = partition.log(broker).orElse(null);
@@ -188,6 +194,12 @@ public record LeaderVerification(
         result.failed().putIfAbsent(partition.id(), String.valueOf(e.getMessage()));
       }
     }
+    try {
+      flawedFollower(partition, search, compacted, holes)
+          .ifPresent(why -> result.failed().putIfAbsent(partition.id(), why));
+    } catch (SalvageException e) {
+      result.failed().putIfAbsent(partition.id(), "a follower: " + e.getMessage());
+    }
     boolean complete = !result.failed().containsKey(partition.id());
     List<Offsets> sharedGaps =
         compacted || !complete
@@ -215,6 +227,38 @@ public record LeaderVerification(
       news.add(log);
     }
     return news;
+  }
+
+  /**
+   * Describes the first hole that a follower has and its leader has not. No restore fills that,
+   * since the leader serves the records.
+   */
+  private Optional<String> flawedFollower(
+      PartitionState partition, HoleSearch search, boolean compacted, Set<Offsets> ofLeader)
+      throws InterruptedException {
+    for (int follower :
+        partition.brokers(
+            replica -> replica.online() && replica.broker() != partition.leader().orElseThrow())) {
+      if (partition.log(follower).isEmpty()) {
+        return Optional.of("broker %d has not answered".formatted(follower));
+      }
+      List<TruncatedRange> ranges = shared(partition, follower);
+      List<Offsets> gaps = new ArrayList<>();
+      if (!ranges.isEmpty()) {
+        search.gaps(span(ranges), gaps);
+      }
+      OffsetSet known = Offsets.setOf(List.copyOf(ofLeader));
+      for (TruncatedRange range : ranges) {
+        for (Offsets hole : search.holes(range, gaps, compacted)) {
+          if (hole.asSet().intersect(known).isEmpty()) {
+            return Optional.of(
+                "broker %d lacks records from offset %d, and must not lead: remove its replica by a reassignment, add it again, and repeat this"
+                    .formatted(follower, hole.from()));
+          }
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns one range over all these, so that the leader is read once for all disks. */
