@@ -330,7 +330,7 @@ final class SaveCommand extends VerbCommand {
       throws InterruptedException {
     LeaderVerification verification =
         new LeaderVerification(
-            proposal.snapshot(), proposal.brokers(), context.history().observations());
+            proposal.snapshot(), proposal.brokers(), context.history().observations().hints());
     LeaderVerification.Result found = verification.run(context, environment.stop()::requested);
     output.line(
         "Verifying the leaders of %s: %s."
@@ -350,7 +350,7 @@ final class SaveCommand extends VerbCommand {
 
   private String offer(SaveProposal after, int broker, DiskContents disk, IncidentLog log) {
     return after
-        .beforeRelease(broker, disk, log.history().observations())
+        .beforeRelease(broker, disk, log.history().observations().hints())
         .map(
             verification ->
                 " %s To do that first: %s --verify-leaders %s"

@@ -208,4 +208,18 @@ final class LeaderHolesTest {
             .isr(1, 2));
     assertThat(save("--verify-leaders").at("/volumes/0/state").asText()).isEqualTo(volume);
   }
+
+  @Test
+  void a_start_after_an_election_names_what_a_copy_could_hide() {
+    rig.cluster.put(partition("pay", 0).alive(1, "0:10").onDisk(3, "0:20").isr(3));
+    assertThat(
+            rig.tools
+                .verb(
+                    "elect --all-offline-partitions --yes --salvage-dir @saved --log-dirs 3=@data")
+                .status())
+        .isZero();
+
+    JsonNode step = rig.tools.verb("check --log-dirs 3=@data --output json").tree().at("/steps/0");
+    assertThat(step.toString()).contains("START", "a copy", "pay-0");
+  }
 }

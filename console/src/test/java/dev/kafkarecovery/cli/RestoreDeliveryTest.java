@@ -68,7 +68,8 @@ final class RestoreDeliveryTest extends RestoreFixture {
             "salvage.partition=0",
             "salvage.offset=10",
             "salvage.epoch=0",
-            "salvage.source=fake-cluster/cGF5AAAAAAAAAAAAAAAAAA");
+            "salvage.source=fake-cluster/cGF5AAAAAAAAAAAAAAAAAA",
+            "salvage.producer=1000");
   }
 
   @Test

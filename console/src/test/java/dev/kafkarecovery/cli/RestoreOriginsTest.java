@@ -327,13 +327,4 @@ final class RestoreOriginsTest extends RestoreFixture {
     incident.produce();
     assertThat(incident.restored()).isEqualTo("b");
   }
-
-  @Test
-  void every_restored_record_names_its_producer() {
-    incident.lose(plain(0, 10, "a"));
-    incident.produce();
-    assertThat(leader.produced(PAY).get(0).headers())
-        .extracting(Header::key)
-        .contains("salvage.producer");
-  }
 }

@@ -56,7 +56,7 @@ final class ReturnRisks {
   }
 
   /** Whether a partition may lack records although these brokers return. */
-  boolean mayLack(Decision decision, List<Integer> brokers) {
+  private boolean mayLack(Decision decision, List<Integer> brokers) {
     // An earlier step stops a stale broker that is still starting.
     return anyBehindOrFlawed(decision, brokers)
         || AutomaticElections.imminent(decision, evidence.policies(), any -> false);

@@ -36,7 +36,6 @@ final class Verdicts {
   /** For each node that is down, that a source tells of, or that has unsaved records. */
   static Map<Integer, StartAdvice> of(Evidence evidence, Set<Integer> lost) {
     Map<Integer, StartAdvice> verdicts = new TreeMap<>();
-
     partitionsByNode(evidence)
         .forEach((node, own) -> verdicts.put(node, of(node, own, evidence, lost)));
     return verdicts;

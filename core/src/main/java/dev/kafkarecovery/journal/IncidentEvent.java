@@ -87,8 +87,10 @@ public sealed interface IncidentEvent {
   record Read(PartitionReading reading) implements IncidentEvent {}
 
   /**
-   * All that a leader shares with the disks of these brokers was read.
+   * All that a leader and its followers share with some disks was read.
    *
+   * @param brokers those of the live replicas and of the disks
+   * @param until the end of the shared offsets
    * @param holes what it does not serve, and a disk has; a run without an end begins at a corrupt
    *     batch
    * @param sharedGaps what it and the disks all lack, in a topic that is not compacted
@@ -98,6 +100,7 @@ public sealed interface IncidentEvent {
       String topicId,
       int leaderEpoch,
       List<Integer> brokers,
+      long until,
       List<SavedRange.Offsets> holes,
       List<SavedRange.Offsets> sharedGaps)
       implements IncidentEvent {}

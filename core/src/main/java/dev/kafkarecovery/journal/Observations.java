@@ -1,62 +1,35 @@
 package dev.kafkarecovery.journal;
 
-import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.journal.IncidentEvent.ElectionsSuspected.Suspicion;
 import dev.kafkarecovery.ledger.Observation;
 import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.ledger.RecordLedger;
-import dev.kafkarecovery.ledger.UnknownLoss;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** The journalled readings and leaders' answers of one incident, by partition. */
 public final class Observations {
   private record Seen(Instant at, Observation observation) {}
 
-  private record WholeLog(Instant at, String directory) {}
-
   private final Map<TopicPartition, List<Seen>> partitions = new HashMap<>();
   private final Set<TopicPartition> recreated = new HashSet<>();
-  private final Map<TopicPartition, List<IncidentEvent.LeaderVerified>> verified = new HashMap<>();
-
-  /** When each log was saved whole that no restore has compared with its topic since. */
-  private final Map<TopicPartition, WholeLog> wholeLogs = new HashMap<>();
-
-  private Map<TopicPartition, List<Suspicion>> suspected = Map.of();
+  private final LossHints hints = new LossHints();
   private boolean quorumRebuilt;
 
   Observations() {}
 
   void take(IncidentEvent event, Instant at) {
+    hints.take(event, at);
     quorumRebuilt |= event instanceof IncidentEvent.QuorumRebuilt;
     if (event instanceof IncidentEvent.Read read) {
       add(read.reading(), at);
     } else if (event instanceof IncidentEvent.Answered answered) {
       add(answered.answer(), at);
-    } else if (event instanceof IncidentEvent.ElectionsSuspected elections) {
-      suspected = elections.open().stream().collect(Collectors.groupingBy(Suspicion::id));
-    } else if (event instanceof IncidentEvent.LeaderVerified log) {
-      verified.computeIfAbsent(log.id(), any -> new ArrayList<>()).add(log);
-    } else if (event instanceof IncidentEvent.WholeLogsSaved save) {
-      for (TopicPartition id : save.partitions().orElse(List.of())) {
-        if (!id.internal()) {
-          wholeLogs.put(id, new WholeLog(at, save.directory()));
-        }
-      }
-    } else if (event instanceof IncidentEvent.Accounted restore) {
-      WholeLog log = wholeLogs.get(restore.id());
-      if (log != null && restore.directories().contains(log.directory())) {
-        wholeLogs.remove(restore.id());
-      }
     }
   }
 
@@ -95,9 +68,7 @@ public final class Observations {
     partitions.values().forEach(all -> all.removeIf(seen -> !seen.at().isAfter(before)));
     partitions.values().removeIf(List::isEmpty);
     recreated.clear();
-    suspected = Map.of();
-    verified.clear();
-    wholeLogs.values().removeIf(log -> !log.at().isAfter(before));
+    hints.forget(before);
     quorumRebuilt = false;
   }
 
@@ -112,42 +83,7 @@ public final class Observations {
         .anyMatch(seen -> seen instanceof PartitionReading reading && reading.leaderHasFlaws());
   }
 
-  /**
-   * Returns the verification of a partition's present leader beside these disks, if there was one.
-   */
-  public Optional<IncidentEvent.LeaderVerified> verified(
-      PartitionState partition, List<Integer> brokers) {
-    return verified.getOrDefault(partition.id(), List.of()).stream()
-        .filter(
-            log ->
-                log.topicId().equals(partition.topicId())
-                    && log.leaderEpoch() == partition.leaderEpoch()
-                    && log.brokers().containsAll(brokers))
-        .findFirst();
-  }
-
-  public Set<Suspicion> suspicions() {
-    return suspected.values().stream().flatMap(List::stream).collect(Collectors.toSet());
-  }
-
-  boolean suspected(TopicPartition id) {
-    return suspected.containsKey(id);
-  }
-
-  /** Returns the hints at a loss in a partition that no reading of its logs carries. */
-  Set<UnknownLoss.Cause> hints(TopicPartition id) {
-    Set<UnknownLoss.Cause> hints = EnumSet.noneOf(UnknownLoss.Cause.class);
-    if (suspected(id)) {
-      hints.add(UnknownLoss.Cause.LAST_LEADER_UNKNOWN);
-    }
-    if (wholeLogs.containsKey(id)) {
-      hints.add(UnknownLoss.Cause.WHOLE_LOGS_NOT_COMPARED);
-    }
-    for (IncidentEvent.LeaderVerified log : verified.getOrDefault(id, List.of())) {
-      if (!log.sharedGaps().isEmpty()) {
-        hints.add(UnknownLoss.Cause.OFFSETS_SKIPPED);
-      }
-    }
+  public LossHints hints() {
     return hints;
   }
 
@@ -156,9 +92,7 @@ public final class Observations {
    */
   Set<TopicPartition> concerned() {
     Set<TopicPartition> ids = readOffline();
-    ids.addAll(wholeLogs.keySet());
-    ids.addAll(suspected.keySet());
-    verified.keySet().stream().filter(id -> !hints(id).isEmpty()).forEach(ids::add);
+    ids.addAll(hints.partitions());
     return ids;
   }
 

@@ -493,7 +493,7 @@ final class PartitionAccount {
     if (unknown.isEmpty() && known.isEmpty() && onlyCommitShowsLoss()) {
       addUnknown(UnknownLoss.Cause.LAST_LEADER_UNKNOWN, Set.of());
     }
-    history.observations().hints(id).forEach(cause -> addUnknown(cause, Set.of()));
+    history.observations().hints().causes(id).forEach(cause -> addUnknown(cause, Set.of()));
     if (mayHaveLostCommitMarker()) {
       addUnknown(UnknownLoss.Cause.TRANSACTION_CUT, Set.of());
     }

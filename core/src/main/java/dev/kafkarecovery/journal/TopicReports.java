@@ -64,7 +64,7 @@ final class TopicReports {
         balances,
         RecordTotals.sum(totals),
         ids.stream().sorted().flatMap(id -> partings(id, history).stream()).toList(),
-        ids.stream().filter(history.observations()::suspected).sorted().toList());
+        ids.stream().filter(history.observations().hints()::suspected).sorted().toList());
   }
 
   /**

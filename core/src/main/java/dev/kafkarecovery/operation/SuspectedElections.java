@@ -30,7 +30,7 @@ public final class SuspectedElections {
   /** Returns the event that brings the journals up to date, if they are not. */
   static Optional<IncidentEvent> news(
       ClusterHealth health, IncidentHistory history, List<Searched> searched) {
-    Set<Suspicion> known = history.observations().suspicions();
+    Set<Suspicion> known = history.observations().hints().suspicions();
     Set<Suspicion> open = new LinkedHashSet<>();
     for (Suspicion earlier : known) {
       boolean inSync =
@@ -90,7 +90,7 @@ public final class SuspectedElections {
   public static Map<Integer, Set<TopicPartition>> byBroker(
       ClusterHealth health, IncidentHistory history) {
     Map<Integer, Set<TopicPartition>> suspected = new HashMap<>();
-    for (Suspicion suspicion : history.observations().suspicions()) {
+    for (Suspicion suspicion : history.observations().hints().suspicions()) {
       if (!suspicion.rejoined()) {
         suspected.computeIfAbsent(suspicion.broker(), any -> new TreeSet<>()).add(suspicion.id());
       }

@@ -48,6 +48,9 @@ final class RemovedKeys {
   /** The records of the transactions that are open in the log being read, by producer. */
   private final Map<Long, List<Entry>> open = new HashMap<>();
 
+  /** The offset after the last batch that was read. */
+  private long reached;
+
   RemovedKeys(List<Offsets> gapsOfLeader) {
     gapsOfLeader.forEach(gap -> gaps.put(gap.from(), gap));
   }
@@ -74,17 +77,13 @@ final class RemovedKeys {
     if (removed.isEmpty() && removedMarkers.isEmpty()) {
       return;
     }
-    readCommitted(
-        leader,
-        from,
-        to,
-        batch -> passMarkersBefore(batch.baseOffset()),
-        entry -> {
-          dropReplacedBy(entry);
-          if (removed.containsKey(entry.key()) && !entry.tombstone()) {
-            outdated.add(entry.key());
-          }
-        });
+    open.clear();
+    reached = from;
+    // During the first pass, the cleaner can replace a successor with one beyond its end.
+    for (int pass = 0; pass < 2; pass++) {
+      readCommitted(
+          leader, reached, to, batch -> passMarkersBefore(batch.baseOffset()), this::takeOfLeader);
+    }
     passMarkersBefore(to);
   }
 
@@ -97,6 +96,13 @@ final class RemovedKeys {
       }
     }
     return offsets.stream().map(offset -> gapAt(offset).orElseThrow()).distinct().toList();
+  }
+
+  private void takeOfLeader(Entry entry) {
+    dropReplacedBy(entry);
+    if (removed.containsKey(entry.key()) && !entry.tombstone()) {
+      outdated.add(entry.key());
+    }
   }
 
   private void noteMarker(RecordBatch batch) {
@@ -137,7 +143,6 @@ final class RemovedKeys {
       Consumer<RecordBatch> before,
       Consumer<Entry> committed)
       throws InterruptedException {
-    open.clear();
     OptionalLong corrupt =
         new LogWalk(log, gap -> {}, before.andThen(batch -> take(batch, committed))).run(from, to);
     if (corrupt.isPresent()) {
@@ -148,6 +153,7 @@ final class RemovedKeys {
   }
 
   private void take(RecordBatch batch, Consumer<Entry> committed) {
+    reached = batch.nextOffset();
     for (Record record : batch) {
       if (batch.isControlBatch()) {
         List<Entry> ended = open.remove(batch.producerId());

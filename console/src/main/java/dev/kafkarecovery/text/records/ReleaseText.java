@@ -3,7 +3,7 @@ package dev.kafkarecovery.text.records;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.salvage.LeaderVerification;
 import dev.kafkarecovery.plan.PossibleCopy;
@@ -11,7 +11,6 @@ import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.nodes.StartRiskText;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,13 +40,7 @@ public final class ReleaseText {
     if (found == null || !step.action().starts() || brokers.isEmpty()) {
       return Optional.empty();
     }
-    List<TopicPartition> elected = new ArrayList<>();
-    for (ReplicaCheck.Affected affected : found.evidence(ReplicaCheck.REPLICAS_OFFLINE)) {
-      if (!Collections.disjoint(affected.partition().down(), brokers)
-          && !found.history().elections(affected.partition()).isEmpty()) {
-        elected.add(affected.id());
-      }
-    }
+    List<TopicPartition> elected = ElectionCheck.electedAmong(brokers, found);
     return elected.isEmpty()
         ? Optional.empty()
         : Optional.of(

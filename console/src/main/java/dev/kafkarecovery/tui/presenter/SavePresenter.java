@@ -184,7 +184,7 @@ public final class SavePresenter {
       verdicts.add(SaveText.verdict(proposal, broker, disk.getValue(), disks.current()));
       if (wanted.lost().contains(broker)) {
         proposal
-            .beforeRelease(broker, disk.getValue(), history.observations())
+            .beforeRelease(broker, disk.getValue(), history.observations().hints())
             .ifPresent(
                 verification -> offers.add(new ReleasePresenter.Offer(broker, verification)));
       }

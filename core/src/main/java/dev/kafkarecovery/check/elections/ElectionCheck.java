@@ -23,6 +23,8 @@ import dev.kafkarecovery.plan.UnsavedRecords;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -213,6 +215,21 @@ public final class ElectionCheck implements Check {
     brokers.forEach(
         (broker, ids) -> leaders.add(new OldLeader(broker, ids.stream().distinct().toList())));
     return leaders;
+  }
+
+  /**
+   * Returns the partitions with a leader and a known election in which any of these brokers is
+   * down.
+   */
+  public static List<TopicPartition> electedAmong(Collection<Integer> brokers, Findings findings) {
+    List<TopicPartition> elected = new ArrayList<>();
+    for (PartitionHealth led : findings.health().where(partition -> !partition.offline())) {
+      if (!Collections.disjoint(led.down(), brokers)
+          && !findings.history().elections(led).isEmpty()) {
+        elected.add(led.id());
+      }
+    }
+    return elected;
   }
 
   /** Whether an election of an emptied offsets partition is known to have cut a log. */

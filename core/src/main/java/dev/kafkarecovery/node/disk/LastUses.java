@@ -146,7 +146,7 @@ final class LastUses {
   boolean stoppedOn(StoppedBroker broker) {
     return broker.disks().stream()
         .filter(disk -> !disk.logs().isEmpty())
-        .allMatch(disk -> disk.closedCleanly() && of(disk) == LastUse.CONFIRMED);
+        .allMatch(disk -> disk.closedCleanly() && known.get(Volume.of(disk)) == LastUse.CONFIRMED);
   }
 
   private LastUse of(DirectoryLogs disk) {

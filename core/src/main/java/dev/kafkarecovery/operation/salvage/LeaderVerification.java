@@ -11,7 +11,7 @@ import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentEvent.LeaderVerified;
-import dev.kafkarecovery.journal.Observations;
+import dev.kafkarecovery.journal.LossHints;
 import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.plan.Truncation;
@@ -37,7 +37,7 @@ import java.util.function.BooleanSupplier;
  * @param journalled has the logs that need not be read again
  */
 public record LeaderVerification(
-    ClusterSnapshot snapshot, Set<Integer> brokers, Observations journalled) {
+    ClusterSnapshot snapshot, Set<Integer> brokers, LossHints journalled) {
   /** A topic that was once compacted has countless gaps. */
   private static final int SHARED_GAPS_KEPT = 10;
 
@@ -95,9 +95,23 @@ public record LeaderVerification(
     return bytes;
   }
 
+  /** Returns an earlier verification that has read all that this one would. */
   private Optional<LeaderVerified> earlier(PartitionState partition) {
-    return journalled.verified(
-        partition, shared(partition).stream().map(TruncatedRange::broker).toList());
+    for (LeaderVerified log : journalled.verified(partition.id())) {
+      boolean sameLeader =
+          log.topicId().equals(partition.topicId()) && log.leaderEpoch() == partition.leaderEpoch();
+      if (sameLeader
+          && log.brokers().containsAll(compared(partition))
+          && shared(partition).stream().allMatch(range -> range.to() <= log.until())) {
+        return Optional.of(log);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private List<Integer> compared(PartitionState partition) {
+    return partition.brokers(
+        replica -> replica.online() || (replica.onDisk() && brokers.contains(replica.broker())));
   }
 
   private List<TruncatedRange> unread(PartitionState partition) {
@@ -143,10 +157,11 @@ public record LeaderVerification(
       reading.expectBytes(bytes());
       HoleSearch search = new HoleSearch(context.cluster()::readLog, stop);
       for (PartitionState partition : snapshot.partitions()) {
+        Optional<LeaderVerified> earlier = earlier(partition);
         if (partition.log(partition.leader().orElse(-1)).isEmpty()) {
           result.failed().put(partition.id(), "no leader has answered");
-        } else if (earlier(partition).isPresent()) {
-          result.add(earlier(partition).get());
+        } else if (earlier.isPresent()) {
+          result.add(earlier.get());
           result.earlier().add(partition.id());
         } else if (!shared(partition).isEmpty()) {
           // Without the policy every gap counts, which can only save too much.
@@ -210,7 +225,8 @@ public record LeaderVerification(
             partition.id(),
             partition.topicId(),
             partition.leaderEpoch(),
-            ranges.stream().map(TruncatedRange::broker).toList(),
+            compared(partition),
+            span(ranges).to(),
             List.copyOf(holes),
             sharedGaps);
     result.add(log);
@@ -252,7 +268,7 @@ public record LeaderVerification(
         for (Offsets hole : search.holes(range, gaps, compacted)) {
           if (hole.asSet().intersect(known).isEmpty()) {
             return Optional.of(
-                "broker %d lacks records from offset %d, and must not lead: remove its replica by a reassignment, add it again, and repeat this"
+                "broker %d lacks records from offset %d, and must not lead: copy its folder, remove its replica by a reassignment, add it again, and repeat this"
                     .formatted(follower, hole.from()));
           }
         }

@@ -1,0 +1,96 @@
+package dev.kafkarecovery.journal;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.IncidentEvent.ElectionsSuspected.Suspicion;
+import dev.kafkarecovery.journal.IncidentEvent.LeaderVerified;
+import dev.kafkarecovery.ledger.UnknownLoss;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What an incident's runs have seen for or against a loss, and no reading of epochs and log ends
+ * carries.
+ */
+public final class LossHints {
+  private record WholeLog(Instant at, String directory) {}
+
+  private final Map<TopicPartition, List<LeaderVerified>> verified = new HashMap<>();
+
+  /** The logs that were saved whole, and that no restore has compared with their topics since. */
+  private final Map<TopicPartition, WholeLog> wholeLogs = new HashMap<>();
+
+  private Map<TopicPartition, List<Suspicion>> suspected = Map.of();
+
+  LossHints() {}
+
+  void take(IncidentEvent event, Instant at) {
+    if (event instanceof IncidentEvent.ElectionsSuspected elections) {
+      suspected = elections.open().stream().collect(Collectors.groupingBy(Suspicion::id));
+    } else if (event instanceof LeaderVerified log) {
+      verified.computeIfAbsent(log.id(), any -> new ArrayList<>()).add(log);
+    } else if (event instanceof IncidentEvent.WholeLogsSaved save) {
+      for (TopicPartition id : save.partitions().orElse(List.of())) {
+        if (!id.internal()) {
+          wholeLogs.put(id, new WholeLog(at, save.directory()));
+        }
+      }
+    } else if (event instanceof IncidentEvent.Accounted restore) {
+      WholeLog log = wholeLogs.get(restore.id());
+      if (log != null && restore.directories().contains(log.directory())) {
+        wholeLogs.remove(restore.id());
+      }
+    }
+  }
+
+  /** Begins an incident. Only a save of whole logs can come before its first outage is seen. */
+  void forget(Instant before) {
+    suspected = Map.of();
+    verified.clear();
+    wholeLogs.values().removeIf(log -> !log.at().isAfter(before));
+  }
+
+  /** Returns the full reads of a partition's leaders, oldest first. */
+  public List<LeaderVerified> verified(TopicPartition id) {
+    return verified.getOrDefault(id, List.of());
+  }
+
+  public Set<Suspicion> suspicions() {
+    return suspected.values().stream().flatMap(List::stream).collect(Collectors.toSet());
+  }
+
+  boolean suspected(TopicPartition id) {
+    return suspected.containsKey(id);
+  }
+
+  Set<UnknownLoss.Cause> causes(TopicPartition id) {
+    Set<UnknownLoss.Cause> causes = EnumSet.noneOf(UnknownLoss.Cause.class);
+    if (suspected(id)) {
+      causes.add(UnknownLoss.Cause.LAST_LEADER_UNKNOWN);
+    }
+    if (wholeLogs.containsKey(id)) {
+      causes.add(UnknownLoss.Cause.WHOLE_LOGS_NOT_COMPARED);
+    }
+    for (LeaderVerified log : verified(id)) {
+      if (!log.sharedGaps().isEmpty()) {
+        causes.add(UnknownLoss.Cause.OFFSETS_SKIPPED);
+      }
+    }
+    return causes;
+  }
+
+  /** Returns the partitions that have any of the {@link #causes}. */
+  Set<TopicPartition> partitions() {
+    Set<TopicPartition> ids = new HashSet<>(verified.keySet());
+    ids.removeIf(id -> causes(id).isEmpty());
+    ids.addAll(wholeLogs.keySet());
+    ids.addAll(suspected.keySet());
+    return ids;
+  }
+}
