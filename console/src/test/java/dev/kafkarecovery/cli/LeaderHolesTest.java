@@ -211,6 +211,7 @@ final class LeaderHolesTest {
 
   @Test
   void a_start_after_an_election_names_what_a_copy_could_hide() {
+    rig.tools.checkDisks();
     rig.cluster.put(partition("pay", 0).alive(1, "0:10").onDisk(3, "0:20").isr(3));
     assertThat(
             rig.tools
