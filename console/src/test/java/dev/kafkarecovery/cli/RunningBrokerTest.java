@@ -29,8 +29,13 @@ import org.junit.jupiter.api.io.TempDir;
 /** No broker answers, and one recovers its logs in places that no option names. */
 @EnabledOnOs(OS.LINUX)
 final class RunningBrokerTest {
-  /** No real node on this machine listens on a port this low. Nothing connects to it. */
-  private static final String ADDRESS = "b1:9";
+  /**
+   * No real node on this machine listens on a port this low. Nothing connects to it. Another run on
+   * this machine needs another port, or neither process is taken for the broker.
+   */
+  private static final long PORT = 10 + ProcessHandle.current().pid() % 1_000;
+
+  private static final String ADDRESS = "b1:" + PORT;
 
   private static final String SHELL = "env HOST={host}";
 
@@ -62,7 +67,7 @@ final class RunningBrokerTest {
     Path config =
         Files.writeString(
             folder.resolve("k.properties"),
-            "process.roles=broker\nnode.id=903\nlisteners=A://:9\nlog.dirs=" + data);
+            "process.roles=broker\nnode.id=903\nlisteners=A://:" + PORT + "\nlog.dirs=" + data);
     process =
         new ProcessBuilder(
                 "sh",
