@@ -14,6 +14,7 @@ import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
@@ -92,5 +93,13 @@ final class CompactedHolesTest {
                     marker(0, 11, 7, ControlRecordType.COMMIT),
                     plain(0, 12, "c=3"))))
         .isEmpty();
+  }
+
+  @Test
+  void a_restore_without_the_journal_finds_the_hole_too() throws IOException {
+    RestoreRig incident = verified(plain(0, 10, "a=1"), plain(0, 11, "b=2"), plain(0, 12, "c=3"));
+    Files.move(folder.resolve("state"), folder.resolve("elsewhere"));
+    incident.produce();
+    assertThat(incident.restored()).isEqualTo("2");
   }
 }

@@ -223,4 +223,25 @@ final class LeaderHolesTest {
     JsonNode step = rig.tools.verb("check --log-dirs 3=@data --output json").tree().at("/steps/0");
     assertThat(step.toString()).contains("START", "a copy", "pay-0");
   }
+
+  @ParameterizedTest
+  @CsvSource({"1000, RELEASABLE", "9000000000000, UNVERIFIED"})
+  void a_follower_that_begins_later_keeps_the_volume_unless_retention_explains_that(
+      long retentionMs, String volume) {
+    withHole.clear();
+    rig.cluster
+        .topicPolicies()
+        .put(
+            "pay",
+            new TopicPolicy(
+                false, false, false, OptionalLong.of(retentionMs), OptionalLong.empty()));
+    rig.cluster.put(
+        partition("pay", 0)
+            .alive(1, "0:10")
+            .alive(2, 4, "0:10")
+            .onDisk(3, "0:20")
+            .leader(1)
+            .isr(1, 2));
+    assertThat(save("--verify-leaders").at("/volumes/0/state").asText()).isEqualTo(volume);
+  }
 }

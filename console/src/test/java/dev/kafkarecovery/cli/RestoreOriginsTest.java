@@ -42,6 +42,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which history a restore takes a record to be of, and where it journals the record's copy. */
 final class RestoreOriginsTest extends RestoreFixture {
@@ -308,10 +309,13 @@ final class RestoreOriginsTest extends RestoreFixture {
     assertThat(incident.restored()).isEqualTo("a");
   }
 
-  @Test
-  void a_copy_is_left_out_if_a_second_election_brought_its_original_back() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_copy_is_left_out_if_a_second_election_brought_its_original_back(boolean transactional) {
     leader.config.put("cleanup.policy", "compact");
-    incident.lose(plain(0, 10, "k=old k=new"));
+    incident.lose(
+        transactional ? RestoreRig.transactional(0, 10, 7, "k=old") : plain(0, 10, "k=old"),
+        plain(0, 11, "k=new"));
     Header[] origin = {new RecordHeader("salvage.position", Utils.utf8("pay-0@0:10"))};
     incident.holds(
         1,
@@ -326,5 +330,22 @@ final class RestoreOriginsTest extends RestoreFixture {
 
     incident.produce();
     assertThat(incident.restored()).isEqualTo("b");
+  }
+
+  @Test
+  void the_copies_of_first_records_are_left_out_once_their_commit_is_back() {
+    MemoryRecords head = RestoreRig.transactional(0, 9, 7, "r");
+    MemoryRecords commit = RestoreRig.marker(0, 10, 7, ControlRecordType.COMMIT);
+    incident.lose(head, commit);
+    incident.holds(
+        1,
+        RestoreRig.marker(2, 10, 7, ControlRecordType.ABORT),
+        restored(2, 11, "position=pay-0@0:9"),
+        plain(2, 12, "new"));
+    incident.elect(pay().onDisk(1, "0:10 2:13").alive(3, "0:11").isr(1));
+    incident.leaderGets(head, commit);
+
+    incident.produce();
+    assertThat(incident.restored()).isEqualTo("new");
   }
 }

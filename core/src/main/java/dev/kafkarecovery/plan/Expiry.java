@@ -96,7 +96,11 @@ public record Expiry(Optional<TopicPolicy> retention, Instant now) {
 
   /** Whether a disk has records that a live replica has deleted before their time. */
   boolean refuted(Replica older, Replica later) {
-    long newest = deletedTimestamp(older).orElse(-1);
+    return deletedEarly(deletedTimestamp(older).orElse(-1), later);
+  }
+
+  /** Whether retention would have kept a record of this time, which a live replica has deleted. */
+  public boolean deletedEarly(long newest, Replica later) {
     if (retention.isEmpty() || newest < 0 || !later.online()) {
       return false;
     }

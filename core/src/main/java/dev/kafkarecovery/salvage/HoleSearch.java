@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -55,6 +56,15 @@ public final class HoleSearch {
     new LogWalk(leaderOf(range), add, batch -> {})
         .run(range.from(), range.to())
         .ifPresent(corrupt -> found.add(new Offsets(corrupt, Long.MAX_VALUE)));
+  }
+
+  /** Returns the time of the batch at an offset of the range's leader; -1 if it has none there. */
+  public long timestampAt(TruncatedRange range, long offset) throws InterruptedException {
+    AtomicLong time = new AtomicLong(-1);
+    var unused =
+        new LogWalk(leaderOf(range), gap -> {}, batch -> time.set(batch.maxTimestamp()))
+            .run(offset, offset + 1);
+    return time.get();
   }
 
   private ReadAhead.Reader leaderOf(TruncatedRange range) {

@@ -14,6 +14,7 @@ import dev.kafkarecovery.journal.IncidentEvent.LeaderVerified;
 import dev.kafkarecovery.journal.LossHints;
 import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.plan.Expiry;
 import dev.kafkarecovery.plan.Truncation;
 import dev.kafkarecovery.salvage.HoleSearch;
 import dev.kafkarecovery.salvage.SalvageException;
@@ -164,10 +165,10 @@ public record LeaderVerification(
           result.add(earlier.get());
           result.earlier().add(partition.id());
         } else if (!shared(partition).isEmpty()) {
-          // Without the policy every gap counts, which can only save too much.
-          TopicPolicy policy = policies.get(partition.id().topic());
-          List<IncidentEvent> news =
-              verify(partition, search, policy != null && policy.compacted(), context, result);
+          Expiry expiry =
+              new Expiry(
+                  Optional.ofNullable(policies.get(partition.id().topic())), context.log().now());
+          List<IncidentEvent> news = verify(partition, search, expiry, context, result);
           if (context.readOnly().isEmpty()) {
             context.log().record(news);
           }
@@ -181,10 +182,11 @@ public record LeaderVerification(
   private List<IncidentEvent> verify(
       PartitionState partition,
       HoleSearch search,
-      boolean compacted,
+      Expiry expiry,
       RecoveryContext context,
       Result result)
       throws InterruptedException {
+    boolean compacted = compacted(expiry);
     List<TruncatedRange> ranges = shared(partition);
     List<Offsets> gaps = new ArrayList<>();
     Set<Offsets> holes = new TreeSet<>(Comparator.comparingLong(Offsets::from));
@@ -210,7 +212,7 @@ public record LeaderVerification(
       }
     }
     try {
-      flawedFollower(partition, search, compacted, holes)
+      flawedFollower(partition, search, expiry, holes)
           .ifPresent(why -> result.failed().putIfAbsent(partition.id(), why));
     } catch (SalvageException e) {
       result.failed().putIfAbsent(partition.id(), "a follower: " + e.getMessage());
@@ -250,7 +252,7 @@ public record LeaderVerification(
    * since the leader serves the records.
    */
   private Optional<String> flawedFollower(
-      PartitionState partition, HoleSearch search, boolean compacted, Set<Offsets> ofLeader)
+      PartitionState partition, HoleSearch search, Expiry expiry, Set<Offsets> ofLeader)
       throws InterruptedException {
     for (int follower :
         partition.brokers(
@@ -258,23 +260,44 @@ public record LeaderVerification(
       if (partition.log(follower).isEmpty()) {
         return Optional.of("broker %d has not answered".formatted(follower));
       }
-      List<TruncatedRange> ranges = shared(partition, follower);
-      List<Offsets> gaps = new ArrayList<>();
-      if (!ranges.isEmpty()) {
-        search.gaps(span(ranges), gaps);
-      }
-      OffsetSet known = Offsets.setOf(List.copyOf(ofLeader));
-      for (TruncatedRange range : ranges) {
-        for (Offsets hole : search.holes(range, gaps, compacted)) {
-          if (hole.asSet().intersect(known).isEmpty()) {
-            return Optional.of(
-                "broker %d lacks records from offset %d, and must not lead: copy its folder, remove its replica by a reassignment, add it again, and repeat this"
-                    .formatted(follower, hole.from()));
-          }
-        }
+      OffsetSet own =
+          Offsets.setOf(holesOf(follower, partition, search, expiry))
+              .minus(Offsets.setOf(List.copyOf(ofLeader)));
+      if (!own.isEmpty()) {
+        return Optional.of(
+            "broker %d lacks records from offset %d, and must not lead: copy its folder, remove its replica by a reassignment, add it again, and repeat this"
+                .formatted(follower, own.ranges().get(0).from()));
       }
     }
     return Optional.empty();
+  }
+
+  private List<Offsets> holesOf(
+      int follower, PartitionState partition, HoleSearch search, Expiry expiry)
+      throws InterruptedException {
+    TruncatedRange led = span(shared(partition));
+    long start = partition.log(follower).orElseThrow().startOffset();
+    if (start > led.from()
+        && expiry.deletedEarly(
+            search.timestampAt(led, start - 1), partition.replica(follower).orElseThrow())) {
+      return List.of(new Offsets(led.from(), start));
+    }
+
+    List<TruncatedRange> ranges = shared(partition, follower);
+    List<Offsets> gaps = new ArrayList<>();
+    List<Offsets> holes = new ArrayList<>();
+    if (!ranges.isEmpty()) {
+      search.gaps(span(ranges), gaps);
+    }
+    for (TruncatedRange range : ranges) {
+      holes.addAll(search.holes(range, gaps, compacted(expiry)));
+    }
+    return holes;
+  }
+
+  /** Without the topic's policy every gap counts, which can only save too much. */
+  private static boolean compacted(Expiry expiry) {
+    return expiry.retention().filter(TopicPolicy::compacted).isPresent();
   }
 
   /** Returns one range over all these, so that the leader is read once for all disks. */

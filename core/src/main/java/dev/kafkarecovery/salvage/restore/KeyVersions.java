@@ -1,6 +1,7 @@
 package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.salvage.SalvagedRecord;
+import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.SpillMap;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -93,11 +94,15 @@ final class KeyVersions implements AutoCloseable {
   }
 
   Version of(SalvagedRecord record) {
+    return of(record, record.position());
+  }
+
+  Version of(SalvagedRecord record, Position written) {
     if (empty || record.key().isEmpty()) {
       return Version.NONE;
     }
     Fingerprint id = id(record.key().get());
-    if (newer(id, record.position().leaderEpoch(), record.position().offset())) {
+    if (newer(id, written.leaderEpoch(), written.offset())) {
       return Version.NEWER;
     }
     if (openRecords(id) > 0) {

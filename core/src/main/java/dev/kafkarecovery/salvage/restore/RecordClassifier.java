@@ -2,6 +2,7 @@ package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.plan.Divergence;
+import dev.kafkarecovery.salvage.KnownRecords;
 import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
@@ -98,8 +99,10 @@ final class RecordClassifier implements AutoCloseable {
 
   RecordDecision judge(SalvagedRecord record) {
     RecordStatus found = find(record);
-    boolean visible = record.kind() == Kind.PLAIN || record.kind() == Kind.COMMITTED;
-    if (severalEpochs && found == RecordStatus.NOT_TRUNCATED && visible) {
+
+    // The leader may have aborted any other transaction that it has.
+    boolean readable = record.kind() == Kind.PLAIN || heads.contains(record.position());
+    if (severalEpochs && found == RecordStatus.NOT_TRUNCATED && readable) {
       // A later election has brought the original back, so a saved copy of it is a duplicate.
       takenPositions.add(record.position());
     }
@@ -155,7 +158,7 @@ final class RecordClassifier implements AutoCloseable {
         && !task.options().included().contains(RecordStatus.REMOVED_SINCE)) {
       return RecordStatus.REMOVED_SINCE;
     }
-    if (head || (home && log.hasOriginal(position))) {
+    if (head || (home && log.hasOriginal(position) && !lostInside(record))) {
       return log.splits.stream().anyMatch(split -> split.hides(record))
           ? RecordStatus.PENDING
           : RecordStatus.NOT_TRUNCATED;
@@ -169,12 +172,27 @@ final class RecordClassifier implements AutoCloseable {
     return duplicate(record) ? RecordStatus.DUPLICATE : resent;
   }
 
+  /**
+   * Whether a compacted leader lacks a record of its own history. Behind a hole that includes
+   * cleaned tombstones, which have to follow the restored values.
+   */
+  private boolean lostInside(SalvagedRecord record) {
+    Position at = record.position();
+    KnownRecords known = source.known();
+    boolean onlyCleaned =
+        known.served().contains(at.leaderEpoch(), at.offset())
+            && !known.revived().contains(at.leaderEpoch(), at.offset())
+            && known.holes().before(at.offset()).isEmpty();
+    boolean committed = record.kind() == Kind.PLAIN || record.kind() == Kind.COMMITTED;
+    return committed && !onlyCleaned && log.lacksVersion(record);
+  }
+
   private void collectUncertainties(SalvagedRecord record, RecordStatus found) {
     uncertainties.clear();
     if (record.kind() == Kind.ABORTED) {
       uncertainties.add(RecordStatus.ABORTED);
     }
-    KeyVersions.Version version = log.keys.of(record);
+    KeyVersions.Version version = log.keys.of(record, firstWritten(record));
     if (version == KeyVersions.Version.NEWER) {
       uncertainties.add(RecordStatus.NEWER_VALUE);
     } else if (version == KeyVersions.Version.NONE && log.tombstonesMayBeGone()) {
@@ -224,6 +242,15 @@ final class RecordClassifier implements AutoCloseable {
     return parted < log.logStart() && !deletedOnlyOlder;
   }
 
+  /**
+   * Returns the position that orders a record among those of its key. A restored copy is as old as
+   * its original.
+   */
+  private Position firstWritten(SalvagedRecord record) {
+    List<Position> origins = log.ownOrigins(record, log.origins(record));
+    return origins.isEmpty() ? record.position() : origins.get(origins.size() - 1);
+  }
+
   private boolean journalled(SalvagedRecord record) {
     Position at = record.position();
     for (StatusRange range : source.restored()) {
@@ -241,9 +268,7 @@ final class RecordClassifier implements AutoCloseable {
     for (Position origin : log.origins(record)) {
       if (origin.partition().equals(source.id())
           && !OriginHeaders.inherited(record)
-          && (log.restored.contains(origin)
-              || takenPositions.contains(origin)
-              || revived(origin))) {
+          && (log.restored.contains(origin) || takenPositions.contains(origin))) {
         return true;
       }
     }
@@ -252,13 +277,6 @@ final class RecordClassifier implements AutoCloseable {
     }
     Fingerprint sent = Fingerprint.of(record).sentAs(record);
     return takenSequences.get(sent.high(), sent.low()) != 0;
-  }
-
-  /** Whether the journals and the leader agree that an election has brought an original back. */
-  private boolean revived(Position origin) {
-    return home
-        && source.known().revived().contains(origin.leaderEpoch(), origin.offset())
-        && log.hasOriginal(origin);
   }
 
   private void take(SalvagedRecord record) {

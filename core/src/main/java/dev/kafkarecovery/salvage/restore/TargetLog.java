@@ -1,6 +1,5 @@
 package dev.kafkarecovery.salvage.restore;
 
-import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.salvage.BatchRecords;
@@ -46,7 +45,7 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
   /** Empty unless the target is the records' own partition. */
   final Optional<Resends> resends;
 
-  /** One for each offset at which saved logs leave this one, oldest first. */
+  /** One for each position at which saved logs leave this one, oldest first. */
   final List<SplitTransactions> splits;
 
   /** The offset after each leader epoch's last batch. */
@@ -72,11 +71,8 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
   /** Records up to this leader epoch have survived the outage, wherever they lie. */
   private final int lastOldEpoch;
 
-  /** The end of each run of offsets that is missing, and not through compaction. */
+  /** The end of each run of offsets that is missing although the topic is not compacted. */
   private final TreeMap<Long, Long> holes = new TreeMap<>();
-
-  /** The offsets at which a gap is a hole. */
-  private final OffsetSet notCleaned;
 
   /** Where the reading begins. */
   private final long start;
@@ -108,10 +104,7 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
     kind = task.purpose().kind();
     this.home = home;
     sources = SourceTopic.of(task);
-    notCleaned =
-        rules.compacted()
-            ? task.home().map(source -> source.known().holes()).orElse(OffsetSet.EMPTY)
-            : OffsetSet.plain(0, Long.MAX_VALUE);
+
     reader = new TargetReader(id, this);
     markers = new LateMarkers(home);
     resends =
@@ -141,13 +134,16 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
 
   private List<SplitTransactions> splits(RestoreTask task) {
 
-    Map<Long, RangeOutline> newest = new TreeMap<>();
+    Map<Position, RangeOutline> newest = new TreeMap<>();
     for (RangeOutline range : home) {
       long from = range.saved.range().from();
       if (range.hasMarkers()
           && TransactionHeads.continuesLog(range.saved)
           && from == divergence(range)) {
-        newest.merge(from, range, BinaryOperator.maxBy(RangeOutline.OLDEST_FIRST));
+        newest.merge(
+            new Position(id, range.firstEpoch(), from),
+            range,
+            BinaryOperator.maxBy(RangeOutline.OLDEST_FIRST));
       }
     }
     return newest.values().stream()
@@ -320,12 +316,8 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
         batch.baseOffset() > Math.max(end, elected)
             || (batch.lastOffset() >= elected
                 && (count == null || count < batch.nextOffset() - batch.baseOffset()));
-    if (batch.baseOffset() > end) {
-      notCleaned
-          .from(end)
-          .before(batch.baseOffset())
-          .ranges()
-          .forEach(hole -> holes.put(hole.from(), hole.to()));
+    if (batch.baseOffset() > end && !rules.compacted()) {
+      holes.put(end, batch.baseOffset());
     }
     end = batch.nextOffset();
     epochEnds.put(batch.partitionLeaderEpoch(), end);
@@ -476,6 +468,17 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
         && offset < epochEnds.getOrDefault(position.leaderEpoch(), 0L)
         && offset >= logStart
         && !inHole;
+  }
+
+  /** Whether this log is compacted, and has neither this record nor a later one of its key. */
+  boolean lacksVersion(SalvagedRecord record) {
+    if (!rules.compacted() || record.key().isEmpty()) {
+      return false;
+    }
+    KeyVersions.Version version = keys.of(record);
+    return version == KeyVersions.Version.NONE
+        || (version == KeyVersions.Version.OLDER
+            && keys.offset(record.key().get()).orElseThrow() != record.position().offset());
   }
 
   long logStart() {
