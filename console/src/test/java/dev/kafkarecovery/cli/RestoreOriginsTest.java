@@ -206,10 +206,12 @@ final class RestoreOriginsTest extends RestoreFixture {
     "source=fake-cluster/cGF5AAAAAAAAAAAAAAAAAA, b",
     "source=/cGF5AAAAAAAAAAAAAAAAAA, b",
     "broker=3, b",
+    "producer=5, a b",
     "source=other/cGF5AAAAAAAAAAAAAAAAAA, a b",
     "source=fake-cluster/other, a b"
   })
-  void record_of_a_namesake_is_not_taken_for_the_saved_one(String header, String expected) {
+  void record_of_a_namesake_or_an_application_is_not_taken_for_the_saved_one(
+      String header, String expected) {
     incident.lose(plain(0, 10, "a b"));
     incident.leaderGets(
         restored(

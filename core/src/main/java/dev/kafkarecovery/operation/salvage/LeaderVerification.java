@@ -265,7 +265,7 @@ public record LeaderVerification(
               .minus(Offsets.setOf(List.copyOf(ofLeader)));
       if (!own.isEmpty()) {
         return Optional.of(
-            "broker %d lacks records from offset %d, and must not lead: copy its folder, remove its replica by a reassignment, add it again, and repeat this"
+            "broker %d lacks records from offset %d, and must not lead: copy its folder, reassign the partition to the other live brokers, add it again, and repeat this"
                 .formatted(follower, own.ranges().get(0).from()));
       }
     }

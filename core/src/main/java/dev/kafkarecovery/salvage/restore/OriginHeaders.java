@@ -128,8 +128,11 @@ final class OriginHeaders {
     return copied(record) || rewriteOf(record).isPresent();
   }
 
-  /** Earlier releases name no producer, so headers without one are believed. */
-  private static boolean copied(SalvagedRecord record) {
+  /**
+   * Whether an application has passed the headers on. Earlier releases name no producer, so headers
+   * without one are believed.
+   */
+  static boolean copied(SalvagedRecord record) {
     Optional<String> writer = last(record, PRODUCER);
     return writer.isPresent() && !writer.get().equals(Long.toString(record.producerId()));
   }

@@ -330,7 +330,9 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
     race.ifPresent(followed -> followed.add(record));
     Position at = record.position();
     List<Position> origins = origins(record);
-    origins.forEach(restored::add);
+    if (!origins.isEmpty() && !OriginHeaders.copied(record)) {
+      origins.forEach(restored::add);
+    }
     for (Position original : ownOrigins(record, origins)) {
       copies.add(original, at.leaderEpoch(), at.offset());
     }
