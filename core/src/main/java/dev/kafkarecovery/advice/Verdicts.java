@@ -102,7 +102,6 @@ final class Verdicts {
 
   private static StartAdvice of(
       int node, List<PartitionState> own, Evidence evidence, Set<Integer> lost) {
-
     BrokerStart start = evidence.start(node);
     StartVerdict verdict = asItIs(node, own, evidence);
     List<TopicPartition> suspected =

@@ -93,6 +93,7 @@ public record QuorumEvidence(
       case DISK_NOT_READ,
           SAVED_EARLIER,
           ELECTED_UNREAD,
+          ELECTION_SUSPECTED,
           NOT_COMPARED,
           DATA_MISSING,
           LOGS_NOT_FOUND,
