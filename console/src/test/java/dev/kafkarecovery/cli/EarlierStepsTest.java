@@ -3,6 +3,9 @@ package dev.kafkarecovery.cli;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -75,5 +78,15 @@ final class EarlierStepsTest {
         .map(StartRisk::kind)
         .containsExactly(StartRisk.Kind.SAVED_EARLIER, StartRisk.Kind.DISK_NOT_READ);
     assertThat(verdict.unsaved()).isEmpty();
+  }
+
+  @Test
+  void a_restore_does_not_ask_for_a_wait_that_the_steps_put_behind_it() {
+    rig.tools.run(SalvageCommand::new, "collect", "@saved", "--log-dirs=@disk");
+    rig.cluster.put(partition("orders", 0).alive(2, "0:100").alive(3, "0:100").leader(2).isr(2));
+    Advice advice = rig.console().advice();
+
+    assertThat(advice.steps()).map(Step::stage).containsExactly(Stage.RESTORE, Stage.FOLLOWERS);
+    assertThat(advice.before(Stage.RESTORE)).isEmpty();
   }
 }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -97,5 +98,23 @@ final class ElectedByOthersTest {
                 .run(RepairCommand::new, "report", "--from-journals", "--output=markdown")
                 .out())
         .contains("not lost: 3");
+  }
+
+  @Test
+  void a_broker_that_has_logged_its_truncation_has_no_disk_to_read() {
+    rig.cluster.put(
+        partition("theirs", 0).alive(2, "0:100 2:200").alive(1, "0:100 2:200").leader(2).isr(1, 2));
+    rig.cluster.change(THEIRS, state -> ScenarioState.inEpoch(state, 2));
+    rig.tools.file(
+        "1.log",
+        """
+     [2026-11-29 11:58:00,000] INFO [ReplicaFetcher replicaId=1, leaderId=2, fetcherId=0] Truncating partition theirs-0 with TruncationState(offset=100, completed=true) due to leader epoch and offset EpochEndOffset(errorCode=0, partition=0, leaderEpoch=0, endOffset=100)
+     [2026-11-29 11:58:00,001] WARN [UnifiedLog partition=theirs-0, dir=/d] Truncating theirs-0 to offset 100 below high watermark 140
+     """);
+
+    JsonNode net =
+        rig.tools.verb("check --broker-log=1=@1.log --output json").tree().get("netResult");
+
+    assertThat(net.findValuesAsText("cause")).containsExactly("READ_TOO_LATE");
   }
 }

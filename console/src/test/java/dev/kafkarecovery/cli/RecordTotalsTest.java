@@ -14,7 +14,9 @@ import dev.kafkarecovery.advice.OperatorChoices;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ElectionSources;
+import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeCluster;
@@ -584,5 +586,33 @@ final class RecordTotalsTest {
     assertThat(rig.console("--log-dirs", "@disk", option).settled())
         .contains("2 at risk")
         .doesNotContain("2 lost");
+  }
+
+  @Test
+  void what_an_earlier_leader_dropped_from_an_internal_topic_is_no_new_loss() throws IOException {
+    rig.cluster.put(
+        partition("__consumer_offsets", 0).alive(1, "0:23").alive(2, "0:20 2:30").dead(3).isr(3));
+    rig.cluster.put(pay().alive(1, "0:10").leader(1).isr(1));
+    rig.cluster.repairs().committed("billing", RestoreRig.PAY, 5);
+    assertThat(rig.tools.verb("check").out()).contains("no new loss");
+
+    rig.cluster.put(
+        partition("__consumer_offsets", 0)
+            .alive(1, "0:23")
+            .alive(2, "0:20 2:30")
+            .onDisk(3, "0:20 2:30")
+            .isr(3));
+    rig.cluster.logs(
+        (id, broker, offset, bytes) ->
+            Observed.known(new LogChunk(plain(0, 20, "a b c").buffer(), 0, 23)));
+    assertThat(rig.tools.verb("elect --all-offline-partitions --yes --salvage-dir @saved").status())
+        .isZero();
+
+    assertThat(rig.console().inWindow(200, 50))
+        .contains("3 abandoned in internal")
+        .doesNotContain("lost in internal");
+    assertThat(incident.report())
+        .contains("3 abandoned records")
+        .doesNotContain("topics lost", "billing");
   }
 }

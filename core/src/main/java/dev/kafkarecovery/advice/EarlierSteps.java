@@ -31,8 +31,10 @@ final class EarlierSteps {
     boolean reached = false;
     for (Step step : advice.steps()) {
       reached |= step.stage() == stage;
-      boolean deferred = reached && (step.finding().isEmpty() || step.stage() == Stage.FOLLOWERS);
-      if (deferred) {
+      // A step that the list puts behind this change counts only if clients depend on it.
+      boolean concernsClients =
+          step.finding().isPresent() && step.stage().compareTo(Stage.READS) <= 0;
+      if (reached && !concernsClients) {
         continue;
       }
       List<Stage> waitsFor =

@@ -42,7 +42,7 @@ public record NetResult(
         net.restored(),
         net.leftOut() + offline.leftOut(),
         term(net.lost(), all),
-        term(internal.truncated(), all),
+        term(internal.truncated() - internal.abandoned(), all),
         net.untracked(),
         both.unknowns(),
         both.has(RecordTotals.Flag.UNFLUSHED));

@@ -112,10 +112,7 @@ public record Outage(
 
   /** Whether the record of somebody's election shows this broker in the ISR afterwards. */
   boolean rejoined(int broker) {
-    return external
-        .flatMap(ExternalElection::elected)
-        .filter(elected -> elected.rejoined().contains(broker))
-        .isPresent();
+    return external.filter(election -> election.followedBy(broker)).isPresent();
   }
 
   /** Returns how it ended, for the ledger. */

@@ -329,9 +329,14 @@ final class PartitionAccount {
     for (StatusRange range : without(all, precautions(accounted).union(ledger.unacknowledged()))) {
       if (range.status() != RecordStatus.NOT_TRUNCATED
           && range.status() != RecordStatus.DUPLICATE) {
-        salvaged.merge(range.status(), range.records(), Long::sum);
+        boolean droppedEarlier =
+            range.status() == RecordStatus.INTERNAL
+                && range.offsets().minus(statuses.abandoned()).isEmpty();
+        salvaged.merge(
+            droppedEarlier ? RecordStatus.ABANDONED : range.status(), range.records(), Long::sum);
         truncated += range.records();
       }
+
       // Only a restore can tell whether a leader that was not compared with them has them.
       boolean proven =
           ledger.anyReading()
@@ -442,6 +447,11 @@ final class PartitionAccount {
     for (int i = 0; i < outages.size(); i++) {
       Outage outage = outages.get(i);
       Map<Integer, UnknownLoss.Cause> unread = new TreeMap<>(cuts.get(i).unread());
+      unread.replaceAll(
+          (broker, cause) ->
+              cause == UnknownLoss.Cause.DISK_NOT_READ && outage.rejoined(broker)
+                  ? UnknownLoss.Cause.READ_TOO_LATE
+                  : cause);
       if (!ledger.anyReading()) {
         // Earlier releases journalled only that a disk was saved.
         unread

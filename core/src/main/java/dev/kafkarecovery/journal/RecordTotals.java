@@ -150,6 +150,11 @@ public record RecordTotals(
     return count(Term.ABANDONED) + count(Term.ABANDONED_ON_DISKS);
   }
 
+  /** Returns the {@link #truncated} records that the leaders lacked before the incident. */
+  public long abandoned() {
+    return abandonedUnsaved() + saved(RecordStatus.ABANDONED);
+  }
+
   /** The brokers that may have had more. */
   public Set<Integer> unread() {
     return brokers(UnknownLoss.Cause::alarming);

@@ -103,6 +103,12 @@ public record ExternalElection(
     return unread;
   }
 
+  /** Whether a broker has followed the new leader, so that its disk no longer has its tail. */
+  public boolean followedBy(int broker) {
+    return elected.filter(election -> election.rejoined().contains(broker)).isPresent()
+        || tails.stream().anyMatch(tail -> tail.broker() == broker && tail.truncated());
+  }
+
   /** Whether it is known where the histories diverge. */
   public boolean located() {
     return leaderEnd.isPresent()

@@ -151,17 +151,21 @@ public record RecordTotalsText(RecordTotals net) {
         /* bound= */ false,
         "left out",
         Part.Kind.LEFT_OUT);
-    addTerm(terms, net.lost(), net.upperBound(), "lost", Part.Kind.LOST);
     addTerm(
         terms,
-        internal.truncated(),
+        internal.abandoned(),
         internal.upperBound(),
-        "lost in internal topics",
-        Part.Kind.LOST);
+        "abandoned in internal topics",
+        Part.Kind.LEFT_OUT);
+    long older = net.count(RecordTotals.Term.ABANDONED);
+    long lostInternal = internal.truncated() - internal.abandoned();
+    addTerm(terms, older, net.upperBound(), "lost of an older history", Part.Kind.LOST);
+    addTerm(terms, net.lost() - older, net.upperBound(), "lost", Part.Kind.LOST);
+    addTerm(terms, lostInternal, internal.upperBound(), "lost in internal topics", Part.Kind.LOST);
     addTerm(terms, net.untracked(), net.upperBound(), "not journalled", Part.Kind.UNKNOWN);
     if (net.unknown() || internal.unknown()) {
       terms.add(
-          net.lost() + internal.truncated() > 0
+          net.lost() + lostInternal > 0
               ? new Part(0, "perhaps", "more", "", Part.Kind.UNKNOWN)
               : new Part(0, "unknown", "how many lost", "", Part.Kind.UNKNOWN));
     }

@@ -175,16 +175,25 @@ public record ReportText(IncidentReport report, String cluster) {
     if (!internal.anyLoss()) {
       return Optional.empty();
     }
-    if (internal.truncated() == 0) {
-      return Optional.of(
+    String upTo = internal.upperBound() ? "up to " : "";
+    long lost = internal.truncated() - internal.abandoned();
+    List<String> sentences = new ArrayList<>();
+    if (lost > 0) {
+      sentences.add(
+          "Besides, Kafka's internal topics lost %s%s, which cannot be put back."
+              .formatted(
+                  upTo + Words.count(lost, "record"),
+                  internal.unknown() ? " and perhaps more" : ""));
+    } else if (internal.unknown()) {
+      sentences.add(
           "Besides, Kafka's internal topics may have lost records, which cannot be put back.");
     }
-    String amount =
-        (internal.upperBound() ? "up to " : "")
-            + Words.count(internal.truncated(), "record")
-            + (internal.unknown() ? " and perhaps more" : "");
-    return Optional.of(
-        "Besides, Kafka's internal topics lost %s, which cannot be put back.".formatted(amount));
+    if (internal.abandoned() > 0) {
+      sentences.add(
+          "Replicas of internal topics had %s, which the leaders lacked before this incident."
+              .formatted(upTo + Words.count(internal.abandoned(), "abandoned record")));
+    }
+    return Optional.of(String.join(" ", sentences));
   }
 
   /** Empty unless every topic of the incident was seen to accept writes. */

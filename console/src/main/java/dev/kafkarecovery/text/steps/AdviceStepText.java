@@ -516,7 +516,7 @@ public record AdviceStepText(Advice advice, Step step) {
       boolean shownIntact = step.action() == Action.START && advice.unverified(step).isEmpty();
       String intact = shownIntact ? "" : " if %s data is intact".formatted(its());
       gains.add(
-          "no loss in "
+          (step.loss().abandoned() > 0 ? "no new loss in " : "no loss in ")
               + (others > 0 ? Words.number(whole) + " of " : "")
               + Words.count(step.partitionCount(), "partition")
               + (awaited.isEmpty()

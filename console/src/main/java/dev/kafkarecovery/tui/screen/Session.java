@@ -39,8 +39,10 @@ import dev.kafkarecovery.tui.widget.QuestionScreen;
 import dev.kafkarecovery.tui.widget.Screen;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
 
@@ -63,6 +65,10 @@ final class Session {
   private final ResumePresenter resume;
   private final DiskPrompt disks;
   private final Operations operations;
+
+  /** The brokers that were down, and have not answered since. */
+  private final Set<Integer> seenDown = new HashSet<>();
+
   private final FilePrompts files;
   private final ElectionPresenter elections;
   private final RepairPresenter repairs;
@@ -225,9 +231,10 @@ final class Session {
   /** Takes in a look at the cluster, and tells of the first leader that came back with a loss. */
   void see(Watcher.Refresh refresh) {
     app.withdraw(StatusText.NO_METADATA);
-    for (Broker broker : state.snapshot().map(ClusterSnapshot::brokers).orElse(List.of())) {
-      if (!broker.live()
-          && refresh.snapshot().broker(broker.id()).filter(Broker::live).isPresent()) {
+    for (Broker broker : refresh.snapshot().brokers()) {
+      if (!broker.live()) {
+        seenDown.add(broker.id());
+      } else if (refresh.snapshot().responds(broker) && seenDown.remove(broker.id())) {
         operations.finish(
             StepRow.State.FINISHED,
             "Broker %d came back".formatted(broker.id()),

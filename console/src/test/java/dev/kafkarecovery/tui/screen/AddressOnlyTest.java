@@ -81,4 +81,20 @@ final class AddressOnlyTest {
     console.refresh();
     assertThat(console.text()).doesNotContain(StatusText.NO_METADATA);
   }
+
+  @Test
+  void a_broker_has_come_back_only_once_it_answers() {
+    ConsoleRig console = new ConsoleRig(folder, true, "", false);
+    console.cluster.put(partition("pay", 0).alive(1, "0:100").dead(4).dead(5).isr(5));
+    console.refresh();
+    console.cluster.put(partition("pay", 0).alive(1, "0:100").alive(4, "0:100").dead(5).isr(5));
+    console.cluster.freeze(4);
+    console.refresh();
+    assertThat(console.text()).doesNotContain("4 came back");
+
+    console.cluster.thaw(4);
+    console.refresh();
+    console.refresh();
+    assertThat(console.text()).containsOnlyOnce("4 came back");
+  }
 }

@@ -196,9 +196,9 @@ public final class ElectionCheck implements Check {
     Map<Integer, List<TopicPartition>> brokers = new TreeMap<>();
     for (ExternalElection election : elections) {
       List<Integer> unread = election.unread();
-      election.elected().ifPresent(elected -> unread.removeAll(elected.rejoined()));
+      unread.removeIf(election::followedBy);
       for (ExternalElection.Tail tail : election.tails()) {
-        if (tail.truncated() || !doubted.containsKey(tail.broker())) {
+        if (!doubted.containsKey(tail.broker())) {
           unread.remove(Integer.valueOf(tail.broker()));
         }
       }

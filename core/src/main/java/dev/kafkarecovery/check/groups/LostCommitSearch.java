@@ -42,7 +42,7 @@ final class LostCommitSearch {
         && history.anyElection()
         && partitions.stream()
             .anyMatch(
-                id -> health.shareState(group.name(), id).filter(history::diverged).isPresent());
+                id -> health.shareState(group.name(), id).filter(history::rolledBack).isPresent());
   }
 
   /** Only the first complete listing after an election tells which groups are older than it. */
@@ -52,7 +52,7 @@ final class LostCommitSearch {
     for (PartitionHealth coordinator : coordinators) {
       boolean listed = groups.complete() && !coordinator.mayHideRecords();
       if (listed
-          && history.diverged(coordinator)
+          && history.rolledBack(coordinator)
           && history.storedGroups(coordinator.id()).isEmpty()) {
         Set<String> names = new TreeSet<>();
         for (Group group : groups.groups()) {
@@ -118,7 +118,7 @@ final class LostCommitSearch {
       return Optional.empty();
     }
     Optional<PartitionHealth> coordinator =
-        health.coordinator(ClusterHealth.OFFSETS, group.name()).filter(history::diverged);
+        health.coordinator(ClusterHealth.OFFSETS, group.name()).filter(history::rolledBack);
     if (coordinator.isPresent() && existedAtElection(group, coordinator.get().id())) {
       boolean hidden = coordinator.get().service() == PartitionHealth.Service.STALLED;
       State state = hidden ? State.POSSIBLY_LOST_AND_HIDDEN : State.POSSIBLY_LOST;

@@ -421,4 +421,11 @@ public final class RepairHistory {
   public boolean anyJournalled() {
     return !elections.isEmpty();
   }
+
+  /** Whether an election has cut, or may have cut, the history that clients had used last. */
+  public boolean rolledBack(PartitionHealth partition) {
+    return elections(partition).stream()
+        .flatMap(election -> election.divergence().branches().stream())
+        .anyMatch(Divergence.Branch::current);
+  }
 }
