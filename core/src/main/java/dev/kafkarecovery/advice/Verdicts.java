@@ -106,7 +106,10 @@ final class Verdicts {
     StartVerdict verdict = asItIs(node, own, evidence);
     List<TopicPartition> suspected =
         List.copyOf(evidence.suspectedElections().getOrDefault(node, Set.of()));
-    if (!suspected.isEmpty() && verdict.has(StartRisk.Kind.DISK_NOT_READ)) {
+    boolean ownDiskUnread =
+        verdict.has(StartRisk.Kind.DISK_NOT_READ)
+            || verdict.has(StartRisk.Kind.DIRECTORIES_UNCONFIRMED);
+    if (!suspected.isEmpty() && ownDiskUnread) {
       verdict =
           verdict.with(
               List.of(new StartRisk(StartRisk.Kind.ELECTION_SUSPECTED, suspected, List.of(), "")));

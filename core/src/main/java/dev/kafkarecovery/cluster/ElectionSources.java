@@ -41,6 +41,11 @@ public interface ElectionSources {
         }
 
         @Override
+        public Set<Integer> ownDisks() {
+          return Set.of();
+        }
+
+        @Override
         public boolean hasAllDirectories(int broker) {
           return false;
         }
@@ -76,4 +81,7 @@ public interface ElectionSources {
 
   /** Whether a broker's configuration or log shows that none of its directories is left out. */
   boolean hasAllDirectories(int broker);
+
+  /** Returns the brokers whose supplied directories are shown to be no earlier copies. */
+  Set<Integer> ownDisks();
 }

@@ -3,8 +3,10 @@ package dev.kafkarecovery.cluster;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -15,19 +17,32 @@ import java.util.TreeSet;
  *
  * @param truncations also those after clean elections, which remove only uncommitted records
  * @param outages partitions that got a leader again after they had none, even if cleanly
+ * @param coveredSince when a current metadata log first shows each broker in sync. It has every
+ *     later election that went without that broker
  */
 public record ElectionTraces(
     List<Elected> elections,
     List<Truncated> truncations,
     List<Searched> searched,
     Set<TopicPartition> outages,
-    StorageTraces storage) {
+    StorageTraces storage,
+    Map<Integer, Instant> coveredSince) {
 
   public static final ElectionTraces NONE =
       new ElectionTraces(List.of(), List.of(), List.of(), Set.of(), StorageTraces.NONE);
 
   /** In place of a node: a folder that the operator named. */
   public static final int NO_NODE = -1;
+
+  /** Creates the traces of a source that rules out no election. */
+  public ElectionTraces(
+      List<Elected> elections,
+      List<Truncated> truncations,
+      List<Searched> searched,
+      Set<TopicPartition> outages,
+      StorageTraces storage) {
+    this(elections, truncations, searched, outages, storage, Map.of());
+  }
 
   /** Where a trace is. */
   public enum Source {
@@ -166,12 +181,14 @@ public record ElectionTraces(
             new ArrayList<>(),
             new ArrayList<>(),
             new HashSet<>(),
-            StorageTraces.join(parts.stream().map(ElectionTraces::storage).toList()));
+            StorageTraces.join(parts.stream().map(ElectionTraces::storage).toList()),
+            new HashMap<>());
     for (ElectionTraces part : parts) {
       all.elections.addAll(part.elections);
       all.truncations.addAll(part.truncations);
       all.searched.addAll(part.searched);
       all.outages.addAll(part.outages);
+      part.coveredSince.forEach(all.coveredSince::putIfAbsent);
     }
     return all;
   }

@@ -65,7 +65,7 @@ public final class LossHints {
     return suspected.values().stream().flatMap(List::stream).collect(Collectors.toSet());
   }
 
-  boolean suspected(TopicPartition id) {
+  public boolean suspected(TopicPartition id) {
     return suspected.containsKey(id);
   }
 

@@ -181,6 +181,14 @@ public final class KafkaCluster implements Cluster {
   }
 
   @Override
+  public Map<TopicPartition, List<Integer>> lastKnownLeaders(Duration timeLimit)
+      throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    return brokers.askAny(
+        broker -> new MetadataReader(broker, deadline).lastKnownLeaders(), deadline);
+  }
+
+  @Override
   public Map<TopicPartition, Integer> offline(Duration timeLimit) throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
     return brokers.askAny(broker -> new MetadataReader(broker, deadline).offlineEpochs(), deadline);

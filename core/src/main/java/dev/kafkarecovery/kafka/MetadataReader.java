@@ -146,6 +146,13 @@ final class MetadataReader {
         .collect(Collectors.toMap(Found::id, found -> found.metadata().leaderEpoch()));
   }
 
+  /** Returns the last known ELR of each offline partition; none before KIP-966. */
+  Map<TopicPartition, List<Integer>> lastKnownLeaders()
+      throws BrokerException, InterruptedException {
+    return read(Targets.ALL_OFFLINE).partitions().stream()
+        .collect(Collectors.toMap(PartitionState::id, PartitionState::lastKnownElr));
+  }
+
   /** The partitions of which a node has a replica. */
   Set<TopicPartition> assignedTo(int node) throws BrokerException, InterruptedException {
     Set<TopicPartition> assigned = new HashSet<>();

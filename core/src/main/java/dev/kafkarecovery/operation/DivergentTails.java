@@ -129,6 +129,13 @@ final class DivergentTails {
         && last.brokers().contains(broker);
   }
 
+  /** Whether a broker's intact log of a partition was compared with a leader. */
+  boolean comparedIntact(TopicPartition id, int broker) {
+    Comparison last = comparisons.get(id);
+    return last != null
+        && last.logs().stream().anyMatch(log -> log.broker() == broker && log.intact());
+  }
+
   /** Returns the readings of these partitions, which {@link #disks} has listed. */
   List<PartitionReading> readings(Set<TopicPartition> ids) {
     List<PartitionReading> readings = new ArrayList<>();

@@ -132,7 +132,10 @@ public final class ElectionSearch {
     Set<TopicPartition> elected = new HashSet<>(recorded);
     replaced.forEach(leader -> elected.add(leader.id()));
     elected.addAll(wantedFromDisks(history, health));
-    searched.addAll(tails.compareDisks(health, elected, differing));
+    SuspectedElections suspected = new SuspectedElections(context, health, history);
+    Set<TopicPartition> toCompare = suspected.partitions();
+    toCompare.addAll(elected);
+    searched.addAll(tails.compareDisks(health, toCompare, differing));
     sources.testDisks(replaced);
     Map<TopicPartition, List<Compared>> disks = tails.disks(health, recorded);
     List<Truncated> truncations =
@@ -168,7 +171,10 @@ public final class ElectionSearch {
     if (!news.isEmpty()) {
       events.add(new IncidentEvent.Repairs(new RepairEvent.SourcesSearched(searched)));
     }
-    SuspectedElections.news(health, history, searched).ifPresent(events::add);
+    suspected.dropProven(news);
+    suspected.dropRuledOut(traces);
+    suspected.dropCompared(sources, tails);
+    suspected.news().ifPresent(events::add);
     for (PartitionReading reading : tails.readings(tails.disks(health, elected).keySet())) {
       if (history.observations().isNews(reading)) {
         events.add(new IncidentEvent.Read(reading));

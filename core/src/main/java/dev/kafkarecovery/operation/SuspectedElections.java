@@ -1,14 +1,16 @@
 package dev.kafkarecovery.operation;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.ElectionTraces;
-import dev.kafkarecovery.cluster.ElectionTraces.Searched;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentEvent.ElectionsSuspected.Suspicion;
 import dev.kafkarecovery.journal.IncidentHistory;
+import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.plan.ExternalElection;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /**
  * Finds where the metadata alone suggest an unclean election: a partition has a leader, although
@@ -25,13 +28,17 @@ import java.util.TreeSet;
  * ends with the outage, so it is journalled.
  */
 public final class SuspectedElections {
-  private SuspectedElections() {}
+  private final ClusterHealth health;
+  private final IncidentHistory history;
+  private final Set<Suspicion> known;
+  private final Set<Suspicion> open = new LinkedHashSet<>();
 
-  /** Returns the event that brings the journals up to date, if they are not. */
-  static Optional<IncidentEvent> news(
-      ClusterHealth health, IncidentHistory history, List<Searched> searched) {
-    Set<Suspicion> known = history.observations().hints().suspicions();
-    Set<Suspicion> open = new LinkedHashSet<>();
+  /** Joins the journalled suspicions with those that the cluster raises now. Blocks. */
+  SuspectedElections(RecoveryContext context, ClusterHealth health, IncidentHistory history)
+      throws InterruptedException {
+    this.health = health;
+    this.history = history;
+    known = history.observations().hints().suspicions();
     for (Suspicion earlier : known) {
       boolean inSync =
           health
@@ -40,32 +47,19 @@ public final class SuspectedElections {
               .isPresent();
       open.add(new Suspicion(earlier.id(), earlier.broker(), earlier.rejoined() || inSync));
     }
-    open.addAll(find(health, history));
-    boolean allElectionsSeen = ElectionTraces.anyCurrentMetadataLog(searched);
-    open.removeIf(suspicion -> allElectionsSeen || settled(suspicion, history, searched));
-    return open.equals(known)
-        ? Optional.empty()
-        : Optional.of(new IncidentEvent.ElectionsSuspected(List.copyOf(open)));
+    if (!open.containsAll(find(Map.of()))) {
+      open.addAll(find(context.cluster().lastKnownLeaders(context.settings().checkTimeout())));
+    }
   }
 
-  private static boolean settled(
-      Suspicion suspicion, IncidentHistory history, List<Searched> searched) {
-    return history.repairs().external().of(suspicion.id()).stream()
-            .anyMatch(ExternalElection::proven)
-        || searched.stream()
-            .anyMatch(
-                source ->
-                    source.source() == ElectionTraces.Source.DISK
-                        && source.node() == suspicion.broker()
-                        && !suspicion.rejoined());
-  }
-
-  private static List<Suspicion> find(ClusterHealth health, IncidentHistory history) {
+  private List<Suspicion> find(Map<TopicPartition, List<Integer>> lastLeaders) {
     Map<Integer, Set<Integer>> behind = new HashMap<>();
     for (PartitionHealth offline : health.where(PartitionHealth::offline)) {
       List<Integer> stale = new ArrayList<>(offline.replicas());
       stale.removeAll(offline.down());
       stale.removeAll(offline.isr());
+      // A crash removes even the last leader from the ELR.
+      stale.removeAll(lastLeaders.getOrDefault(offline.id(), List.of()));
       offline
           .down()
           .forEach(broker -> behind.computeIfAbsent(broker, any -> new HashSet<>()).addAll(stale));
@@ -81,6 +75,70 @@ public final class SuspectedElections {
       }
     }
     return found;
+  }
+
+  Set<TopicPartition> partitions() {
+    Set<TopicPartition> ids = new HashSet<>();
+    open.forEach(suspicion -> ids.add(suspicion.id()));
+    return ids;
+  }
+
+  /** Drops the partitions whose elections the journals or these new events prove. */
+  void dropProven(List<RepairEvent> news) {
+    List<ExternalElection> elections = new ArrayList<>(history.repairs().external().all());
+    for (RepairEvent event : news) {
+      if (event instanceof RepairEvent.ExternalElectionsFound found) {
+        elections.addAll(found.elections());
+      }
+    }
+    Set<TopicPartition> proven =
+        elections.stream()
+            .filter(ExternalElection::proven)
+            .map(ExternalElection::id)
+            .collect(Collectors.toSet());
+    open.removeIf(suspicion -> proven.contains(suspicion.id()));
+  }
+
+  /**
+   * Drops the partitions without an election in a metadata log that begins before their broker
+   * left.
+   */
+  void dropRuledOut(ElectionTraces traces) {
+    if (open.isEmpty()) {
+      return;
+    }
+    Set<TopicPartition> elected =
+        traces.elections().stream()
+            .filter(election -> !election.returned())
+            .map(ElectionTraces.Elected::id)
+            .collect(Collectors.toSet());
+    Instant begun = history.continuedBy(health.cluster()).orElse(Instant.MAX);
+    open.removeIf(
+        suspicion -> {
+          Instant since = traces.coveredSince().get(suspicion.broker());
+          boolean covered = since != null && (!suspicion.rejoined() || since.isBefore(begun));
+          return covered && !elected.contains(suspicion.id());
+        });
+  }
+
+  /**
+   * Drops the partitions that were compared with their broker's own disk. An earlier copy would
+   * lack the very records in question.
+   */
+  void dropCompared(ElectionSources sources, DivergentTails tails) {
+    Set<Integer> own = sources.ownDisks();
+    open.removeIf(
+        suspicion ->
+            !suspicion.rejoined()
+                && own.contains(suspicion.broker())
+                && tails.comparedIntact(suspicion.id(), suspicion.broker()));
+  }
+
+  /** Returns the event that brings the journals up to date, if they are not. */
+  Optional<IncidentEvent> news() {
+    return open.equals(known)
+        ? Optional.empty()
+        : Optional.of(new IncidentEvent.ElectionsSuspected(List.copyOf(open)));
   }
 
   /**

@@ -352,6 +352,12 @@ public final class FakeCluster implements Cluster {
   }
 
   @Override
+  public Map<TopicPartition, List<Integer>> lastKnownLeaders(Duration timeLimit) {
+    return offline(timeLimit).keySet().stream()
+        .collect(Collectors.toMap(id -> id, id -> state(id).lastKnownElr()));
+  }
+
+  @Override
   public synchronized Map<TopicPartition, Integer> offline(Duration timeLimit) {
     return partitions.values().stream()
         .filter(PartitionState::offline)

@@ -218,14 +218,16 @@ public final class ElectionCheck implements Check {
   }
 
   /**
-   * Returns the partitions with a leader and a known election in which any of these brokers is
-   * down.
+   * Returns the partitions with a leader and a known or suspected election in which any of these
+   * brokers is down.
    */
   public static List<TopicPartition> electedAmong(Collection<Integer> brokers, Findings findings) {
     List<TopicPartition> elected = new ArrayList<>();
     for (PartitionHealth led : findings.health().where(partition -> !partition.offline())) {
-      if (!Collections.disjoint(led.down(), brokers)
-          && !findings.history().elections(led).isEmpty()) {
+      boolean anyElection =
+          !findings.history().elections(led).isEmpty()
+              || findings.incident().observations().hints().suspected(led.id());
+      if (!Collections.disjoint(led.down(), brokers) && anyElection) {
         elected.add(led.id());
       }
     }

@@ -424,8 +424,9 @@ public final class RepairHistory {
 
   /** Whether an election has cut, or may have cut, the history that clients had used last. */
   public boolean rolledBack(PartitionHealth partition) {
-    return elections(partition).stream()
-        .flatMap(election -> election.divergence().branches().stream())
-        .anyMatch(Divergence.Branch::current);
+    return !partition.offline()
+        && elections(partition).stream()
+            .flatMap(election -> election.divergence().branches().stream())
+            .anyMatch(Divergence.Branch::current);
   }
 }

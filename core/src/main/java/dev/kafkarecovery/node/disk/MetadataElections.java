@@ -69,6 +69,7 @@ public final class MetadataElections {
   private final Set<TopicPartition> outages = new HashSet<>();
   private final Map<Integer, Set<Uuid>> logDirs = new HashMap<>();
   private final List<NewDisk> newDisks = new ArrayList<>();
+  private final Map<Integer, Long> firstInSync = new HashMap<>();
   private long first = RecordBatch.NO_TIMESTAMP;
   private long last = RecordBatch.NO_TIMESTAMP;
 
@@ -124,12 +125,20 @@ public final class MetadataElections {
     }
     boolean sinceCreation = scan.snapshotOffset() == 0 && problem.isEmpty() && !behind;
     Optional<Time> until = behind ? time(found.last).or(() -> time(0)) : Optional.empty();
+    Searched searched = new Searched(Source.METADATA_LOG, node, time(found.first), until, problem);
+    Map<Integer, Instant> covered = new HashMap<>();
+    if (searched.current()) {
+      // A snapshot has no timestamps, and is as old as the first record after it.
+      found.firstInSync.forEach(
+          (broker, at) -> covered.put(broker, Instant.ofEpochMilli(Math.max(at, found.first))));
+    }
     return new ElectionTraces(
         found.elections.toList(),
         List.of(),
-        List.of(new Searched(Source.METADATA_LOG, node, time(found.first), until, problem)),
+        List.of(searched),
         found.outages,
-        new StorageTraces(found.newDisks, ids.keySet(), sinceCreation, List.of(), Set.of()));
+        new StorageTraces(found.newDisks, ids.keySet(), sinceCreation, List.of(), Set.of()),
+        covered);
   }
 
   private static Optional<Time> time(long timestamp) {
@@ -184,6 +193,10 @@ public final class MetadataElections {
     partition.leader = fields.leader.orElseThrow();
     partition.epoch = fields.leaderEpoch.orElseThrow();
     partitions.put(fields.key, partition);
+    // The ISR of an offline partition keeps its dead leader.
+    if (partition.leader != NO_LEADER) {
+      partition.isr.forEach(broker -> firstInSync.putIfAbsent(broker, last));
+    }
   }
 
   private void change(PartitionFields fields, long timestamp) {
@@ -196,6 +209,11 @@ public final class MetadataElections {
     List<Integer> lastKnownElr = partition.lastKnownElr;
     partition.updateInSync(fields);
     noteReturns(partition);
+    for (Integer broker : partition.isr) {
+      if (!inSync.contains(broker)) {
+        firstInSync.putIfAbsent(broker, timestamp);
+      }
+    }
     if (fields.leader.isEmpty()) {
       return;
     }

@@ -118,6 +118,11 @@ public final class ElectionTraceReader implements ElectionSources {
   }
 
   @Override
+  public Set<Integer> ownDisks() {
+    return disks.current();
+  }
+
+  @Override
   public boolean hasAllDirectories(int broker) {
     return disks.layouts().complete(broker);
   }

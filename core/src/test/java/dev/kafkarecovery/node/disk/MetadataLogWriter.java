@@ -69,6 +69,13 @@ public final class MetadataLogWriter implements AutoCloseable {
     }
   }
 
+  /** Replaces all records so far by a snapshot in which this broker alone leads a topic. */
+  public void keepOnlySnapshot(String topic, int leader, int epoch) throws IOException {
+    snapshot(topic(topic), partition(topic, 0, leader, epoch, List.of(leader), List.of()));
+    idle();
+    Files.delete(folder.resolve("%020d.log".formatted(0)));
+  }
+
   /** Appends a change such as {@code isr=2,3 leader=2 recovering=1 elr= last=3}. */
   public void change(String topic, int partition, String fields) throws IOException {
     Map<Integer, byte[]> tags = new TreeMap<>();
