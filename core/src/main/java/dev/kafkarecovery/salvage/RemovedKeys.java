@@ -14,7 +14,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Consumer;
-import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
@@ -154,13 +153,15 @@ final class RemovedKeys {
 
   private void take(RecordBatch batch, Consumer<Entry> committed) {
     reached = batch.nextOffset();
+    if (batch.isControlBatch()) {
+      List<Entry> ended = open.remove(batch.producerId());
+      if (ended != null && TransactionOutcomes.marker(batch) == SalvagedRecord.Kind.COMMIT_MARKER) {
+        ended.forEach(committed);
+      }
+      return;
+    }
     for (Record record : batch) {
-      if (batch.isControlBatch()) {
-        List<Entry> ended = open.remove(batch.producerId());
-        if (ended != null && ControlRecordType.parse(record.key()) == ControlRecordType.COMMIT) {
-          ended.forEach(committed);
-        }
-      } else if (record.hasKey()) {
+      if (record.hasKey()) {
         Entry entry =
             new Entry(
                 UUID.nameUUIDFromBytes(Utils.toArray(record.key())),

@@ -94,7 +94,7 @@ public final class RestoreText {
             .toList();
     if (!undeleted.isEmpty()) {
       lines.add(
-          "%s: deleted keys may be back. The leader was behind for longer than delete.retention.ms, and the saved log may have lost tombstones to the cleaner. Compare the keys with their source, or with the old leader's disk before it starts."
+          "%s: deleted keys may be back. The leader may have been behind for longer than delete.retention.ms, and the saved log may have lost tombstones to the cleaner. Compare the keys with their source, or with the old leader's disk before it starts."
               .formatted(Words.partitions(undeleted)));
     }
     List<String> overfull =

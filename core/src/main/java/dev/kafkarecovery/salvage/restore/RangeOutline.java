@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -33,7 +33,7 @@ final class RangeOutline {
 
   private long maxTimestampMs = -1;
   private long firstTimestampMs = Long.MAX_VALUE;
-  private long records;
+
   private boolean hasMarkers;
 
   RangeOutline(Path salvage, SavedRange saved) {
@@ -51,7 +51,7 @@ final class RangeOutline {
     epochEnds.put(epoch, batch.nextOffset());
     maxTimestampMs = Math.max(maxTimestampMs, batch.maxTimestamp());
     firstTimestampMs = Math.min(firstTimestampMs, batch.maxTimestamp());
-    records += Objects.requireNonNullElse(batch.countOrNull(), 1);
+
     if (batch.isControlBatch()) {
       hasMarkers = true;
       unfinished.remove(batch.producerId());
@@ -73,7 +73,7 @@ final class RangeOutline {
 
   /** Whether some of its offsets have no record. */
   boolean cleaned() {
-    return records < saved.range().to() - saved.range().from();
+    return saved.records() < saved.range().to() - saved.range().from();
   }
 
   long firstTimestampMs() {
@@ -88,15 +88,20 @@ final class RangeOutline {
     return epochEnds.isEmpty() ? -1 : epochEnds.lastKey();
   }
 
+  /** Returns when it was saved; empty if its manifest has no valid time. */
+  OptionalLong savedAtMs() {
+    try {
+      return OptionalLong.of(Instant.parse(saved.savedAt()).toEpochMilli());
+    } catch (DateTimeException e) {
+      return OptionalLong.empty();
+    }
+  }
+
   /** A time that is not after the election. */
   long beforeElectionMs() {
-    try {
-      long savedAt = Instant.parse(saved.savedAt()).toEpochMilli();
-      return saved.election().isPresent() && saved.abandonedFrom() >= saved.range().to()
-          ? savedAt
-          : Math.min(savedAt, maxTimestampMs);
-    } catch (DateTimeException e) {
-      return maxTimestampMs;
-    }
+    long savedAt = savedAtMs().orElse(maxTimestampMs);
+    return saved.election().isPresent() && saved.abandonedFrom() >= saved.range().to()
+        ? savedAt
+        : Math.min(savedAt, maxTimestampMs);
   }
 }

@@ -192,7 +192,7 @@ final class RecordClassifier implements AutoCloseable {
     if (record.kind() == Kind.ABORTED) {
       uncertainties.add(RecordStatus.ABORTED);
     }
-    KeyVersions.Version version = log.keys.of(record, firstWritten(record));
+    KeyVersions.Version version = log.keys.of(record, log.firstWritten(record));
     if (version == KeyVersions.Version.NEWER) {
       uncertainties.add(RecordStatus.NEWER_VALUE);
     } else if (version == KeyVersions.Version.NONE && log.tombstonesMayBeGone()) {
@@ -240,15 +240,6 @@ final class RecordClassifier implements AutoCloseable {
                 .filter(last -> last.epoch() <= position.leaderEpoch())
                 .isPresent();
     return parted < log.logStart() && !deletedOnlyOlder;
-  }
-
-  /**
-   * Returns the position that orders a record among those of its key. A restored copy is as old as
-   * its original.
-   */
-  private Position firstWritten(SalvagedRecord record) {
-    List<Position> origins = log.ownOrigins(record, log.origins(record));
-    return origins.isEmpty() ? record.position() : origins.get(origins.size() - 1);
   }
 
   private boolean journalled(SalvagedRecord record) {

@@ -368,16 +368,20 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
 
   /** An application may pass on the headers of a record that was restored, here or elsewhere. */
   private Optional<Position> origin(SalvagedRecord record, List<Position> origins) {
-    if (origins.isEmpty() || OriginHeaders.inherited(record)) {
-      return Optional.empty();
-    }
-    Optional<Position> last = Optional.empty();
-    for (Position position : origins) {
-      if (home.isEmpty() || position.partition().equals(id)) {
-        last = Optional.of(position);
-      }
-    }
-    return last;
+    List<Position> counted = home.isEmpty() ? origins : ownOrigins(record, origins);
+    return counted.isEmpty() || OriginHeaders.inherited(record)
+        ? Optional.empty()
+        : Optional.of(counted.get(counted.size() - 1));
+  }
+
+  /**
+   * Returns the position that orders a saved record among those of its key. A restored copy is as
+   * old as its original.
+   */
+  Position firstWritten(SalvagedRecord record) {
+    return home.isEmpty()
+        ? record.position()
+        : origin(record, origins(record)).orElse(record.position());
   }
 
   /** Returns those of a record's origins at which this very partition had it. */
@@ -541,7 +545,7 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
       if (range.cleaned()) {
         long partedMs =
             fetch(divergence - 1).map(SalvagedRecord::timestampMs).orElse(range.firstTimestampMs());
-        if (nowMs - partedMs >= rules.tombstoneRetentionMs()) {
+        if (range.savedAtMs().orElse(nowMs) - partedMs >= rules.tombstoneRetentionMs()) {
           return true;
         }
       }
