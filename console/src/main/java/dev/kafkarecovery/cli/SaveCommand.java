@@ -20,6 +20,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.journal.IncidentLog;
+import dev.kafkarecovery.journal.LossHints;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.salvage.DiskComparison;
@@ -286,6 +287,7 @@ final class SaveCommand extends VerbCommand {
       output.line(SaveText.withoutLiveReplica(after.alone()));
     }
     if (collected.complete()) {
+      LossHints verified = log.history().observations().hints();
       disks
           .listing()
           .contents()
@@ -296,7 +298,7 @@ final class SaveCommand extends VerbCommand {
                       broker,
                       disk,
                       SaveText.verdict(after, broker, disk, disks.current())
-                          + offer(after, broker, disk, log)));
+                          + offer(after, broker, disk, verified)));
       output.line(SaveText.complete(after));
     } else {
       output.error(SaveText.incomplete(after.incomplete()));
@@ -348,9 +350,9 @@ final class SaveCommand extends VerbCommand {
     return found.failed().isEmpty();
   }
 
-  private String offer(SaveProposal after, int broker, DiskContents disk, IncidentLog log) {
+  private String offer(SaveProposal after, int broker, DiskContents disk, LossHints verified) {
     return after
-        .beforeRelease(broker, disk, log.history().observations().hints())
+        .beforeRelease(broker, disk, verified)
         .map(
             verification ->
                 " %s To do that first: %s --verify-leaders %s"

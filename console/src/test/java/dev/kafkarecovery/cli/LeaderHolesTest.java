@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashSet;
+import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -133,13 +134,7 @@ final class LeaderHolesTest {
     HeadlessConsole console = rig.console("--log-dirs", "3=@data", "--lost-brokers", "3");
     assertThat(console.select("Verify leaders")).doesNotContain("can be released");
     console.press("c", "y");
-    assertThat(
-            rig.tools
-                .verb("check --output json")
-                .tree()
-                .at("/result/findings")
-                .findValuesAsText("kind"))
-        .contains("UNSAVED_RECORDS");
+    assertThat(findings()).contains("UNSAVED_RECORDS");
     assertThat(records()).isEqualTo(17);
   }
 
@@ -243,5 +238,57 @@ final class LeaderHolesTest {
             .leader(1)
             .isr(1, 2));
     assertThat(save("--verify-leaders").at("/volumes/0/state").asText()).isEqualTo(volume);
+  }
+
+  @Test
+  void a_check_names_a_flawed_follower_until_it_has_the_records() {
+    withHole.clear();
+    withHole.add(2);
+    rig.cluster.put(
+        partition("pay", 0)
+            .alive(1, "0:10")
+            .alive(2, "0:10")
+            .onDisk(3, "0:20")
+            .leader(1)
+            .isr(1, 2));
+    assertThat(records("--verify-leaders")).isEqualTo(10);
+    assertThat(findings()).contains("REPLICAS_FLAWED");
+
+    refused = true;
+    assertThat(findings()).contains("REPLICAS_FLAWED");
+
+    withHole.clear();
+    assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
+  }
+
+  private List<String> findings() {
+    return rig.tools
+        .verb("check --output json")
+        .tree()
+        .at("/result/findings")
+        .findValuesAsText("kind");
+  }
+
+  @Test
+  void a_follower_that_begins_after_a_hole_of_the_leader_has_each_of_its_own_flaws_named() {
+    rig.cluster
+        .topicPolicies()
+        .put(
+            "pay",
+            new TopicPolicy(
+                false, false, false, OptionalLong.of(9_000_000_000_000L), OptionalLong.empty()));
+    rig.cluster.put(
+        partition("pay", 0)
+            .alive(1, "0:10")
+            .alive(2, 6, "0:10")
+            .onDisk(3, "0:20")
+            .leader(1)
+            .isr(1, 2));
+    rig.cluster.logs(
+        (id, broker, offset, bytes) ->
+            read(broker, broker != 2 ? offset : offset == 8 ? 9 : Math.max(6, offset)));
+
+    assertThat(save("--verify-leaders").get("complete").asBoolean()).isFalse();
+    assertThat(rig.tools.verb("check").out()).contains("offsets 0 to 2", "offsets 8 to 8");
   }
 }

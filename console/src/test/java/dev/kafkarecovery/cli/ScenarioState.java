@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.BootstrapClusters;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.CoordinatorFault;
+import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.Observed;
@@ -106,6 +107,7 @@ final class ScenarioState {
       case "rebuilt" -> rebuilt(Integer.parseInt(name));
       case "deleted-before-upload" -> deletedBeforeUpload(id(name), options);
       case "corrupt" -> corrupt(id(name), options);
+      case "hole" -> hole(options);
       case "disk" -> disk(id(name), options);
       case "stray" -> stray(id(name), options);
       case "metadata-log" -> metadataLog(words.subList(1, words.size()));
@@ -234,6 +236,19 @@ final class ScenarioState {
             number(options, "offset", 0),
             /* corrupt= */ true,
             OptionalLong.of(number(options, "next", 0))));
+  }
+
+  private void hole(Map<String, String> options) {
+    cluster.logs(
+        (id, broker, offset, bytes) -> {
+          boolean skipped =
+              broker == number(options, "broker", -1) && offset == number(options, "offset", 0);
+          return Observed.known(
+              new LogChunk(
+                  RestoreRig.plain(0, skipped ? offset + 1 : offset, "a").buffer(),
+                  0,
+                  Long.MAX_VALUE));
+        });
   }
 
   private void voters(List<String> voters) {

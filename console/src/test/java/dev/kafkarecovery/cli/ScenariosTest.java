@@ -75,6 +75,7 @@ final class ScenariosTest {
                           OperationRig.with(command, "--into-source-topic", "--yes"))
                       .status());
       case "collect" -> List.of("exit " + rig.tools.run(SalvageCommand::new, command).status());
+      case "save" -> List.of("exit " + rig.tools.verb(String.join(" ", command)).status());
       case "check" -> check(rig, command);
       default -> repair(rig, command);
     };

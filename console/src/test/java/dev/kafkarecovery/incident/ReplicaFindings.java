@@ -129,6 +129,32 @@ final class ReplicaFindings {
     checks.expectEnded("BELOW_MIN_ISR", "REPLICAS_OFFLINE");
   }
 
+  static void followerDamaged(FindingCluster cluster, FindingChecks checks) throws Exception {
+    TopicPartition id = cluster.create("invoices", 1, 2, 3);
+    cluster.write(id, 10);
+    cluster.stop(3);
+    cluster.damageFirstBatch(2, id);
+    Path folder = checks.tools().folder();
+
+    Tool.Run save =
+        Tool.run(
+            folder,
+            "kafka-recovery",
+            "save",
+            folder.resolve("saved").toString(),
+            "--verify-leaders",
+            "--log-dirs=3=" + cluster.lab().logDirs(3).get(0),
+            "--bootstrap-server=" + cluster.lab().address(1));
+
+    assertThat(save.status()).as(save.out() + save.err()).isEqualTo(1);
+    checks.expect("REPLICAS_FLAWED", id);
+    cluster.move(id, 1);
+    cluster.move(id, 1, 2);
+    checks.expectEnded("REPLICAS_FLAWED");
+    cluster.move(id, 2);
+    assertThat(cluster.readableOffsets(id)).hasSize(10);
+  }
+
   static void minIsrLowered(FindingCluster cluster, FindingChecks checks) throws Exception {
     TopicPartition invoices = belowMinIsr(cluster, "invoices", 1, 3);
     StockAdmin admin = new StockAdmin(cluster.lab().admin());

@@ -39,6 +39,8 @@ public enum FindingAction {
   FIX_FOLLOWERS(Mode.IF_POSSIBLE),
   /** Followers that delete too early must not lead, and a restart corrects their upload offsets. */
   PROTECT_UPLOADS(Mode.IF_POSSIBLE),
+  /** Replicas with a hole or a corrupt batch have to copy their logs again. */
+  REPLACE_REPLICAS(Mode.IF_POSSIBLE),
   AWAIT_FOLLOWERS(Mode.WAIT),
   AWAIT_REASSIGNMENT(Mode.WAIT),
   AWAIT_WRITE(Mode.WAIT),

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
@@ -71,6 +72,7 @@ import java.util.TreeMap;
   @JsonSubTypes.Type(name = "untracked", value = IncidentEvent.Untracked.class),
   @JsonSubTypes.Type(name = "unsaved", value = IncidentEvent.Unsaved.class),
   @JsonSubTypes.Type(name = "leader-verified", value = IncidentEvent.LeaderVerified.class),
+  @JsonSubTypes.Type(name = "replica-flawed", value = IncidentEvent.ReplicaFlawed.class),
   @JsonSubTypes.Type(name = "suspected", value = IncidentEvent.ElectionsSuspected.class),
   @JsonSubTypes.Type(name = "whole-logs", value = IncidentEvent.WholeLogsSaved.class),
   @JsonSubTypes.Type(name = "quorum", value = IncidentEvent.QuorumSeen.class),
@@ -104,6 +106,9 @@ public sealed interface IncidentEvent {
       List<SavedRange.Offsets> holes,
       List<SavedRange.Offsets> sharedGaps)
       implements IncidentEvent {}
+
+  /** A follower lacks records of its leader. Each check tests that again. */
+  record ReplicaFlawed(FlawedReplica replica) implements IncidentEvent {}
 
   /** The unclean elections that no source has proven or ruled out. Replaces the last such event. */
   record ElectionsSuspected(List<Suspicion> open) implements IncidentEvent {

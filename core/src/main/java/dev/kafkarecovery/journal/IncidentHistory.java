@@ -140,6 +140,7 @@ public final class IncidentHistory {
             IncidentEvent.Repairs.of(repairs.unfinished()),
             salvage.earlierEvents(),
             unsaved.events(),
+            observations.hints().events(),
             dismissedFaults.stream()
                 .map(fault -> new IncidentEvent.Dismissed(Unfinished.JOURNALS, fault))
                 .toList())

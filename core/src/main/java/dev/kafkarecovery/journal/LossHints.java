@@ -1,5 +1,6 @@
 package dev.kafkarecovery.journal;
 
+import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentEvent.ElectionsSuspected.Suspicion;
 import dev.kafkarecovery.journal.IncidentEvent.LeaderVerified;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,6 +30,9 @@ public final class LossHints {
 
   private Map<TopicPartition, List<Suspicion>> suspected = Map.of();
 
+  /** A flaw outlasts its incident. */
+  private final Set<FlawedReplica> flawed = new LinkedHashSet<>();
+
   LossHints() {}
 
   void take(IncidentEvent event, Instant at) {
@@ -35,6 +40,8 @@ public final class LossHints {
       suspected = elections.open().stream().collect(Collectors.groupingBy(Suspicion::id));
     } else if (event instanceof LeaderVerified log) {
       verified.computeIfAbsent(log.id(), any -> new ArrayList<>()).add(log);
+    } else if (event instanceof IncidentEvent.ReplicaFlawed flaw) {
+      flawed.add(flaw.replica());
     } else if (event instanceof IncidentEvent.WholeLogsSaved save) {
       for (TopicPartition id : save.partitions().orElse(List.of())) {
         if (!id.internal()) {
@@ -59,6 +66,16 @@ public final class LossHints {
   /** Returns the full reads of a partition's leaders, oldest first. */
   public List<LeaderVerified> verified(TopicPartition id) {
     return verified.getOrDefault(id, List.of());
+  }
+
+  /** Returns the flaws that were ever found in followers. */
+  public List<FlawedReplica> flawedReplicas() {
+    return List.copyOf(flawed);
+  }
+
+  /** Returns the events that later incidents still need. */
+  List<IncidentEvent> events() {
+    return flawed.stream().<IncidentEvent>map(IncidentEvent.ReplicaFlawed::new).toList();
   }
 
   public Set<Suspicion> suspicions() {

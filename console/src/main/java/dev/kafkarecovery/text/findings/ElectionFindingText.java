@@ -5,16 +5,20 @@ import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.elections.ElectionCheck.OldLeader;
 import dev.kafkarecovery.check.elections.UnservedRecordsCheck;
+import dev.kafkarecovery.check.replicas.FlawedReplicaCheck;
 import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.StorageTraces.NewDisk;
 import dev.kafkarecovery.cluster.StorageTraces.Stray;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.ExternalElection;
+import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.findings.FindingTexts.Description;
 import dev.kafkarecovery.text.findings.FindingTexts.KindText;
 import dev.kafkarecovery.text.nodes.PodText;
 import dev.kafkarecovery.text.partitions.ExternalElectionText;
+import dev.kafkarecovery.text.records.ReleaseText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -65,7 +69,13 @@ final class ElectionFindingText {
             "partition",
             "led from a new disk",
             "The only in-sync replica returned with [another log directory](elections.md#losses-without-an-election), and the partition began again at offset 0.",
-            ElectionFindingText::newDisks));
+            ElectionFindingText::newDisks),
+        new KindText<>(
+            FlawedReplicaCheck.REPLICAS_FLAWED,
+            "partition",
+            "with a flawed replica",
+            "`save --verify-leaders` has found a follower with a hole or a corrupt batch, and it still has that flaw.",
+            ElectionFindingText::flawed));
   }
 
   private static Description oldLeaders(Finding<OldLeader> finding, Findings all) {
@@ -181,6 +191,25 @@ final class ElectionFindingText {
     return new Description(
         "loss unknown",
         "The only in-sync replica returned with another log directory, and these began again at offset 0. Any earlier records are missing, unless the old disk has been put back since. If the old disk exists, save them with kafka-recovery save --whole-logs.",
+        lines);
+  }
+
+  private static Description flawed(Finding<FlawedReplica> finding, Findings all) {
+    List<String> lines = new ArrayList<>();
+    for (FlawedReplica flaw : finding.evidence()) {
+      boolean leads = all.health().partition(flaw.id()).orElseThrow().leader() == flaw.broker();
+      lines.add(
+          "%s: broker %d %shas %s; broker %d had those records"
+              .formatted(
+                  flaw.id(),
+                  flaw.broker(),
+                  leads ? "LEADS, and " : "",
+                  ReleaseText.hole(new SavedRange.Offsets(flaw.from(), flaw.to())),
+                  flaw.intact()));
+    }
+    return new Description(
+        "records missing if it leads",
+        "Kafka counts these replicas as in sync, and never copies the missing records to them. Keep the stopped brokers' volumes. Once a replica that has the records is in sync, copy the flawed one's folder, reassign the partition to the other live brokers with kafka-reassign-partitions.sh, and then add it again. If no such replica is left, repeat save --verify-leaders.",
         lines);
   }
 }

@@ -50,7 +50,7 @@ public final class ReleaseText {
 
   /** Returns why to verify the leaders, and at what cost. */
   public static String offer(LeaderVerification verification) {
-    return "If a live replica has a hole or a corrupt batch in %s, the last intact copy may be on %s. Only a full read shows that (%s)."
+    return "If a live replica has a hole or a corrupt batch in %s, the last intact copy may be on %s. Only a full read shows that (%s; up to three times that for compacted topics)."
         .formatted(
             Words.partitions(verification.partitions()),
             Words.brokers(verification.brokers()),
@@ -70,7 +70,7 @@ public final class ReleaseText {
     return lines;
   }
 
-  private static String hole(Offsets hole) {
+  public static String hole(Offsets hole) {
     return hole.to() == Long.MAX_VALUE
         ? "A CORRUPT BATCH at offset " + hole.from()
         : "A HOLE at offsets %d to %d".formatted(hole.from(), hole.to() - 1);

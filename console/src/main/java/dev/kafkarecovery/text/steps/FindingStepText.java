@@ -182,6 +182,10 @@ public final class FindingStepText {
           new StepWords(
               "unblock the followers",
               "Once you have removed what keeps the followers from copying");
+      case REPLACE_REPLICAS ->
+          new StepWords(
+              "replace the flawed replicas",
+              "Once you have done what check lists for those replicas");
       case PROTECT_UPLOADS ->
           new StepWords(
               "keep them from leading",

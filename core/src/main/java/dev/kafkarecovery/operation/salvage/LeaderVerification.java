@@ -1,8 +1,9 @@
 package dev.kafkarecovery.operation.salvage;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.EpochRange;
+import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.LogTail;
-import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
@@ -40,7 +41,7 @@ import java.util.function.BooleanSupplier;
 public record LeaderVerification(
     ClusterSnapshot snapshot, Set<Integer> brokers, LossHints journalled) {
   /** A topic that was once compacted has countless gaps. */
-  private static final int SHARED_GAPS_KEPT = 10;
+  private static final int GAPS_KEPT = 10;
 
   /**
    * What the reading found.
@@ -211,17 +212,44 @@ public record LeaderVerification(
         result.failed().putIfAbsent(partition.id(), String.valueOf(e.getMessage()));
       }
     }
-    try {
-      flawedFollower(partition, search, expiry, holes)
-          .ifPresent(why -> result.failed().putIfAbsent(partition.id(), why));
-    } catch (SalvageException e) {
-      result.failed().putIfAbsent(partition.id(), "a follower: " + e.getMessage());
+    List<IncidentEvent> news = new ArrayList<>();
+    int leader = partition.leader().orElseThrow();
+    for (int follower :
+        partition.brokers(replica -> replica.online() && replica.broker() != leader)) {
+      try {
+        // No restore fills a hole that only a follower has, since the leader serves the records.
+        List<EpochRange> own =
+            Offsets.setOf(holesOf(follower, partition, search, expiry, gaps))
+                .minus(Offsets.setOf(List.copyOf(holes)))
+                .ranges();
+        if (!own.isEmpty()) {
+          result
+              .failed()
+              .putIfAbsent(
+                  partition.id(),
+                  "broker %d lacks records from offset %d, and must not lead: replace that replica as a check describes, and repeat this"
+                      .formatted(follower, own.get(0).from()));
+        }
+        for (EpochRange hole : own.subList(Math.max(0, own.size() - GAPS_KEPT), own.size())) {
+          news.add(
+              new IncidentEvent.ReplicaFlawed(
+                  new FlawedReplica(
+                      partition.id(),
+                      partition.topicId(),
+                      follower,
+                      leader,
+                      hole.from(),
+                      hole.to())));
+        }
+      } catch (SalvageException e) {
+        result.failed().putIfAbsent(partition.id(), "a follower: " + e.getMessage());
+      }
     }
     boolean complete = !result.failed().containsKey(partition.id());
     List<Offsets> sharedGaps =
         compacted || !complete
             ? List.of()
-            : gaps.stream().filter(gap -> !holes.contains(gap)).limit(SHARED_GAPS_KEPT).toList();
+            : gaps.stream().filter(gap -> !holes.contains(gap)).limit(GAPS_KEPT).toList();
     LeaderVerified log =
         new LeaderVerified(
             partition.id(),
@@ -232,8 +260,6 @@ public record LeaderVerification(
             List.copyOf(holes),
             sharedGaps);
     result.add(log);
-
-    List<IncidentEvent> news = new ArrayList<>();
     if (!holes.isEmpty()) {
       news.add(
           new IncidentEvent.Read(
@@ -247,50 +273,41 @@ public record LeaderVerification(
     return news;
   }
 
-  /**
-   * Describes the first hole that a follower has and its leader has not. No restore fills that,
-   * since the leader serves the records.
-   */
-  private Optional<String> flawedFollower(
-      PartitionState partition, HoleSearch search, Expiry expiry, Set<Offsets> ofLeader)
-      throws InterruptedException {
-    for (int follower :
-        partition.brokers(
-            replica -> replica.online() && replica.broker() != partition.leader().orElseThrow())) {
-      if (partition.log(follower).isEmpty()) {
-        return Optional.of("broker %d has not answered".formatted(follower));
-      }
-      OffsetSet own =
-          Offsets.setOf(holesOf(follower, partition, search, expiry))
-              .minus(Offsets.setOf(List.copyOf(ofLeader)));
-      if (!own.isEmpty()) {
-        return Optional.of(
-            "broker %d lacks records from offset %d, and must not lead: copy its folder, reassign the partition to the other live brokers, add it again, and repeat this"
-                .formatted(follower, own.ranges().get(0).from()));
-      }
-    }
-    return Optional.empty();
-  }
-
+  /** Returns the holes of a follower, except if it has the same gaps as its leader. */
   private List<Offsets> holesOf(
-      int follower, PartitionState partition, HoleSearch search, Expiry expiry)
+      int follower,
+      PartitionState partition,
+      HoleSearch search,
+      Expiry expiry,
+      List<Offsets> gapsOfLeader)
       throws InterruptedException {
+    if (partition.log(follower).isEmpty()) {
+      throw new SalvageException("broker %d has not answered".formatted(follower));
+    }
+    List<Offsets> holes = new ArrayList<>();
     TruncatedRange led = span(shared(partition));
     long start = partition.log(follower).orElseThrow().startOffset();
-    if (start > led.from()
+    long lastLacked = start - 1;
+    for (Offsets gap : gapsOfLeader) {
+      if (gap.from() < start && start <= gap.to()) {
+        lastLacked = gap.from() - 1;
+      }
+    }
+    if (lastLacked >= led.from()
         && expiry.deletedEarly(
-            search.timestampAt(led, start - 1), partition.replica(follower).orElseThrow())) {
-      return List.of(new Offsets(led.from(), start));
+            search.timestampAt(led, lastLacked), partition.replica(follower).orElseThrow())) {
+      holes.add(new Offsets(led.from(), start));
     }
 
     List<TruncatedRange> ranges = shared(partition, follower);
     List<Offsets> gaps = new ArrayList<>();
-    List<Offsets> holes = new ArrayList<>();
     if (!ranges.isEmpty()) {
       search.gaps(span(ranges), gaps);
     }
-    for (TruncatedRange range : ranges) {
-      holes.addAll(search.holes(range, gaps, compacted(expiry)));
+    if (!gaps.equals(gapsOfLeader)) {
+      for (TruncatedRange range : ranges) {
+        holes.addAll(search.holes(range, gaps, compacted(expiry)));
+      }
     }
     return holes;
   }
