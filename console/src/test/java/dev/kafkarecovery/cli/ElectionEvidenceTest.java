@@ -196,4 +196,17 @@ final class ElectionEvidenceTest {
 
     assertThat(tools.verb("brokers").out()).contains(StartRiskText.suspected(List.of(PAY)));
   }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 5})
+  void the_report_bounds_the_lost_writes_as_the_review_did(int laterLeaders) {
+    cluster.put(pay().alive(1, "0:10").writtenAt(1_000).dead(3).isr(3));
+    cluster.change(PAY, state -> ScenarioState.inEpoch(state, 1 + laterLeaders));
+    assertThat(elect().status()).isZero();
+
+    String report = tools.verb("report --output markdown").out();
+
+    assertThat(report).contains("written after");
+    assertThat(report.contains("or earlier if diverged")).isEqualTo(laterLeaders > 0);
+  }
 }

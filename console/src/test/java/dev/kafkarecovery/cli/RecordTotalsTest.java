@@ -18,6 +18,7 @@ import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
@@ -614,5 +615,15 @@ final class RecordTotalsTest {
     assertThat(incident.report())
         .contains("3 abandoned records")
         .doesNotContain("topics lost", "billing");
+  }
+
+  @Test
+  void the_report_names_a_rewind_in_a_topic_without_an_outage() throws IOException {
+    incident.lose(plain(0, 10, "a b"));
+    rig.cluster.put(partition("other", 0).alive(1, "0:10").leader(1).isr(1));
+    rig.cluster.repairs().committed("billing", new TopicPartition("other", 0), 50);
+    repair("offsets", "--uncertain=rewind", "--yes");
+
+    assertThat(repair("report").out()).contains("in other: billing");
   }
 }

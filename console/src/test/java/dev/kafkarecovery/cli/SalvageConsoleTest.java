@@ -75,6 +75,22 @@ final class SalvageConsoleTest {
   }
 
   @Test
+  void a_review_of_doubtful_records_needs_a_choice() throws Exception {
+    incident.holds(2, plain(0, 10, "abandoned"));
+    incident.holds(3, plain(1, 10, "lost"));
+    incident.elect(pay().alive(1, "0:10").onDisk(2, "0:11").onDisk(3, "0:10 1:11").isr(3));
+    incident.produce();
+    HeadlessConsole console = incident.rig.console();
+    console.select("1 doubtful record");
+    console.press("c");
+
+    assertThat(console.press("y")).contains("Leave out: 1 abandoned");
+    console.press("^a");
+    console.press("restore 1", "enter");
+    assertThat(incident.restored()).isEqualTo("lost abandoned");
+  }
+
+  @Test
   void read_only_console_shows_the_records_and_writes_none() throws Exception {
     incident.lose(plain(0, 10, "a"));
     HeadlessConsole console = incident.rig.console("--read-only");

@@ -29,6 +29,9 @@ public record BrokerRecovery(
     int restarts,
     String detail,
     BrokerStart start) {
+  /** A broker that has just started is not in the latest snapshot yet. */
+  public static final Duration JOINING = Duration.ofSeconds(10);
+
   public BrokerRecovery(
       int broker,
       State state,

@@ -11,6 +11,7 @@ import dev.kafkarecovery.journal.repairs.RepairChange;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.journal.repairs.RepairResult;
 import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.LostWrites;
 import dev.kafkarecovery.plan.OrderResult;
 import dev.kafkarecovery.plan.RecoveryReport.Note;
 import dev.kafkarecovery.store.Json;
@@ -21,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -69,6 +71,8 @@ public record IncidentReport(
    * What the owners of a topic ask about.
    *
    * @param suspected the partitions in which an election by others is neither proven nor ruled out
+   * @param undiverged the partitions whose new leaders' epochs show that an unread log can only
+   *     continue theirs
    */
   public record Topic(
       String topic,
@@ -78,7 +82,15 @@ public record IncidentReport(
       List<SalvageBalance> balances,
       @JsonIgnore RecordTotals totals,
       @JsonIgnore List<Parting> partings,
-      @JsonIgnore List<TopicPartition> suspected) {
+      @JsonIgnore List<TopicPartition> suspected,
+      @JsonIgnore Set<Integer> undiverged) {
+    /** Returns when the records were written that an outage has cost. */
+    public Optional<LostWrites> lostWrites(Outage outage) {
+      return outage
+          .impact()
+          .flatMap(impact -> LostWrites.of(impact, !undiverged.contains(outage.partition())));
+    }
+
     public boolean internal() {
       return new TopicPartition(topic, 0).internal();
     }
@@ -249,7 +261,8 @@ public record IncidentReport(
                   List.of(),
                   topic.totals,
                   topic.partings,
-                  topic.suspected));
+                  topic.suspected,
+                  topic.undiverged));
 
       // One tree of 100,000 outages would not fit into the heap.
       topic.outages.forEach(

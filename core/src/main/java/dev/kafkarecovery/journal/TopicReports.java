@@ -2,12 +2,16 @@ package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
+import dev.kafkarecovery.ledger.Observation;
+import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.plan.Divergence;
+import dev.kafkarecovery.plan.LostWrites;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -17,8 +21,10 @@ final class TopicReports {
 
   /** Sorted by name. Topics with nothing to report are left out. */
   static List<IncidentReport.Topic> of(IncidentHistory history) {
+    Set<TopicPartition> concerned = history.concerned();
+    history.salvage().sumUp(concerned);
     Map<String, List<TopicPartition>> partitions =
-        history.concerned().stream()
+        concerned.stream()
             .collect(
                 Collectors.groupingBy(TopicPartition::topic, TreeMap::new, Collectors.toList()));
     List<IncidentReport.Topic> topics = new ArrayList<>();
@@ -64,7 +70,31 @@ final class TopicReports {
         balances,
         RecordTotals.sum(totals),
         ids.stream().sorted().flatMap(id -> partings(id, history).stream()).toList(),
-        ids.stream().filter(history.observations().hints()::suspected).sorted().toList());
+        ids.stream().filter(history.observations().hints()::suspected).sorted().toList(),
+        ids.stream()
+            .filter(id -> undiverged(id, history))
+            .map(TopicPartition::partition)
+            .collect(Collectors.toSet()));
+  }
+
+  private static boolean undiverged(TopicPartition id, IncidentHistory history) {
+    List<Outage> outages = history.salvage().summary(id).outages();
+    if (outages.size() != 1 || outages.get(0).state() != Outage.State.ELECTED) {
+      return false;
+    }
+    boolean undiverged = false;
+    for (Observation seen : history.observations().of(id)) {
+      if (seen instanceof PartitionReading reading
+          && reading.leader().isEmpty()
+          && reading.leaderEpoch() >= 0) {
+        undiverged =
+            reading
+                .log(outages.get(0).leader().orElse(-1))
+                .filter(log -> !LostWrites.othersLed(log.lastEpoch(), reading.leaderEpoch()))
+                .isPresent();
+      }
+    }
+    return undiverged;
   }
 
   /**

@@ -182,7 +182,7 @@ public record LogReading(
         .anyMatch(end -> end.endOffset() > first && records.contains(end.epoch(), first));
   }
 
-  int lastEpoch() {
+  public int lastEpoch() {
     return epochs.isEmpty() ? ReplicaLog.NO_EPOCH : epochs.get(0).epoch();
   }
 

@@ -128,7 +128,7 @@ public record PartitionReading(
     return log(leader.orElse(-1)).flatMap(LogReading::flawed).isPresent();
   }
 
-  Optional<LogReading> log(int broker) {
+  public Optional<LogReading> log(int broker) {
     for (LogReading log : logs) {
       if (log.broker() == broker) {
         return Optional.of(log);

@@ -341,7 +341,7 @@ final class BrokerInspection implements AutoCloseable {
         logOwner = logOwner.isPresent() ? logOwner : source.owner();
         Optional<NodePod> pod = pod();
         BrokerRecovery byLog =
-            LogVerdict.of(broker.id(), read.get(), checked, /* alone= */ pod.isPresent());
+            LogVerdict.of(broker.id(), read.get(), checked, /* alone= */ pod.isPresent(), starting);
         return Optional.of(
             pod.isPresent() ? CrashLoop.withExpectedFaults(byLog, pod.get(), runs) : byLog);
       }

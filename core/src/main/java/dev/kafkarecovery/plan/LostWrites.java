@@ -16,25 +16,32 @@ public record LostWrites(Instant after, boolean orEarlier) {
     boolean othersLed =
         partition
             .log(leader)
-            .filter(
-                log ->
-                    PartitionState.hadLeaderBetween(log.lastEpoch() + 1, partition.leaderEpoch()))
+            .filter(log -> othersLed(log.lastEpoch(), partition.leaderEpoch()))
             .isPresent();
     return Impact.writesAfter(partition, leader, loss)
         .map(last -> new LostWrites(last, othersLed && !loss.unreadBrokers().isEmpty()));
   }
 
-  /** A journalled impact has no epochs that could rule out a divergence. */
-  public static Optional<LostWrites> of(Impact impact) {
+  /**
+   * Returns the same for a journalled impact.
+   *
+   * @param mayDiverge false if the journalled epochs rule out a divergence
+   */
+  public static Optional<LostWrites> of(Impact impact, boolean mayDiverge) {
     return impact
         .writesAfter()
         .filter(any -> impact.loss().older() == 0)
-        .map(last -> new LostWrites(last, !impact.loss().unreadBrokers().isEmpty()));
+        .map(last -> new LostWrites(last, mayDiverge && !impact.loss().unreadBrokers().isEmpty()));
   }
 
   /** Returns the same for a decision, which a time in the future would make look harmless. */
   public static Optional<LostWrites> before(
       Instant now, PartitionState partition, int leader, DataLoss loss) {
     return of(partition, leader, loss).filter(writes -> !writes.after.isAfter(now));
+  }
+
+  /** Whether several brokers may have led between a log's last record and the outage. */
+  public static boolean othersLed(int lastEpoch, int offlineEpoch) {
+    return PartitionState.hadLeaderBetween(lastEpoch + 1, offlineEpoch);
   }
 }

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** What the journalled checks prove about writes to a topic that was offline from 100 to 110. */
@@ -52,7 +53,8 @@ final class WriteAccessTest {
             List.of(),
             RecordTotals.NONE,
             List.of(),
-            List.of());
+            List.of(),
+            Set.of());
     IncidentReport report =
         new IncidentReport(
             1,

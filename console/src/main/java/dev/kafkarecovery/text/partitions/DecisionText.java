@@ -402,7 +402,16 @@ public final class DecisionText {
       Decision decision, Map<Integer, BrokerRecovery> recovery, List<String> sentences) {
     List<String> states = new ArrayList<>();
     for (Replica replica : decision.partition().replicas()) {
-      states.add("broker %d: %s".formatted(replica.broker(), ReplicaText.state(replica, recovery)));
+      // Unless it waits for its in-sync brokers, a partition waits for every broker that is not
+      // lost.
+      boolean lost =
+          !decision.awaitsInSync()
+              && !decision.brokers().contains(replica.broker())
+              && !decision.lostRecords().contains(replica.broker());
+      states.add(
+          "broker %d: %s"
+              .formatted(
+                  replica.broker(), lost ? "declared lost" : ReplicaText.state(replica, recovery)));
     }
     sentences.add("No replica is up (%s).".formatted(String.join(", ", states)));
     if (decision.brokers().isEmpty()) {
@@ -416,7 +425,7 @@ public final class DecisionText {
       comesBack(decision, sentences);
     } else if (decision.heldBack().isEmpty()) {
       sentences.add(
-          "%s %s: the partition resumes with whatever is left there."
+          "%s %s: whatever is left there can then be elected."
               .formatted(
                   decision.starting() ? "Wait for" : "Once its start verdict allows it, bring back",
                   Words.brokers(decision.brokers())));

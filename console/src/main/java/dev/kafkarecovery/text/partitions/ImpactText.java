@@ -84,10 +84,10 @@ public final class ImpactText {
   }
 
   /** When the lost records were written. */
-  public static String written(Impact impact, Instant day) {
+  public static String written(Impact impact, Optional<LostWrites> lost, Instant day) {
     String span =
         Stream.concat(
-                LostWrites.of(impact).map(writes -> after(writes, day)).stream(),
+                lost.map(writes -> after(writes, day)).stream(),
                 impact.writesUntil().map(time -> "until " + Words.time(time, day)).stream())
             .collect(Collectors.joining(", "));
     return !span.isEmpty() ? span : impact.loss().none() ? "-" : "unknown";

@@ -133,7 +133,7 @@ public record RestoreReview(RestoreProposal proposal) {
     if (proposal.records() == 0) {
       return other.isPresent()
           ? "Nothing is written."
-          : "Nothing is written. Once this is applied, the incident report accounts for these records.";
+          : "Nothing is written. The records stay in the salvage directory.";
     }
     return other.isPresent()
         ? "Appends the records of %s to %s.".formatted(topics, other.get())

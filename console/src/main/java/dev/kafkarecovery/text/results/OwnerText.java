@@ -6,8 +6,6 @@ import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.journal.RecordTotals;
 import dev.kafkarecovery.journal.SalvageBalance;
 import dev.kafkarecovery.journal.WriteAccess;
-import dev.kafkarecovery.plan.Impact;
-import dev.kafkarecovery.plan.LostWrites;
 import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.StatusRange;
 import dev.kafkarecovery.text.Words;
@@ -73,12 +71,18 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
     Map<Integer, List<Outage>> outages =
         topic.outages().stream().collect(Collectors.groupingBy(Outage::partition));
     List<String> places = new ArrayList<>();
+    boolean anyEmptied = false;
     for (SalvageBalance balance : topic.balances()) {
       Set<String> ranges = new LinkedHashSet<>();
+      boolean emptied =
+          outages.getOrDefault(balance.partition(), List.of()).stream()
+              .anyMatch(outage -> outage.state() == Outage.State.RECREATED_EMPTY);
+      anyEmptied |= emptied;
       if (balance.untracked().isEmpty()) {
         for (SalvageBalance.Gone gone : balance.gone()) {
           boolean openEnded = gone.fromOffset().isPresent() && gone.toOffset().isEmpty();
-          ranges.add((openEnded ? "perhaps any " : "") + BalanceText.offsets(gone));
+          ranges.add(
+              (openEnded ? (emptied ? "all " : "perhaps any ") : "") + BalanceText.offsets(gone));
         }
       }
       for (StatusRange range : balance.statuses()) {
@@ -101,7 +105,7 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
     return Optional.of(
         "%s%s, by original offset: %s."
             .formatted(
-                net.unknown() && (net.truncated() == 0 || net.upperBound())
+                !anyEmptied && net.unknown() && (net.truncated() == 0 || net.upperBound())
                     ? "Perhaps not in the topic"
                     : "Not in the topic",
                 net.leftOut() > 0 ? ", besides any that were left out" : "",
@@ -134,14 +138,13 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
 
   /** The bounds of all that the partition's last election truncated. */
   private String written(List<Outage> outages) {
-    List<Impact> lossy = new ArrayList<>();
-    for (Outage outage : outages) {
-      outage.impact().filter(impact -> !impact.loss().none()).ifPresent(lossy::add);
-    }
+    List<Outage> lossy = new ArrayList<>(outages);
+    lossy.removeIf(outage -> outage.impact().filter(impact -> !impact.loss().none()).isEmpty());
     if (lossy.size() != 1) {
       return "";
     }
-    return LostWrites.of(lossy.get(0))
+    return topic
+        .lostWrites(lossy.get(0))
         .map(writes -> " written " + ImpactText.after(writes, day))
         .orElse("");
   }

@@ -61,7 +61,7 @@ public final class RepairText {
 
   /** {@code Replica moves: 40 done, 3 skipped.} */
   public static List<String> totals(List<RepairResult> results) {
-    Map<RepairResult.Action, Map<Status, Integer>> counts = new TreeMap<>();
+    Map<RepairResult.Action, Map<Status, Integer>> counts = new LinkedHashMap<>();
     results.forEach(
         result ->
             counts

@@ -317,12 +317,21 @@ public record ReportText(IncidentReport report, String cluster) {
     topics(lines, topics(/* internal= */ false), named, markdown);
     topics(lines, topics(/* internal= */ true), named, markdown);
     section(lines, "## For all owners", OwnerText.advice(net), markdown);
-    section(
-        lines,
-        "## Repairs",
-        RepairText.totals(report.repairs().stream().map(RepairHistory.Entry::result).toList()),
-        markdown);
+    section(lines, "## Repairs", repairs(named), markdown);
     section(lines, "## Notes", notes(markdown), markdown);
+    return lines;
+  }
+
+  /** Returns the totals, and the rewinds in topics that have no section of their own. */
+  private List<String> repairs(int named) {
+    List<String> lines =
+        new ArrayList<>(
+            RepairText.totals(report.repairs().stream().map(RepairHistory.Entry::result).toList()));
+    Map<String, Set<String>> rewound = new TreeMap<>(Rewind.groupsByTopic(report.repairs()));
+    report.topics().forEach(topic -> rewound.remove(topic.topic()));
+    rewound.forEach(
+        (topic, groups) ->
+            lines.add("Also rewound in %s: %s.".formatted(topic, Words.few(groups, named))));
     return lines;
   }
 

@@ -111,7 +111,9 @@ record TopicDetails(IncidentReport report) {
           TopicText.outcome(topic.topic(), outage),
           impact.map(ImpactText::truncated).orElse("-"),
           impact.map(ImpactText::offsets).orElse("-"),
-          impact.map(known -> ImpactText.written(known, report.begunAt())).orElse("-"));
+          impact
+              .map(known -> ImpactText.written(known, topic.lostWrites(outage), report.begunAt()))
+              .orElse("-"));
     }
     return table;
   }

@@ -137,7 +137,9 @@ final class RepairReviewText {
             + Words.count(transactions.count(), "transaction"),
         warnings,
         List.of(
-            "Consumers can then read on. Left open, these records would become part of their producer's next commit."));
+            transactions.mayBeLive()
+                ? "Consumers can then read on."
+                : "Consumers can then read on. Left open, these records would become part of their producer's next commit."));
   }
 
   private static RepairReview review(ProducerEpochRepair raise) {

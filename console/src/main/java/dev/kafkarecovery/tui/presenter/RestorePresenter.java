@@ -31,6 +31,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -261,9 +262,20 @@ public final class RestorePresenter {
     return operations.consent(
         review.on(console.connection().name()).warning(warnings),
         operation,
-        Optional::empty,
+        () -> nothingChosen(proposal),
         choices,
         () -> apply(operation, proposal));
+  }
+
+  /** Refuses a review of doubtful records that would leave them as they are. */
+  private Optional<String> nothingChosen(RestoreProposal proposal) {
+    boolean idle =
+        step().isEmpty()
+            && !proposal.hasWork()
+            && !Collections.disjoint(proposal.skipped().keySet(), RecordStatus.OPTIONAL);
+    return idle
+        ? Optional.of("Choose the records to restore, or press esc to leave them out.")
+        : Optional.empty();
   }
 
   private static StepRow row(

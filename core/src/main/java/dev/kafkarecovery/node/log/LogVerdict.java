@@ -32,9 +32,6 @@ public final class LogVerdict {
   /** After this a start no longer counts as going on, nor as ended. */
   private static final Duration STOPPED = Duration.ofMinutes(3);
 
-  /** A broker that has just started is not in the latest snapshot yet. */
-  private static final Duration JOINING = Duration.ofSeconds(10);
-
   private static final Pattern DEFAULT_DIRECTORY =
       Pattern.compile("/tmp/(?:kafka|kraft-\\w+)-logs");
 
@@ -68,16 +65,21 @@ public final class LogVerdict {
   }
 
   static BrokerRecovery of(int broker, LogFeed.Reading reading, Optional<DiskCheck> disk) {
-    return of(broker, reading, disk, /* alone= */ false);
+    return of(broker, reading, disk, /* alone= */ false, /* seenStarting= */ false);
   }
 
   /**
    * Judges the last start in the log.
    *
    * @param alone no other process can hold its lock, as in a pod
+   * @param seenStarting whether the previous reading showed a start going on
    */
   public static BrokerRecovery of(
-      int broker, LogFeed.Reading reading, Optional<DiskCheck> disk, boolean alone) {
+      int broker,
+      LogFeed.Reading reading,
+      Optional<DiskCheck> disk,
+      boolean alone,
+      boolean seenStarting) {
     Observed<ServerLog> own = reading.logs().of(broker);
     if (own.why().isPresent()) {
       return unknown(broker, Reason.FAILED, own.why().get().detail());
@@ -121,7 +123,7 @@ public final class LogVerdict {
                   verdict.notes.add(
                       "Container %s has errors too: give its lines alone.".formatted(name)));
     }
-    BrokerRecovery judged = verdict.verdict(alone);
+    BrokerRecovery judged = verdict.verdict(alone, seenStarting);
     return judged.with(judged.start().withSuspects(verdict.suspects));
   }
 
@@ -153,7 +155,7 @@ public final class LogVerdict {
         detail);
   }
 
-  private BrokerRecovery verdict(boolean alone) {
+  private BrokerRecovery verdict(boolean alone, boolean seenStarting) {
     BrokerRun run = runs.isEmpty() ? new BrokerRun(0) : runs.get(runs.size() - 1);
     boolean underWay = (!silent() || undated()) && !run.ending() && !run.gone();
     boolean loops = !alone && underWay && failedTwiceBefore() && mayFailAgain(run);
@@ -198,7 +200,8 @@ public final class LogVerdict {
       return withoutStart(trouble);
     }
     boolean joining =
-        lockHeld() && silence.plusSeconds((long) run.inStage()).compareTo(JOINING) < 0;
+        (lockHeld() || seenStarting)
+            && silence.plusSeconds((long) run.inStage()).compareTo(BrokerRecovery.JOINING) < 0;
     if (run.stage() == Stage.STARTED && !joining) {
       String shows = log.whole() ? "no error since it started" : "only the end of a start";
       String age = silence.compareTo(QUIET) > 0 ? ", and ended %s ago".formatted(ago()) : "";

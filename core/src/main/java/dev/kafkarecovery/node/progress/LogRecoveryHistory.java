@@ -37,6 +37,9 @@ final class LogRecoveryHistory {
   private Optional<BrokerRecovery> lastReport = Optional.empty();
   private double lastReportAt;
 
+  /** When it last reported a start that was going on. */
+  private double startingAt = Double.NEGATIVE_INFINITY;
+
   /** What one process of the broker reported before it served. */
   private static final class BrokerProcess {
     /** Since when it reports no gauge of loading; before and after it loads. */
@@ -101,6 +104,11 @@ final class LogRecoveryHistory {
 
   private BrokerRecovery reported(Broker broker, RecoveryGauges gauges, double second) {
     int state = gauges.brokerState().orElse(broker.serving() ? RUNNING : -1);
+    boolean joining = !broker.live() && second - startingAt < BrokerRecovery.JOINING.toSeconds();
+    if (state == RUNNING && joining) {
+      process.logsLeft = OptionalInt.of(0);
+      return recovery(broker, State.LOADED, Observed.known(Duration.ZERO), "");
+    }
     if (state == RUNNING) {
       process = new BrokerProcess();
       restarts = 0;
@@ -117,6 +125,7 @@ final class LogRecoveryHistory {
       restarts++;
     }
     process.started = gauges.processStarted().or(() -> process.started);
+    startingAt = second;
     return starting(broker, gauges, second);
   }
 

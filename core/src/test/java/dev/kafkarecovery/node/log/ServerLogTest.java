@@ -269,9 +269,9 @@ final class ServerLogTest {
         .anyMatch(note -> note.contains("/d/old"));
     assertThat(read(failed + start(0, 30, 20, 100)).start().notes())
         .noneMatch(note -> note.contains("/d/old"));
-    assertThat(causes(LogVerdict.of(3, ending, disk(true), /* alone= */ true)))
+    assertThat(causes(LogVerdict.of(3, ending, disk(true), /* alone= */ true, false)))
         .containsExactly("foreign-folder");
-    assertThat(causes(LogVerdict.of(3, ending, disk(true), /* alone= */ false))).isEmpty();
+    assertThat(causes(LogVerdict.of(3, ending, disk(true), /* alone= */ false, false))).isEmpty();
   }
 
   @Test
@@ -444,5 +444,22 @@ final class ServerLogTest {
                 logs.of(3).asOptional().orElseThrow(),
                 Instant.now()))
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 2, LOADED", "true, 20, UNKNOWN", "false, 2, UNKNOWN"})
+  void a_start_that_was_watched_has_a_moment_to_reach_the_metadata(
+      boolean watched, int seconds, State state) {
+    NodeLogs log = Logs.read(start(0, 0, 3, 3) + line(0, 5, "Kafka Server started"));
+
+    assertThat(
+            LogVerdict.of(
+                    3,
+                    new LogFeed.Reading(log, Duration.ofSeconds(seconds)),
+                    Optional.empty(),
+                    false,
+                    watched)
+                .state())
+        .isEqualTo(state);
   }
 }

@@ -183,4 +183,13 @@ final class LogRecoveryHistoryTest {
         new RecoveryGauges(unknown, Optional.empty(), OptionalInt.of(150), List.of(dir("/a", 50)));
     assertThat(see(5, counted).loaded()).isEqualTo(0.75);
   }
+
+  @Test
+  void a_start_that_was_watched_has_a_moment_to_reach_the_metadata() {
+    see(0, 100);
+
+    assertThat(see(2, gauges(3, STARTED)).state()).isEqualTo(State.LOADED);
+    assertThat(see(9, gauges(3, STARTED)).state()).isEqualTo(State.LOADED);
+    assertThat(see(13, gauges(3, STARTED)).state()).isEqualTo(State.SERVING);
+  }
 }

@@ -91,6 +91,7 @@ final class RecoveryWatchTest {
       jmx.remove("kafka.log:type=LogManager,name=remainingLogsToRecover,dir=\"/a\"");
       await(watch, State.LOADED);
       jmx.brokerState(3);
+      watch.watch(List.of(Reports.broker(1, Broker.State.LIVE)));
       await(watch, State.SERVING);
     }
   }
