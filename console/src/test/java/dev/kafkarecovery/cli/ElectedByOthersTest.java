@@ -1,6 +1,5 @@
 package dev.kafkarecovery.cli;
 
-
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -291,4 +291,17 @@ final class LeaderHolesTest {
     assertThat(save("--verify-leaders").get("complete").asBoolean()).isFalse();
     assertThat(rig.tools.verb("check").out()).contains("offsets 0 to 2", "offsets 8 to 8");
   }
+
+  @Test
+  void a_copy_of_a_whole_log_counts_only_what_the_leader_lacks_as_truncated() {
+    assertThat(records()).isEqualTo(10);
+    assertThat(rig.tools.verb("save @whole --whole-logs --log-dirs 3=@data").status()).isZero();
+    rig.cluster.topicClient().create(new TopicPartition("other", 0), "other", 0);
+
+    Rig.Run restore =
+        rig.tools.verb("restore @whole --to-topic other --yes --new-timestamps --output json");
+
+    assertThat(restore.status()).as(restore.err()).isZero();
+    assertThat(restore.tree().at("/netResult/counted/leftOut").asInt()).isEqualTo(10);
+  }
 }

@@ -79,7 +79,7 @@ final class SalvageConsoleTest {
     incident.holds(2, plain(0, 10, "abandoned"));
     incident.holds(3, plain(1, 10, "lost"));
     incident.elect(pay().alive(1, "0:10").onDisk(2, "0:11").onDisk(3, "0:10 1:11").isr(3));
-    incident.produce();
+    incident.produce("--skip-abandoned");
     HeadlessConsole console = incident.rig.console();
     console.select("1 doubtful record");
     console.press("c");

@@ -50,6 +50,11 @@ record SavedStatuses(
       layers.addBelow(
           source.stream().filter(range -> range.status() != RecordStatus.PENDING).toList());
       for (String topic : others) {
+        // A restore to another topic does not read the source, which may still have the records.
+        layers.addBelow(
+            recast(accounted(topic), any -> true, served, RecordStatus.NOT_TRUNCATED).stream()
+                .filter(range -> range.status() == RecordStatus.NOT_TRUNCATED)
+                .toList());
         layers.addBelow(
             restoredIn(accounted(topic)).stream()
                 .map(range -> range.withStatus(RecordStatus.COPIED))

@@ -11,7 +11,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -21,10 +20,9 @@ final class TopicReports {
 
   /** Sorted by name. Topics with nothing to report are left out. */
   static List<IncidentReport.Topic> of(IncidentHistory history) {
-    Set<TopicPartition> concerned = history.concerned();
-    history.salvage().sumUp(concerned);
+
     Map<String, List<TopicPartition>> partitions =
-        concerned.stream()
+        history.concerned().stream()
             .collect(
                 Collectors.groupingBy(TopicPartition::topic, TreeMap::new, Collectors.toList()));
     List<IncidentReport.Topic> topics = new ArrayList<>();

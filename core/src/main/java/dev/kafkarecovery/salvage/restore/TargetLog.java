@@ -545,7 +545,8 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
       if (range.cleaned()) {
         long partedMs =
             fetch(divergence - 1).map(SalvagedRecord::timestampMs).orElse(range.firstTimestampMs());
-        if (range.savedAtMs().orElse(nowMs) - partedMs >= rules.tombstoneRetentionMs()) {
+        long cleanedByMs = Math.min(nowMs, range.savedAtMs().orElse(nowMs));
+        if (cleanedByMs - partedMs >= rules.tombstoneRetentionMs()) {
           return true;
         }
       }
