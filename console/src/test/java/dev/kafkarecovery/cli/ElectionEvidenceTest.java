@@ -209,4 +209,13 @@ final class ElectionEvidenceTest {
     assertThat(report).contains("written after");
     assertThat(report.contains("or earlier if diverged")).isEqualTo(laterLeaders > 0);
   }
+
+  @Test
+  void saved_abandoned_records_do_not_make_an_unknown_loss_certain() {
+    incident.holds(2, plain(0, 5, "a b"));
+    cluster.put(pay().alive(1, "0:5 2:10").alive(2, "0:7").dead(3).isr(3));
+    assertThat(elect("--salvage-dir", "@saved").status()).isZero();
+
+    assertThat(tools.verb("report").out()).contains("2 left out", "Perhaps not in the topic");
+  }
 }

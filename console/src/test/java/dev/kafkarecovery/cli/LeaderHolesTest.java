@@ -304,4 +304,17 @@ final class LeaderHolesTest {
     assertThat(restore.status()).as(restore.err()).isZero();
     assertThat(restore.tree().at("/netResult/counted/leftOut").asInt()).isEqualTo(10);
   }
+
+  @Test
+  void the_console_verifies_the_present_leader_and_offers_that_no_more() throws Exception {
+    withHole.clear();
+    assertThat(records()).isEqualTo(10);
+    HeadlessConsole console = rig.console("--log-dirs", "3=@data", "--lost-brokers", "3");
+    console.select("Verify leaders");
+    rig.cluster.lead(new TopicPartition("pay", 0), OptionalInt.of(1));
+
+    console.press("c", "y");
+
+    assertThat(save().at("/volumes/0/text").asText()).doesNotContain("--verify-leaders");
+  }
 }

@@ -83,7 +83,7 @@ final class RecordTotalsTest {
     String report = incident.tables();
     assertThat(report.lines().toList().get(2)).contains("2 records were truncated: 2 put back.");
     assertThat(firstFact(report, "pay"))
-        .isEqualTo("- 2 records were truncated: 2 put back. No record found on a disk was lost.");
+        .isEqualTo("- 2 records were truncated: 2 put back. No record found in a log was lost.");
     assertThat(report)
         .containsSubsequence(
             "## pay", "consumer_offsets", "## Details", "3 records", "1 of them held no record");
@@ -373,7 +373,7 @@ final class RecordTotalsTest {
             pay().alive(1, "0:100").onDisk(3, "0:120").isr(3),
             pay().alive(1, "0:120").alive(3, "0:120").leader(3).isr(1, 3));
 
-    assertThat(console.inWindow(120, 35)).contains("No record found on a disk was lost");
+    assertThat(console.inWindow(120, 35)).contains("No record found in a log was lost");
     assertThat(console.verdict()).isEqualTo(Role.DONE);
   }
 
@@ -435,7 +435,7 @@ final class RecordTotalsTest {
         pay().alive(1, "0:12").alive(3, "0:12").leader(3).isr(1, 3));
 
     assertThat(incident.report())
-        .contains("No record found on a disk was lost")
+        .contains("No record found in a log was lost")
         .doesNotContain("2 saved");
   }
 

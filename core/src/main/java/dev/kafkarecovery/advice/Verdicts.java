@@ -141,7 +141,7 @@ final class Verdicts {
     BrokerStart start = evidence.start(node);
     UnsavedRecords unsaved = evidence.unsaved();
     StartRisk.Kind missing =
-        start.pending() || evidence.beingRead().contains(node)
+        (start.pending() && evidence.hasDiskSource(node)) || evidence.beingRead().contains(node)
             ? StartRisk.Kind.BEING_READ
             : StartRisk.Kind.DISK_NOT_READ;
     StartVerdict verdict = start.verdict().orElse(StartVerdict.of(missing, ""));

@@ -157,8 +157,14 @@ public record RestoreReview(RestoreProposal proposal) {
     skipped.remove(RecordStatus.DUPLICATE);
     for (var left : skipped.entrySet()) {
       String records = Words.number(left.getValue()) + " " + RestoreText.skippedAs(left.getKey());
-      lines.add("Leave out: " + records + "." + choice(left.getKey(), including, "includes them"));
+      // A record is listed for its first reason, and a possible resend is the last one.
+      String effect =
+          left.getKey() == RecordStatus.POSSIBLY_RESENT
+              ? "includes them"
+              : "includes them, unless another doubt remains";
+      lines.add("Leave out: " + records + "." + choice(left.getKey(), including, effect));
     }
+
     if (proposal.omitsDismissed()) {
       lines.add("Dismissed records stay out while an interrupted restore is being finished.");
     }

@@ -105,7 +105,7 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
     return Optional.of(
         "%s%s, by original offset: %s."
             .formatted(
-                !anyEmptied && net.unknown() && (net.truncated() == 0 || net.upperBound())
+                !anyEmptied && net.unknown() && (net.missing() == 0 || net.upperBound())
                     ? "Perhaps not in the topic"
                     : "Not in the topic",
                 net.leftOut() > 0 ? ", besides any that were left out" : "",

@@ -88,7 +88,7 @@ public record RecordTotalsText(RecordTotals net) {
   }
 
   private String allClear() {
-    return (onlyByDisks() ? "No record found on a disk was lost" : "No record was lost") + scope();
+    return (onlyByDisks() ? "No record found in a log was lost" : "No record was lost") + scope();
   }
 
   /** The whole sum, and what is not in it. */

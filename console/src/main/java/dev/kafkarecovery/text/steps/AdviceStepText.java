@@ -382,10 +382,7 @@ public record AdviceStepText(Advice advice, Step step) {
           "%s on it are not saved. If it has to start first, copy its disk".formatted(unsaved());
       case START, START_AT_RISK, START_UNCOMPARED, FIX, READ_DISK, SETTLE_VERDICT, WAIT -> gain();
       case CHECK_PROCESS -> suspected().isEmpty() ? gain() : suspected();
-      case AWAIT_VERDICT ->
-          step.nodes().stream().anyMatch(advice::hasDiskSource)
-              ? one("its disk is", "their disks are") + " being read"
-              : "";
+      case AWAIT_VERDICT -> one("its disk is", "their disks are") + " being read";
       case FIX_LOG, SUPPLY_DIRS, REPAIR_DIRS ->
           step.groups().isEmpty()
               ? "its replicas then need no move"

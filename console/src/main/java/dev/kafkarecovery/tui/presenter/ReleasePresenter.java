@@ -78,7 +78,11 @@ final class ReleasePresenter {
     console
         .jobs()
         .start(
-            () -> offer.verification().run(context, () -> stop.get() || operations.stopped()),
+            () ->
+                offer
+                    .verification()
+                    .refreshed(context)
+                    .run(context, () -> stop.get() || operations.stopped()),
             found -> {
               List<String> details = new ArrayList<>(ReleaseText.holes(found));
               details.addAll(ReleaseText.failures(found));

@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.common.Activity;
@@ -30,6 +31,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 
 /**
  * Reads all that the leaders and their followers share with stopped brokers' disks. Epochs and log
@@ -66,6 +68,18 @@ public record LeaderVerification(
         sharedGaps.put(log.id(), log.sharedGaps());
       }
     }
+  }
+
+  /** Returns this verification for the present leaders and replicas. Blocks. */
+  public LeaderVerification refreshed(RecoveryContext context) throws InterruptedException {
+    Set<TopicPartition> ids =
+        snapshot.partitions().stream().map(PartitionState::id).collect(Collectors.toSet());
+    return new LeaderVerification(
+        context
+            .cluster()
+            .snapshot(Targets.of(ids).with(Targets.Disks.VERIFIED), DiskComparison.READ_TIMEOUT),
+        brokers,
+        journalled);
   }
 
   /** Returns the partitions that it would read. */
