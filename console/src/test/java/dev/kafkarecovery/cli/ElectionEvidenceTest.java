@@ -10,6 +10,7 @@ import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.salvage.SalvageContents;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.text.nodes.StartRiskText;
@@ -217,5 +218,23 @@ final class ElectionEvidenceTest {
     assertThat(elect("--salvage-dir", "@saved").status()).isZero();
 
     assertThat(tools.verb("report").out()).contains("2 left out", "Perhaps not in the topic");
+  }
+
+  @Test
+  void a_late_save_of_a_newer_and_shorter_log_shows_where_the_logs_parted() throws IOException {
+    cluster.put(pay().alive(1, "0:10").dead(3).isr(3).passedOn(3));
+    assertThat(elect().status()).isZero();
+    int epoch = cluster.state(PAY).leaderEpoch();
+    incident.holds(3, plain(2, 5, "a b"));
+    Partitions led = pay().alive(1, "0:10").onDisk(3, "0:5 2:7").leader(1).isr(1);
+    cluster.put(led);
+    cluster.change(PAY, state -> ScenarioState.inEpoch(state, epoch));
+    new DiskFolder(incident.rig.folder().resolve("data"), 3, FakeCluster.ID)
+        .log(led.build())
+        .fill(0, 7);
+
+    assertThat(tools.verb("save @saved --log-dirs 3=@data").status()).isZero();
+
+    assertThat(tools.verb("report --topic pay").out()).contains("offset 5 in partition 0");
   }
 }

@@ -10,7 +10,9 @@ import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.node.disk.MetadataLogWriter;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -86,5 +88,23 @@ final class SuspectedElectionsTest {
         partition("pay", 0).alive(1, "0:10").dead(3).isr().elr(3).lastKnownElr(lastLeader));
 
     assertThat(suspected()).isEqualTo(expected);
+  }
+
+  @Test
+  void an_outage_before_the_broker_was_last_back_explains_nothing() {
+    rig.cluster.put(partition("suspect", 0).alive(1, "0:10").dead(3).isr(3));
+    assertThat(rig.tools.verb("elect --topic suspect --yes").status()).isZero();
+    assertThat(suspected()).isFalse();
+    rig.now = rig.now.plusSeconds(60);
+    for (String topic : List.of("pay", "suspect")) {
+      rig.cluster.put(partition(topic, 0).alive(1, "0:10").alive(3, "0:10").leader(3).isr(1, 3));
+    }
+    assertThat(suspected()).isFalse();
+
+    rig.cluster.put(
+        partition("pay", 0).alive(1, "0:10").dead(3).isr(3),
+        partition("suspect", 0).alive(1, "0:10").dead(3).leader(1).isr(1));
+
+    assertThat(suspected()).isTrue();
   }
 }

@@ -3,6 +3,7 @@ package dev.kafkarecovery.advice;
 import dev.kafkarecovery.check.CheckInput;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.check.OfflineBrokers;
+import dev.kafkarecovery.check.replicas.FlawedReplicaCheck;
 import dev.kafkarecovery.check.transactions.OpenTransactionReader;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterException;
@@ -98,7 +99,11 @@ final class CheckInputReader {
         search.unanswered());
     IncidentHistory incident =
         new LedgerUpdate(context)
-            .run(search.history(), health, search.searched(), found::notJournalled);
+            .run(
+                new FlawedReplicaCheck(context).run(search.history(), health, found),
+                health,
+                search.searched(),
+                found::notJournalled);
     UnsavedRecords unsaved = comparison.compare(incident, found::notJournalled);
     Set<Integer> lost =
         incident.declarations(health.cluster()).lostBrokers(health.cluster(), stopped);

@@ -14,7 +14,6 @@ import dev.kafkarecovery.check.controller.ControllerCheck;
 import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.elections.UnservedRecordsCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
-import dev.kafkarecovery.check.replicas.FlawedReplicaCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.transactions.TransactionCheck;
 import dev.kafkarecovery.check.unfinished.ReplacedKeysCheck;
@@ -99,7 +98,6 @@ public final class ClusterCheck implements RepairInput.Recheck {
             new ControllerCheck(context),
             new BrokerCheck(context, search),
             replicas,
-            new FlawedReplicaCheck(context),
             new ElectionCheck(),
             new UnservedRecordsCheck(context),
             new ApplicationCheck(context),

@@ -3,8 +3,38 @@ package dev.kafkarecovery.cluster;
 /**
  * A live replica that a full read has found to lack records which its leader had.
  *
- * @param intact the broker that led then
+ * @param leaderEpoch in which a leader had the records
+ * @param compacted whether the cleaner may remove them from every replica
  * @param to {@link Long#MAX_VALUE} if a corrupt batch is at {@code from}
  */
 public record FlawedReplica(
-    TopicPartition id, String topicId, int broker, int intact, long from, long to) {}
+    TopicPartition id,
+    String topicId,
+    int broker,
+    int leaderEpoch,
+    boolean compacted,
+    long from,
+    long to) {
+  /** Returns the same flaw on another replica, which has copied it. */
+  public FlawedReplica on(int other) {
+    return new FlawedReplica(id, topicId, other, leaderEpoch, compacted, from, to);
+  }
+
+  /** Returns an offline partition with this flaw, if it is that of a live replica. */
+  public PartitionState mark(PartitionState partition) {
+    if (!partition.offline() || !partition.topicId().equals(topicId)) {
+      return partition;
+    }
+    LogFlaw flaw =
+        new LogFlaw(
+            LogFlaw.Kind.HOLE,
+            from,
+            to,
+            "a verification found records missing from offset " + from);
+    return partition.mapReplicas(
+        replica ->
+            replica.broker() == broker && replica.online() && replica.storage().isPresent()
+                ? replica.withFlaw(flaw)
+                : replica);
+  }
+}

@@ -168,12 +168,17 @@ public record Replica(
     return new Replica(broker, state, log, newStorage, restriction, lastSeen);
   }
 
-  /** Empty for a plain log, and for one that was not read from a disk. */
+  /** Whether it is live, and a verification has found that it lacks records. */
+  public boolean hasHiddenFlaw() {
+    return online() && !flaws().isEmpty();
+  }
+
+  /** Empty for a plain log. A live replica has only those that a verification has found. */
   public List<LogFlaw> flaws() {
     return storage.flatMap(Storage::flaws).orElse(List.of());
   }
 
-  /** For a replica that was read from a disk. */
+  /** For a replica whose storage is known. */
   public Replica withFlaw(LogFlaw flaw) {
     Storage place = storage.orElseThrow();
     List<LogFlaw> all = new ArrayList<>(flaws());

@@ -46,6 +46,15 @@ public final class Uptimes {
     return last(broker).filter(Change::serving).isPresent();
   }
 
+  /** Returns when a broker was last seen to come back; {@link Instant#MIN} if it never was. */
+  public Instant lastReturn(int broker) {
+    return brokers.getOrDefault(broker, List.of()).stream()
+        .skip(1)
+        .filter(Change::serving)
+        .map(Change::at)
+        .reduce(Instant.MIN, (earlier, later) -> later);
+  }
+
   public boolean allServing() {
     return brokers.keySet().stream().flatMap(id -> last(id).stream()).allMatch(Change::serving);
   }

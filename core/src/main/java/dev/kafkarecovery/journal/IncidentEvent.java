@@ -107,8 +107,8 @@ public sealed interface IncidentEvent {
       List<SavedRange.Offsets> sharedGaps)
       implements IncidentEvent {}
 
-  /** A follower lacks records of its leader. Each check tests that again. */
-  record ReplicaFlawed(FlawedReplica replica) implements IncidentEvent {}
+  /** A follower lacks records of its leader, or a check has found that it no longer does. */
+  record ReplicaFlawed(FlawedReplica replica, boolean ended) implements IncidentEvent {}
 
   /** The unclean elections that no source has proven or ruled out. Replaces the last such event. */
   record ElectionsSuspected(List<Suspicion> open) implements IncidentEvent {

@@ -140,7 +140,7 @@ public final class IncidentHistory {
             IncidentEvent.Repairs.of(repairs.unfinished()),
             salvage.earlierEvents(),
             unsaved.events(),
-            observations.hints().events(),
+            observations.hints().flawed().events(),
             dismissedFaults.stream()
                 .map(fault -> new IncidentEvent.Dismissed(Unfinished.JOURNALS, fault))
                 .toList())
@@ -244,7 +244,8 @@ public final class IncidentHistory {
         repairs.take(repair.event(), line.at(), line.by());
       } else if (event instanceof IncidentEvent.Saved saved) {
         saves++;
-        repairs.salvaged(saved.span(), PartitionEvents.offsets(saved).lastEpoch());
+        int epoch = PartitionEvents.offsets(saved).lastEpoch();
+        repairs.salvaged(saved.span(), epoch, observations.isUnreadEpoch(saved.span(), epoch));
       }
     }
     line.sent().forEach(id -> current(id).ifPresent(OutageTracker::sent));
@@ -390,7 +391,7 @@ public final class IncidentHistory {
   }
 
   /** Oldest first, with those that others ended. */
-  List<Outage> outages(TopicPartition id) {
+  public List<Outage> outages(TopicPartition id) {
     List<Outage> seen = new ArrayList<>(1);
     for (OutageTracker tracker : outages.getOrDefault(id, List.of())) {
       seen.add(tracker.outage());

@@ -36,6 +36,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** A cluster's journals as the history of its incident. Thread-safe. */
 public final class IncidentLog {
@@ -49,6 +50,8 @@ public final class IncidentLog {
 
   /** The journal that this process wrote to last. */
   private volatile Optional<Path> own = Optional.empty();
+
+  private volatile @Nullable FlawedReplicas flawed;
 
   public IncidentLog(JournalStore journals, String clusterId) {
     this.journals = journals;
@@ -153,7 +156,22 @@ public final class IncidentLog {
 
   /** The latest incident, by the journals alone. */
   public IncidentHistory history() {
-    return parsed.history(journals());
+    IncidentHistory history = parsed.history(journals());
+    flawed = history.observations().hints().flawed();
+    return history;
+  }
+
+  /**
+   * Returns the flaws of followers as of the last {@link #history}, since a snapshot must not wait
+   * for the journals each time.
+   */
+  FlawedReplicas flawedReplicas() {
+    FlawedReplicas known = flawed;
+    if (known == null) {
+      known = parsed.flawedReplicas(journals());
+      flawed = known;
+    }
+    return known;
   }
 
   /** Begins to parse the journals on another thread, so that {@link #history} returns sooner. */

@@ -75,7 +75,7 @@ public final class LastSeenState {
     ClusterSnapshot recalled =
         past().logs().withLastSeen(described, seen -> logs.add(new ResumeEvent.Logs(seen)));
     addReadings(recalled.partitions());
-    return recalled;
+    return log.flawedReplicas().mark(recalled);
   }
 
   private void addReadings(Collection<PartitionState> partitions) {

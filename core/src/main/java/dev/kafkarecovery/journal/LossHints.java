@@ -1,6 +1,5 @@
 package dev.kafkarecovery.journal;
 
-import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentEvent.ElectionsSuspected.Suspicion;
 import dev.kafkarecovery.journal.IncidentEvent.LeaderVerified;
@@ -10,7 +9,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,18 +28,17 @@ public final class LossHints {
 
   private Map<TopicPartition, List<Suspicion>> suspected = Map.of();
 
-  /** A flaw outlasts its incident. */
-  private final Set<FlawedReplica> flawed = new LinkedHashSet<>();
+  private final FlawedReplicas flawed = new FlawedReplicas();
 
   LossHints() {}
 
   void take(IncidentEvent event, Instant at) {
+    flawed.take(event);
     if (event instanceof IncidentEvent.ElectionsSuspected elections) {
       suspected = elections.open().stream().collect(Collectors.groupingBy(Suspicion::id));
     } else if (event instanceof LeaderVerified log) {
       verified.computeIfAbsent(log.id(), any -> new ArrayList<>()).add(log);
-    } else if (event instanceof IncidentEvent.ReplicaFlawed flaw) {
-      flawed.add(flaw.replica());
+
     } else if (event instanceof IncidentEvent.WholeLogsSaved save) {
       for (TopicPartition id : save.partitions().orElse(List.of())) {
         if (!id.internal()) {
@@ -68,14 +65,8 @@ public final class LossHints {
     return verified.getOrDefault(id, List.of());
   }
 
-  /** Returns the flaws that were ever found in followers. */
-  public List<FlawedReplica> flawedReplicas() {
-    return List.copyOf(flawed);
-  }
-
-  /** Returns the events that later incidents still need. */
-  List<IncidentEvent> events() {
-    return flawed.stream().<IncidentEvent>map(IncidentEvent.ReplicaFlawed::new).toList();
+  public FlawedReplicas flawed() {
+    return flawed;
   }
 
   public Set<Suspicion> suspicions() {
@@ -107,6 +98,7 @@ public final class LossHints {
     Set<TopicPartition> ids = new HashSet<>(verified.keySet());
     ids.removeIf(id -> causes(id).isEmpty());
     ids.addAll(wholeLogs.keySet());
+    flawed.all().forEach(flaw -> ids.add(flaw.id()));
     ids.addAll(suspected.keySet());
     return ids;
   }

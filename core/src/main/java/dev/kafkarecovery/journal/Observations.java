@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.ledger.Observation;
 import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.ledger.RecordLedger;
+import dev.kafkarecovery.salvage.RecordSpan;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -81,6 +82,22 @@ public final class Observations {
   public boolean leaderHadFlaws(TopicPartition id) {
     return of(id).stream()
         .anyMatch(seen -> seen instanceof PartitionReading reading && reading.leaderHasFlaws());
+  }
+
+  /**
+   * Whether an epoch of these records is newer than every log that was read in their partition's
+   * last outage.
+   */
+  boolean isUnreadEpoch(RecordSpan records, int epoch) {
+    boolean newer = false;
+    for (Observation seen : of(records.partition())) {
+      if (seen instanceof PartitionReading reading && leaderless(seen) && seen.leaderEpoch() >= 0) {
+        newer =
+            epoch <= reading.leaderEpoch()
+                && reading.logs().stream().allMatch(log -> log.lastEpoch() < epoch);
+      }
+    }
+    return newer;
   }
 
   public LossHints hints() {

@@ -112,6 +112,15 @@ public final class ParsedJournals {
     return uptimes;
   }
 
+  /** Returns the flaws of followers. Much cheaper than the whole {@link #history}. */
+  synchronized FlawedReplicas flawedReplicas(JournalStore store) {
+    FlawedReplicas flawed = new FlawedReplicas();
+    Reading reading = read(store);
+    reading.digest().carried().forEach(flawed::take);
+    reading.lines().forEach(line -> line.events().forEach(flawed::take));
+    return flawed;
+  }
+
   /**
    * The last reading of each partition since this time. Much cheaper than the whole {@link
    * #history}.

@@ -525,6 +525,7 @@ final class PartitionAccount {
                         && range.records() == range.offsets().size())
             .toList();
     Set<Integer> brokers = ledger.flawedLeaders(SavedStatuses.offsets(putBack));
+    history.observations().hints().flawed().of(id).forEach(flaw -> brokers.add(flaw.broker()));
     if (!brokers.isEmpty()) {
       addUnknown(UnknownLoss.Cause.REPLICA_FLAWED, brokers);
     }

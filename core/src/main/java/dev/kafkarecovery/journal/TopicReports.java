@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.ledger.Observation;
 import dev.kafkarecovery.ledger.PartitionReading;
+import dev.kafkarecovery.ledger.UnknownLoss;
 import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.LostWrites;
 import java.util.ArrayList;
@@ -32,6 +33,8 @@ final class TopicReports {
             topic.outages().isEmpty()
                 && topic.balances().isEmpty()
                 && topic.totals().suspectTopics().isEmpty()
+                && topic.totals().unknowns().stream()
+                    .noneMatch(loss -> loss.cause() == UnknownLoss.Cause.REPLICA_FLAWED)
                 && !history
                     .observations()
                     .anyWithoutCluster(partitions.getOrDefault(topic.topic(), List.of())));

@@ -114,7 +114,7 @@ public final class RecoveryContext {
    * Returns the history with what was just seen, which is journalled unless the context is
    * read-only.
    */
-  IncidentHistory withEvents(
+  public IncidentHistory withEvents(
       IncidentHistory history,
       List<? extends IncidentEvent> events,
       Consumer<FileException> notJournalled) {

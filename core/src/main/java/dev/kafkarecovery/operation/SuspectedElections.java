@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -69,12 +70,30 @@ public final class SuspectedElections {
         health.where(partition -> !partition.offline() && partition.leaderEpoch() != 0)) {
       for (int down : led.down()) {
         if (behind.getOrDefault(down, Set.of()).containsAll(led.isr())
-            && !history.hadLeaderSince(led.id())) {
+            && !explained(led.id(), down)) {
           found.add(new Suspicion(led.id(), down, /* rejoined= */ false));
         }
       }
     }
     return found;
+  }
+
+  /**
+   * Whether the journals know how a partition got a leader since this broker was last seen to
+   * return.
+   */
+  private boolean explained(TopicPartition id, int broker) {
+    if (!history.hadLeaderSince(id)) {
+      return false;
+    }
+    Instant back = history.uptimes().lastReturn(broker);
+    return history.outages(id).stream()
+            .anyMatch(
+                outage ->
+                    outage.backOnlineAt().orElse(Instant.MAX).isAfter(back)
+                        && outage.leader().orElse(-1) != broker)
+        || history.repairs().external().of(id).stream()
+            .anyMatch(election -> election.foundAt().isAfter(back));
   }
 
   Set<TopicPartition> partitions() {
@@ -91,12 +110,18 @@ public final class SuspectedElections {
         elections.addAll(found.elections());
       }
     }
-    Set<TopicPartition> proven =
-        elections.stream()
-            .filter(ExternalElection::proven)
-            .map(ExternalElection::id)
-            .collect(Collectors.toSet());
-    open.removeIf(suspicion -> proven.contains(suspicion.id()));
+    Map<TopicPartition, Instant> proven = new HashMap<>();
+    elections.stream()
+        .filter(ExternalElection::proven)
+        .forEach(
+            election ->
+                proven.merge(
+                    election.id(), election.foundAt(), BinaryOperator.maxBy(Instant::compareTo)));
+    open.removeIf(
+        suspicion ->
+            proven
+                .getOrDefault(suspicion.id(), Instant.MIN)
+                .isAfter(history.uptimes().lastReturn(suspicion.broker())));
   }
 
   /**

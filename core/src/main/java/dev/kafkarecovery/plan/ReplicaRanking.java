@@ -27,13 +27,17 @@ public final class ReplicaRanking {
   private ReplicaRanking() {}
 
   /**
-   * All replicas, the newest log first, unknown logs last. Of equal logs one that was in sync goes
-   * first, then the assignment order decides, so that the answer is always the same.
+   * All replicas, the newest log first, unknown logs last. Of equal logs an intact one goes first,
+   * then one that was in sync, then the assignment order decides, so that the answer is always the
+   * same.
    */
   public static List<Replica> rank(PartitionState partition) {
     List<Integer> inSync = partition.lastInSync();
     List<Replica> ranked = new ArrayList<>(partition.replicas());
-    ranked.sort(BY_LOG.thenComparing(replica -> !inSync.contains(replica.broker())));
+    ranked.sort(
+        BY_LOG
+            .thenComparing(Replica::hasHiddenFlaw)
+            .thenComparing(replica -> !inSync.contains(replica.broker())));
     return ranked;
   }
 

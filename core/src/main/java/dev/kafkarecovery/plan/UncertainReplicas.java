@@ -31,7 +31,7 @@ public final class UncertainReplicas {
     for (Replica replica : partition.replicas()) {
       int id = replica.broker();
       if (id == broker) {
-        if (restartedWithLess(partition, replica)) {
+        if (restartedWithLess(partition, replica) || replica.hasHiddenFlaw()) {
           likely.add(id);
         }
       } else if (uncertain(partition, broker, replica)) {
@@ -60,7 +60,7 @@ public final class UncertainReplicas {
     boolean unread = !replica.log().isKnown() && !replica.log().isUnknown(Reason.NO_REPLICA);
     return unread
         || replica.guessed()
-        || !replica.flaws().isEmpty()
+        || (!replica.online() && !replica.flaws().isEmpty())
         || damaged(partition, broker, replica)
         || lostRecords(partition, replica);
   }

@@ -199,17 +199,16 @@ final class ElectionFindingText {
     for (FlawedReplica flaw : finding.evidence()) {
       boolean leads = all.health().partition(flaw.id()).orElseThrow().leader() == flaw.broker();
       lines.add(
-          "%s: broker %d %shas %s; broker %d had those records"
+          "%s: broker %d %shas %s"
               .formatted(
                   flaw.id(),
                   flaw.broker(),
                   leads ? "LEADS, and " : "",
-                  ReleaseText.hole(new SavedRange.Offsets(flaw.from(), flaw.to())),
-                  flaw.intact()));
+                  ReleaseText.hole(new SavedRange.Offsets(flaw.from(), flaw.to()))));
     }
     return new Description(
         "records missing if it leads",
-        "Kafka counts these replicas as in sync, and never copies the missing records to them. Keep the stopped brokers' volumes. Once a replica that has the records is in sync, copy the flawed one's folder, reassign the partition to the other live brokers with kafka-reassign-partitions.sh, and then add it again. If no such replica is left, repeat save --verify-leaders.",
+        "Kafka counts these replicas as in sync, and never copies the missing records to them. Keep the stopped brokers' volumes. Copy each flawed replica's folder, and reassign the partition to its other live replicas with kafka-reassign-partitions.sh. Add a replica only afterwards, since a new replica copies its leader's holes.",
         lines);
   }
 }

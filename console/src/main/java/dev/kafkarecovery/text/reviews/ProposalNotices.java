@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.operation.election.ElectionProposal;
@@ -118,6 +119,7 @@ public final class ProposalNotices {
               copy.partitions()));
     }
     uncompared().ifPresent(notices::add);
+    flawedLeaders().ifPresent(notices::add);
     if (summary.total().older() > 0) {
       notices.add(beforeLogStart());
     }
@@ -128,6 +130,27 @@ public final class ProposalNotices {
       afterwards(proposal.clients().get(), notices);
     }
     return notices;
+  }
+
+  private Optional<Notice> flawedLeaders() {
+    List<TopicPartition> ids =
+        ids(
+            election ->
+                election.loss().unseen().contains(election.leader())
+                    && Objects.requireNonNull(proposal.decisions().get(election.id()))
+                        .partition()
+                        .replica(election.leader())
+                        .filter(Replica::hasHiddenFlaw)
+                        .isPresent());
+    if (ids.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Notice(
+            "The new leader lacks records within its log",
+            "The new leader was found to have a hole or a corrupt batch: %s. Choose another replica, or keep the old volumes and run save --verify-leaders afterwards."
+                .formatted(Words.partitions(ids)),
+            ids));
   }
 
   private Optional<Notice> uncompared() {

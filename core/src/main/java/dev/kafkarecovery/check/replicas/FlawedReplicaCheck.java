@@ -1,66 +1,120 @@
 package dev.kafkarecovery.check.replicas;
 
-import dev.kafkarecovery.check.Check;
-import dev.kafkarecovery.check.CheckInput;
 import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.Stage;
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.journal.IncidentEvent;
+import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.operation.RecoveryContext;
-import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
-/** Tests the flaws that a verification has found in followers again, with one fetch for each. */
-public record FlawedReplicaCheck(RecoveryContext context) implements Check {
+/**
+ * Tests the flaws that a verification has found in followers again, with one fetch from each
+ * replica, since a follower copies its leader's holes.
+ */
+public record FlawedReplicaCheck(RecoveryContext context) {
   public static final FindingKind<FlawedReplica> REPLICAS_FLAWED =
-      new FindingKind<>("REPLICAS_FLAWED", Severity.PENDING, Stage.FOLLOWERS, FlawedReplica::id);
+      new FindingKind<>("REPLICAS_FLAWED", Severity.PENDING, Stage.BROKERS, FlawedReplica::id);
 
   private enum Records {
     SERVED,
-    /** The log begins after them. */
+    /** The log begins right after them, as it would without its first segments. */
     DELETED,
+    /** Retention has passed them. */
+    EXPIRED,
     MISSING,
     UNKNOWN
   }
 
-  @Override
-  public void run(CheckInput evidence, FindingList found) throws InterruptedException {
-    List<FlawedReplica> flaws = new ArrayList<>();
-    Set<Integer> answering = new HashSet<>(evidence.health().liveBrokers());
-    answering.removeAll(evidence.health().silent());
-    for (FlawedReplica flaw : evidence.incident().observations().hints().flawedReplicas()) {
-      // A replica outside the ISR may be a new one that has not copied those offsets yet.
-      boolean mayLead =
-          evidence
-              .health()
-              .partition(flaw.id())
-              .filter(now -> now.topicId().equals(flaw.topicId()))
-              .filter(now -> (now.offline() ? now.replicas() : now.isr()).contains(flaw.broker()))
-              .isPresent();
-      if (mayLead && persists(flaw, answering)) {
-        flaws.add(flaw);
+  /** Adds the finding, and returns the history with the flaws that have spread or ended. */
+  public IncidentHistory run(IncidentHistory history, ClusterHealth health, FindingList found)
+      throws InterruptedException {
+    Set<Integer> answering = new HashSet<>(health.liveBrokers());
+    answering.removeAll(health.silent());
+    List<FlawedReplica> known = history.observations().hints().flawed().all();
+    Set<FlawedReplica> replaceable = new LinkedHashSet<>();
+    Set<IncidentEvent> news = new LinkedHashSet<>();
+    for (FlawedReplica flaw : known) {
+      PartitionHealth partition = health.partition(flaw.id()).orElse(null);
+      if (partition == null || !partition.topicId().equals(flaw.topicId())) {
+        // A topic that this user cannot see may still exist.
+        if (!health.cluster().mayHidePartitions()) {
+          news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ true));
+        }
+        continue;
+      }
+      Map<Integer, Records> replicas = readReplicas(flaw, partition, answering);
+      boolean anyMayServe =
+          replicas.containsValue(Records.SERVED)
+              || replicas.entrySet().stream()
+                  .anyMatch(
+                      other ->
+                          other.getKey() != flaw.broker()
+                              && other.getValue() == Records.UNKNOWN
+                              && partition.isr().contains(other.getKey()));
+      if (removedEverywhere(flaw, partition, replicas)) {
+        news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ true));
+        continue;
+      }
+      replicas.forEach(
+          (broker, records) -> {
+            // Retention reaches replicas at different times.
+            if (records == Records.MISSING
+                || (records == Records.DELETED && broker == flaw.broker())) {
+              if (anyMayServe) {
+                replaceable.add(flaw.on(broker));
+              }
+              if (!known.contains(flaw.on(broker))) {
+                news.add(new IncidentEvent.ReplicaFlawed(flaw.on(broker), /* ended= */ false));
+              }
+            }
+          });
+      boolean replaced = replicas.getOrDefault(flaw.broker(), Records.SERVED) == Records.SERVED;
+      if (replaced && replicas.containsValue(Records.SERVED) && partition.copying().isEmpty()) {
+        news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ true));
       }
     }
-    found.add(REPLICAS_FLAWED, flaws, FindingAction.REPLACE_REPLICAS);
+    found.add(REPLICAS_FLAWED, List.copyOf(replaceable), FindingAction.REPLACE_REPLICAS);
+    return context.withEvents(history, List.copyOf(news), found::notJournalled);
   }
 
-  private boolean persists(FlawedReplica flaw, Set<Integer> answering) throws InterruptedException {
-    Records own = read(flaw, flaw.broker(), answering);
-    if (own == Records.SERVED) {
-      return false;
+  private Map<Integer, Records> readReplicas(
+      FlawedReplica flaw, PartitionHealth partition, Set<Integer> answering)
+      throws InterruptedException {
+    Map<Integer, Records> replicas = new TreeMap<>();
+    for (int broker : partition.replicas()) {
+      // A replica outside the ISR may be a new one that has not copied those offsets yet.
+      replicas.put(
+          broker,
+          partition.isr().contains(broker) ? read(flaw, broker, answering) : Records.UNKNOWN);
     }
-    // Retention or the cleaner may have removed the records from the intact replica too.
-    Records intact = read(flaw, flaw.intact(), answering);
-    return intact == Records.SERVED || (intact == Records.UNKNOWN && own != Records.DELETED);
+    return replicas;
+  }
+
+  /**
+   * Whether retention or the cleaner has removed the records from the leader, which did not lose
+   * them otherwise.
+   */
+  private static boolean removedEverywhere(
+      FlawedReplica flaw, PartitionHealth partition, Map<Integer, Records> replicas) {
+    Records leader = replicas.getOrDefault(partition.leader(), Records.UNKNOWN);
+    boolean removed = leader == Records.DELETED || (leader == Records.MISSING && flaw.compacted());
+    return leader == Records.EXPIRED || (removed && partition.leaderEpoch() == flaw.leaderEpoch());
   }
 
   /** Reads the first batch at a flaw. A broker that does not respond is not asked again. */
@@ -84,7 +138,10 @@ public record FlawedReplicaCheck(RecoveryContext context) implements Check {
     }
     LogChunk chunk = answer.asOptional().orElse(null);
     if (chunk == null) {
-      return Records.UNKNOWN;
+      return answer.equals(LogChunk.CORRUPT) ? Records.MISSING : Records.UNKNOWN;
+    }
+    if (chunk.startOffset() > flaw.to()) {
+      return Records.EXPIRED;
     }
     if (chunk.startOffset() > flaw.from()) {
       return chunk.startOffset() < flaw.to() ? Records.SERVED : Records.DELETED;

@@ -186,8 +186,11 @@ public final class RepairHistory {
   /**
    * A disk that was read after the election can show that the histories part earlier, or that they
    * part at all.
+   *
+   * @param unreadEpoch whether its last records are of a history that the election did not know.
+   *     Otherwise a save that ends within the leader's log may be of a hole
    */
-  public void salvaged(RecordSpan saved, int lastEpoch) {
+  public void salvaged(RecordSpan saved, int lastEpoch, boolean unreadEpoch) {
     List<Election> known = journalled(saved.partition());
     if (known.isEmpty()) {
       return;
@@ -198,7 +201,7 @@ public final class RepairHistory {
     long to = saved.toOffset();
     boolean partsEarlier =
         from < divergence.lowest()
-            && to > divergence.leaderEnd()
+            && (to > divergence.leaderEnd() || unreadEpoch)
             && divergence.branches().stream().anyMatch(branch -> branch.to().isEmpty());
     boolean unexpectedTail =
         divergence.branches().isEmpty()

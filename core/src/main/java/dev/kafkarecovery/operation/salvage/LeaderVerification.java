@@ -113,6 +113,9 @@ public record LeaderVerification(
 
   /** Returns an earlier verification that has read all that this one would. */
   private Optional<LeaderVerified> earlier(PartitionState partition) {
+    if (!journalled.flawed().of(partition.id()).isEmpty()) {
+      return Optional.empty();
+    }
     for (LeaderVerified log : journalled.verified(partition.id())) {
       boolean sameLeader =
           log.topicId().equals(partition.topicId()) && log.leaderEpoch() == partition.leaderEpoch();
@@ -251,9 +254,11 @@ public record LeaderVerification(
                       partition.id(),
                       partition.topicId(),
                       follower,
-                      leader,
+                      partition.leaderEpoch(),
+                      compacted,
                       hole.from(),
-                      hole.to())));
+                      hole.to()),
+                  /* ended= */ false));
         }
       } catch (SalvageException e) {
         result.failed().putIfAbsent(partition.id(), "a follower: " + e.getMessage());

@@ -38,7 +38,10 @@ record UnreadReplicas(
     for (int id : brokers) {
       Broker broker = snapshot.broker(id).orElse(Broker.unknown(id));
       if (!broker.live()) {
-        own(broker).or(() -> ofOthers(id)).ifPresent(why -> reasons.put(id, why));
+        own(broker)
+            .or(() -> ofOthers(id))
+            .or(() -> flawed(id))
+            .ifPresent(why -> reasons.put(id, why));
       }
     }
     return reasons;
@@ -69,6 +72,18 @@ record UnreadReplicas(
     } catch (IOException | ExecutionException | HostException | ClusterException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     }
+  }
+
+  private Optional<String> flawed(int broker) {
+    for (PartitionState partition : snapshot.partitions()) {
+      if (partition.log(broker).isPresent()
+          && !history.observations().hints().flawed().of(partition.id()).isEmpty()) {
+        return Optional.of(
+            "a replica of %s was found to lack records: repeat this with --verify-leaders"
+                .formatted(partition.id()));
+      }
+    }
+    return Optional.empty();
   }
 
   /** Names another stopped broker whose replica of a partition on this volume is unknown. */

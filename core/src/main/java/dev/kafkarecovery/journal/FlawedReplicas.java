@@ -1,0 +1,68 @@
+package dev.kafkarecovery.journal;
+
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.FlawedReplica;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * The flaws that verifications have found in followers, and that have not ended. They outlast their
+ * incident. Thread-safe.
+ */
+public final class FlawedReplicas {
+  private final Map<TopicPartition, Set<FlawedReplica>> open = new TreeMap<>();
+
+  FlawedReplicas() {}
+
+  synchronized void take(IncidentEvent event) {
+    if (event instanceof IncidentEvent.ReplicaFlawed seen) {
+      Set<FlawedReplica> flaws =
+          open.computeIfAbsent(seen.replica().id(), any -> new LinkedHashSet<>());
+      if (seen.ended()) {
+        flaws.remove(seen.replica());
+      } else {
+        flaws.add(seen.replica());
+      }
+    } else if (event instanceof IncidentEvent.LeaderVerified log && open.containsKey(log.id())) {
+      // What these replicas still lack is a hole of their leader, which the ledger counts.
+      open.get(log.id())
+          .removeIf(flaw -> log.brokers().contains(flaw.broker()) && flaw.from() < log.until());
+    }
+  }
+
+  public synchronized List<FlawedReplica> of(TopicPartition id) {
+    return List.copyOf(open.getOrDefault(id, Set.of()));
+  }
+
+  public synchronized List<FlawedReplica> all() {
+    return open.values().stream().flatMap(Set::stream).toList();
+  }
+
+  /** Returns the events that later incidents still need. */
+  List<IncidentEvent> events() {
+    return all().stream()
+        .<IncidentEvent>map(flaw -> new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false))
+        .toList();
+  }
+
+  /** Returns a snapshot with these flaws, so that elections go by them. */
+  ClusterSnapshot mark(ClusterSnapshot snapshot) {
+    if (all().isEmpty()) {
+      return snapshot;
+    }
+    List<PartitionState> marked = new ArrayList<>();
+    for (PartitionState partition : snapshot.partitions()) {
+      for (FlawedReplica flaw : of(partition.id())) {
+        partition = flaw.mark(partition);
+      }
+      marked.add(partition);
+    }
+    return snapshot.with(marked);
+  }
+}
