@@ -164,14 +164,16 @@ final class ElectionEvidenceTest {
   }
 
   @Test
-  void a_step_names_the_live_replicas_that_a_restart_could_truncate() {
+  void a_step_names_the_replicas_that_a_restart_could_truncate() {
     cluster.put(
-        pay().alive(1, "0:10").dead(3).isr(3), Partitions.partition("alone", 0).dead(3).isr(3));
+        pay().alive(1, "0:10").dead(3).isr(3),
+        Partitions.partition("down", 0).dead(2).dead(3).isr(3),
+        Partitions.partition("alone", 0).dead(3).isr(3));
     assertThat(
             tools.verb("check").out().lines().filter(line -> line.contains("automatic restarts")))
         .singleElement()
         .asString()
-        .contains("pay-0")
+        .contains("pay-0", "down-0")
         .doesNotContain("alone-0");
   }
 

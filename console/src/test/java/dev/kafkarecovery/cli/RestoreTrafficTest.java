@@ -315,6 +315,26 @@ final class RestoreTrafficTest extends RestoreFixture {
     assertThat(incident.restored()).isEqualTo("x1 y1");
   }
 
+  @ParameterizedTest
+  @CsvSource({"other, x2", "salvage.inherited, ''"})
+  void a_copy_of_a_copy_is_as_old_as_its_original_unless_an_application_wrote_it(
+      String between, String restored) {
+    incident.lose(plain(0, 10, "x=x1 x=x2"));
+    incident.leaderGets(
+        withHeaders(
+            9,
+            10,
+            "x",
+            "x1",
+            header("salvage.position", "pay-0@0:10"),
+            header(between, "true"),
+            header("salvage.position", "pay-0@5:10")));
+
+    assertThat(incident.produce().status()).isZero();
+
+    assertThat(incident.restored()).isEqualTo(restored);
+  }
+
   @Test
   void saved_value_with_copied_headers_is_no_duplicate() {
     leader.config.put("max.message.bytes", "500");
@@ -330,6 +350,9 @@ final class RestoreTrafficTest extends RestoreFixture {
 
     assertThat(incident.produce().status()).isZero();
     assertThat(incident.restored()).isEqualTo("x1 x2");
+    assertThat(leader.produced(PAY).get(1).headers())
+        .containsSequence(
+            header("salvage.inherited", "true"), header("salvage.position", "pay-0@0:11"));
   }
 
   @Test

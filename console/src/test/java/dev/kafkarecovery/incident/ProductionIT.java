@@ -185,7 +185,7 @@ final class ProductionIT {
         try (Shell shell = new Shell(folder)) {
           ConsoleOperator operator = new ConsoleOperator(shell);
           operator.open(Shell.CONSOLE, lab, "");
-          shell.await("records saved");
+          shell.await("verify before release");
           assertThat(List.of(operator.step(), operator.sum())).isEqualTo(before);
           operator.takeStep();
           List<String> after = killed(shell);

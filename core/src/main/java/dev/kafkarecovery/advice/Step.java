@@ -98,6 +98,15 @@ public record Step(
         .toList();
   }
 
+  /** Returns those of its partitions that have a second replica, which could truncate. */
+  public List<TopicPartition> replicated() {
+    return groups.stream()
+        .flatMap(group -> group.decisions().stream())
+        .filter(decision -> decision.partition().replicas().size() > 1)
+        .map(Decision::id)
+        .toList();
+  }
+
   /** Whether a log of its partitions was read from a disk. */
   public boolean anyOnDisk() {
     return groups.stream()

@@ -170,7 +170,7 @@ public record ReportText(IncidentReport report, String cluster) {
                             : "Only the partitions still offline afterwards were checked for a loss."));
   }
 
-  private Optional<String> internalLoss() {
+  public Optional<String> internalLoss() {
     RecordTotals internal = RecordTotals.of(report.topics(/* internal= */ true));
     if (!internal.anyLoss()) {
       return Optional.empty();

@@ -248,17 +248,17 @@ public record AdviceStepText(Advice advice, Step step) {
   }
 
   /**
-   * Warns of a restart that overtakes the reading of a disk, where live replicas would follow that
+   * Warns of a restart that overtakes the reading of a disk, where other replicas would follow that
    * broker. A pod has its hold instead.
    */
   public Optional<String> restartWarning() {
     boolean outsidePods = step.nodes().stream().allMatch(node -> advice.pod(node).isEmpty());
     List<TopicPartition> ids =
-        step.action() == Action.READ_DISK && outsidePods ? step.electable() : List.of();
+        step.action() == Action.READ_DISK && outsidePods ? step.replicated() : List.of();
     return ids.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "Until the disks are read, turn off automatic restarts. If a broker returns with fewer records than a live replica, that truncates them too, in %s."
+            "Until the disks are read, turn off automatic restarts. If a broker returns with fewer records than another replica, that truncates them too, in %s."
                 .formatted(Words.few(ComputedList.of(ids, TopicPartition::toString), 3)));
   }
 

@@ -186,10 +186,15 @@ public final class CheckPresenter {
   private static Result resultOf(IncidentReport report) {
     RecordTotals net = report.net();
     ReportText text = new ReportText(report, "");
+    RecordTotals internal = RecordTotals.of(report.topics(/* internal= */ true));
     List<String> remarks = text.limits(net);
+    if (!internal.unknown()) {
+      // The bar of the records has the count.
+      text.internalLoss().ifPresent(remarks::remove);
+    }
 
     text.reminders(net).forEach(reminder -> remarks.add("To do: " + reminder));
-    return new Result(net, RecordTotals.of(report.topics(/* internal= */ true)), remarks);
+    return new Result(net, internal, remarks);
   }
 
   /** Empty without an incident. */

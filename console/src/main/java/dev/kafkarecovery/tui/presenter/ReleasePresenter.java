@@ -16,13 +16,13 @@ final class ReleasePresenter {
   private static final String KEY = "VERIFY_LEADERS";
 
   /** A verification with its words, which are made in the background. */
-  record Offer(int broker, LeaderVerification verification, String size, String reason) {
-    Offer(int broker, LeaderVerification verification) {
-      this(broker, verification, Words.size(verification.bytes()), ReleaseText.offer(verification));
+  record Offer(LeaderVerification verification, String size, String reason) {
+    Offer(LeaderVerification verification) {
+      this(verification, Words.size(verification.bytes()), ReleaseText.offer(verification));
     }
 
     String title() {
-      return "Verify leaders before releasing broker " + broker;
+      return "Verify leaders before releasing volumes";
     }
   }
 
@@ -40,7 +40,7 @@ final class ReleasePresenter {
     this.compareAgain = compareAgain;
   }
 
-  List<StepRow> rows(List<Offer> offers) {
+  List<StepRow> rows(Optional<Offer> offered) {
     if (running.isPresent()) {
       Running run = running.get();
       return List.of(
@@ -50,7 +50,7 @@ final class ReleasePresenter {
               "STOP verifying? The next verification begins with the log that is being read.",
               () -> run.stop().set(true)));
     }
-    return offers.stream()
+    return offered.stream()
         .map(
             offer ->
                 row(
@@ -62,12 +62,7 @@ final class ReleasePresenter {
   }
 
   private StepRow row(Offer offer, StepRow.State state, String question, Runnable yes) {
-    return StepRow.of(
-            KEY + offer.broker(),
-            state,
-            offer.title(),
-            "reads " + offer.size(),
-            List.of(offer.reason()))
+    return StepRow.of(KEY, state, offer.title(), "reads " + offer.size(), List.of(offer.reason()))
         .reviewedBy(() -> console.app().open(new QuestionScreen(console.app(), question, yes)));
   }
 

@@ -7,9 +7,11 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.journal.IncidentHistory;
+import dev.kafkarecovery.journal.LossHints;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.election.LeaderOperation;
 import dev.kafkarecovery.operation.salvage.DiskComparison;
+import dev.kafkarecovery.operation.salvage.LeaderVerification;
 import dev.kafkarecovery.operation.salvage.SaveOperation;
 import dev.kafkarecovery.operation.salvage.SaveProposal;
 import dev.kafkarecovery.plan.StartAdvice;
@@ -31,6 +33,7 @@ import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -56,7 +59,7 @@ public final class SavePresenter {
       String title,
       long offsets,
       long offlineLogs,
-      List<ReleasePresenter.Offer> offers) {}
+      Optional<ReleasePresenter.Offer> offer) {}
 
   private record Note(SaveProposal.Volume volume, boolean saved) {}
 
@@ -132,8 +135,8 @@ public final class SavePresenter {
     return compared.filter(comparison -> basis.equals(Optional.of(comparison.basis())));
   }
 
-  private List<ReleasePresenter.Offer> offers() {
-    return current().map(Compared::offers).orElse(List.of());
+  private Optional<ReleasePresenter.Offer> offer() {
+    return current().flatMap(Compared::offer);
   }
 
   private void compareAgain() {
@@ -174,7 +177,8 @@ public final class SavePresenter {
     IncidentHistory history = comparison.context().log().history();
     Map<Integer, Note> notes = new HashMap<>();
     List<String> verdicts = new ArrayList<>();
-    List<ReleasePresenter.Offer> offers = new ArrayList<>();
+    LossHints verified = history.observations().hints();
+    Set<Integer> toVerify = new TreeSet<>();
 
     for (var disk : wanted.disks().entrySet()) {
       int broker = disk.getKey();
@@ -182,11 +186,9 @@ public final class SavePresenter {
 
       notes.put(broker, new Note(volume, history.salvage().anySavedFrom(broker)));
       verdicts.add(SaveText.verdict(proposal, broker, disk.getValue(), disks.current()));
-      if (wanted.lost().contains(broker)) {
-        proposal
-            .beforeRelease(broker, disk.getValue(), history.observations().hints())
-            .ifPresent(
-                verification -> offers.add(new ReleasePresenter.Offer(broker, verification)));
+      if (wanted.lost().contains(broker)
+          && proposal.beforeRelease(broker, disk.getValue(), verified).isPresent()) {
+        toVerify.add(broker);
       }
     }
     SaveText.afterElections(proposal).ifPresent(why -> verdicts.add(0, why));
@@ -200,7 +202,11 @@ public final class SavePresenter {
         SaveText.title(proposal),
         proposal.unsavedOffsets(),
         proposal.offlineLogs(),
-        offers);
+        toVerify.isEmpty()
+            ? Optional.empty()
+            : Optional.of(
+                new ReleasePresenter.Offer(
+                    new LeaderVerification(proposal.snapshot(), toVerify, verified))));
   }
 
   /** What a broker's row says about its disk. */
@@ -214,8 +220,10 @@ public final class SavePresenter {
         .map(
             note ->
                 note.volume() == SaveProposal.Volume.RELEASABLE
-                        && offers().stream().anyMatch(offer -> offer.broker() == broker)
-                    ? "keep the volume until the leaders are verified"
+                        && offer()
+                            .filter(offer -> offer.verification().brokers().contains(broker))
+                            .isPresent()
+                    ? "verify before release"
                     : SaveText.note(note.volume(), note.saved(), lost, need));
   }
 
@@ -237,7 +245,7 @@ public final class SavePresenter {
   public List<StepRow> rows() {
     List<StepRow> rows = new ArrayList<>(segments.rows());
     rows.addAll(diskRows());
-    rows.addAll(release.rows(offers()));
+    rows.addAll(release.rows(offer()));
     return rows;
   }
 
@@ -287,7 +295,7 @@ public final class SavePresenter {
         .map(
             comparison ->
                 Stream.concat(
-                        comparison.offers().stream()
+                        comparison.offer().stream()
                             .map(offer -> offer.title() + ". " + offer.reason()),
                         comparison.verdicts().stream())
                     .toList())

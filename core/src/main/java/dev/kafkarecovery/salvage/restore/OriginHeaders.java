@@ -32,6 +32,9 @@ final class OriginHeaders {
   /** The {@link SourceTopic} of the position before it. Releases before 0.7.0 do not write it. */
   static final String SOURCE = "salvage.source";
 
+  /** Follows the positions that a saved record had only taken over from another one. */
+  private static final String INHERITED = "salvage.inherited";
+
   private static final byte[] POSITION_KEY = Utils.utf8(POSITION);
   private static final byte[] OFFSET_KEY = Utils.utf8("salvage.offset");
 
@@ -70,6 +73,9 @@ final class OriginHeaders {
    */
   void add(SalvagedRecord record, boolean described, List<byte[]> headers) {
     String offset = Long.toString(record.position().offset());
+    if (inherited(record)) {
+      headers.add(of(INHERITED, true));
+    }
     headers.add(BatchBuilder.header(POSITION_KEY, Utils.utf8(prefix + offset)));
     if (!described) {
       return;
@@ -106,6 +112,9 @@ final class OriginHeaders {
       if (header.key().equals(POSITION)) {
         latest = header.value().map(Utils::utf8).flatMap(Position::tryParse);
         latest.ifPresent(origins::add);
+      } else if (header.key().equals(INHERITED)) {
+        origins.clear();
+        latest = Optional.empty();
       } else if (header.key().equals(SOURCE) && latest.isPresent()) {
         SourceTopic topic = topics.get(latest.get().partition());
         if (topic != null && topic.differsFrom(header.value().map(Utils::utf8).orElse(""))) {

@@ -368,10 +368,12 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
 
   /** An application may pass on the headers of a record that was restored, here or elsewhere. */
   private Optional<Position> origin(SalvagedRecord record, List<Position> origins) {
-    List<Position> counted = home.isEmpty() ? origins : ownOrigins(record, origins);
-    return counted.isEmpty() || OriginHeaders.inherited(record)
+    if (!home.isEmpty()) {
+      return ownOrigins(record, origins).stream().findFirst();
+    }
+    return origins.isEmpty() || OriginHeaders.inherited(record)
         ? Optional.empty()
-        : Optional.of(counted.get(counted.size() - 1));
+        : Optional.of(origins.get(origins.size() - 1));
   }
 
   /**
