@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
-import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -100,7 +99,7 @@ final class FlawedReplicaTest {
 
   @Test
   void once_every_replica_has_the_hole_the_volume_stays_until_the_records_are_saved() {
-    rig.cluster.lead(RestoreRig.PAY, OptionalInt.of(2));
+    rig.cluster.put(partition("pay", 0).alive(1, "0:10").onDisk(3, "0:10").leader(1).isr(1));
     withHole.add(1);
 
     assertThat(

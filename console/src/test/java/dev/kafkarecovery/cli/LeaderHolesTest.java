@@ -257,6 +257,7 @@ final class LeaderHolesTest {
     refused = true;
     assertThat(findings()).contains("REPLICAS_FLAWED");
 
+    refused = false;
     withHole.clear();
     assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
   }

@@ -132,17 +132,18 @@ public final class SuspectedElections {
     if (open.isEmpty()) {
       return;
     }
-    Set<TopicPartition> elected =
+    Map<TopicPartition, List<ElectionTraces.Elected>> elections =
         traces.elections().stream()
             .filter(election -> !election.returned())
-            .map(ElectionTraces.Elected::id)
-            .collect(Collectors.toSet());
+            .collect(Collectors.groupingBy(ElectionTraces.Elected::id));
     Instant begun = history.continuedBy(health.cluster()).orElse(Instant.MAX);
     open.removeIf(
         suspicion -> {
           Instant since = traces.coveredSince().get(suspicion.broker());
           boolean covered = since != null && (!suspicion.rejoined() || since.isBefore(begun));
-          return covered && !elected.contains(suspicion.id());
+          return covered
+              && elections.getOrDefault(suspicion.id(), List.of()).stream()
+                  .allMatch(earlier -> earlier.rejoined().contains(suspicion.broker()));
         });
   }
 

@@ -13,6 +13,7 @@ import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.operation.RecoveryContext;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -59,38 +60,45 @@ public record FlawedReplicaCheck(RecoveryContext context) {
         continue;
       }
       Map<Integer, Records> replicas = readReplicas(flaw, partition, answering);
-      boolean anyMayServe =
-          replicas.containsValue(Records.SERVED)
-              || replicas.entrySet().stream()
-                  .anyMatch(
-                      other ->
-                          other.getKey() != flaw.broker()
-                              && other.getValue() == Records.UNKNOWN
-                              && partition.isr().contains(other.getKey()));
-      if (removedEverywhere(flaw, partition, replicas)) {
-        news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ true));
-        continue;
+      List<Integer> lacking = lacking(flaw, replicas);
+      boolean removed = removedEverywhere(flaw, partition, replicas);
+      for (int broker : removed ? List.<Integer>of() : lacking) {
+        if (!lacking.containsAll(partition.isr())) {
+          replaceable.add(flaw.on(broker));
+        }
+        if (!known.contains(flaw.on(broker))) {
+          news.add(new IncidentEvent.ReplicaFlawed(flaw.on(broker), /* ended= */ false));
+        }
       }
-      replicas.forEach(
-          (broker, records) -> {
-            // Retention reaches replicas at different times.
-            if (records == Records.MISSING
-                || (records == Records.DELETED && broker == flaw.broker())) {
-              if (anyMayServe) {
-                replaceable.add(flaw.on(broker));
-              }
-              if (!known.contains(flaw.on(broker))) {
-                news.add(new IncidentEvent.ReplicaFlawed(flaw.on(broker), /* ended= */ false));
-              }
-            }
-          });
+      // Until every live replica is read, one may have copied the flaw.
+      boolean allRead =
+          !partition.offline()
+              && replicas.entrySet().stream()
+                  .noneMatch(
+                      replica ->
+                          replica.getValue() == Records.UNKNOWN
+                              && !partition.down().contains(replica.getKey()));
       boolean replaced = replicas.getOrDefault(flaw.broker(), Records.SERVED) == Records.SERVED;
-      if (replaced && replicas.containsValue(Records.SERVED) && partition.copying().isEmpty()) {
+      if (removed || (replaced && allRead)) {
         news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ true));
       }
     }
     found.add(REPLICAS_FLAWED, List.copyOf(replaceable), FindingAction.REPLACE_REPLICAS);
     return context.withEvents(history, List.copyOf(news), found::notJournalled);
+  }
+
+  private static List<Integer> lacking(FlawedReplica flaw, Map<Integer, Records> replicas) {
+    List<Integer> brokers = new ArrayList<>();
+    replicas.forEach(
+        (broker, records) -> {
+          // Retention reaches replicas at different times.
+          boolean mayBeRetention =
+              broker != flaw.broker() && replicas.containsValue(Records.SERVED);
+          if (records == Records.MISSING || (records == Records.DELETED && !mayBeRetention)) {
+            brokers.add(broker);
+          }
+        });
+    return brokers;
   }
 
   private Map<Integer, Records> readReplicas(
