@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -238,5 +239,26 @@ final class ElectionEvidenceTest {
     assertThat(tools.verb("save @saved --log-dirs 3=@data").status()).isZero();
 
     assertThat(tools.verb("report --topic pay").out()).contains("offset 5 in partition 0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_clean_shutdown_on_a_possible_copy_rules_out_no_power_cut(boolean copy) {
+    Replica.Storage clean =
+        new Replica.Storage("/d", 100)
+            .onDisk(OptionalLong.empty(), new Replica.Dated(0, 0), true, OptionalLong.empty());
+    cluster.put(
+        pay()
+            .alive(1, "0:10")
+            .onDisk(3, "0:10")
+            .with(disk -> disk.withStorage(Optional.of(clean)))
+            .with(disk -> copy ? disk.asGuessed() : disk)
+            .isr(3));
+    tools.verb("check");
+    cluster.put(pay().alive(1, "0:10").alive(3, "0:10").leader(3).isr(1, 3));
+
+    assertThat(
+            tools.verb("check --output json").tree().at("/netResult/unflushedUnknown").asBoolean())
+        .isEqualTo(copy);
   }
 }

@@ -73,6 +73,7 @@ import java.util.TreeMap;
   @JsonSubTypes.Type(name = "unsaved", value = IncidentEvent.Unsaved.class),
   @JsonSubTypes.Type(name = "leader-verified", value = IncidentEvent.LeaderVerified.class),
   @JsonSubTypes.Type(name = "replica-flawed", value = IncidentEvent.ReplicaFlawed.class),
+  @JsonSubTypes.Type(name = "metadata-older", value = IncidentEvent.MetadataOlder.class),
   @JsonSubTypes.Type(name = "suspected", value = IncidentEvent.ElectionsSuspected.class),
   @JsonSubTypes.Type(name = "whole-logs", value = IncidentEvent.WholeLogsSaved.class),
   @JsonSubTypes.Type(name = "quorum", value = IncidentEvent.QuorumSeen.class),
@@ -109,6 +110,12 @@ public sealed interface IncidentEvent {
 
   /** A follower lacks records of its leader, or a check has found that it no longer does. */
   record ReplicaFlawed(FlawedReplica replica, boolean ended) implements IncidentEvent {}
+
+  /**
+   * Whether a stopped node's disk shows that the controllers run from older metadata. Its start
+   * removes that evidence.
+   */
+  record MetadataOlder(int node, boolean shown) implements IncidentEvent {}
 
   /** The unclean elections that no source has proven or ruled out. Replaces the last such event. */
   record ElectionsSuspected(List<Suspicion> open) implements IncidentEvent {

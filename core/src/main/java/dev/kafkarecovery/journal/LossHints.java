@@ -30,12 +30,27 @@ public final class LossHints {
 
   private final FlawedReplicas flawed = new FlawedReplicas();
 
+  private final Set<Integer> aheadOfControllers = new HashSet<>();
+
+  /**
+   * Whether a node that was ahead of the controllers has served since, so that no later verdict on
+   * its disk tells anything.
+   */
+  private boolean startedAhead;
+
   LossHints() {}
 
   void take(IncidentEvent event, Instant at) {
     flawed.take(event);
     if (event instanceof IncidentEvent.ElectionsSuspected elections) {
       suspected = elections.open().stream().collect(Collectors.groupingBy(Suspicion::id));
+    } else if (event instanceof IncidentEvent.MetadataOlder older) {
+      aheadOfControllers.remove(older.node());
+      if (older.shown()) {
+        aheadOfControllers.add(older.node());
+      }
+    } else if (event instanceof IncidentEvent.BrokerSeen seen && seen.change().serving()) {
+      startedAhead |= aheadOfControllers.remove(seen.change().broker());
     } else if (event instanceof LeaderVerified log) {
       verified.computeIfAbsent(log.id(), any -> new ArrayList<>()).add(log);
 
@@ -57,6 +72,8 @@ public final class LossHints {
   void forget(Instant before) {
     suspected = Map.of();
     verified.clear();
+    aheadOfControllers.clear();
+    startedAhead = false;
     wholeLogs.values().removeIf(log -> !log.at().isAfter(before));
   }
 
@@ -67,6 +84,10 @@ public final class LossHints {
 
   public FlawedReplicas flawed() {
     return flawed;
+  }
+
+  public boolean aheadOfControllers(int node) {
+    return aheadOfControllers.contains(node);
   }
 
   public Set<Suspicion> suspicions() {
@@ -81,6 +102,9 @@ public final class LossHints {
     Set<UnknownLoss.Cause> causes = EnumSet.noneOf(UnknownLoss.Cause.class);
     if (suspected(id)) {
       causes.add(UnknownLoss.Cause.LAST_LEADER_UNKNOWN);
+    }
+    if (startedAhead || !aheadOfControllers.isEmpty()) {
+      causes.add(UnknownLoss.Cause.METADATA_OLDER);
     }
     if (wholeLogs.containsKey(id)) {
       causes.add(UnknownLoss.Cause.WHOLE_LOGS_NOT_COMPARED);

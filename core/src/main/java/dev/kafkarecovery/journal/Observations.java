@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /** The journalled readings and leaders' answers of one incident, by partition. */
@@ -85,19 +86,19 @@ public final class Observations {
   }
 
   /**
-   * Whether an epoch of these records is newer than every log that was read in their partition's
-   * last outage.
+   * Returns the leader epoch of the outage that followed this epoch of these records, if no log
+   * that was read then had it.
    */
-  boolean isUnreadEpoch(RecordSpan records, int epoch) {
-    boolean newer = false;
+  OptionalInt unreadIn(RecordSpan records, int epoch) {
     for (Observation seen : of(records.partition())) {
-      if (seen instanceof PartitionReading reading && leaderless(seen) && seen.leaderEpoch() >= 0) {
-        newer =
-            epoch <= reading.leaderEpoch()
-                && reading.logs().stream().allMatch(log -> log.lastEpoch() < epoch);
+      if (seen instanceof PartitionReading reading
+          && leaderless(seen)
+          && reading.leaderEpoch() >= Math.max(0, epoch)) {
+        boolean unread = reading.logs().stream().allMatch(log -> log.lastEpoch() < epoch);
+        return unread ? OptionalInt.of(reading.leaderEpoch()) : OptionalInt.empty();
       }
     }
-    return newer;
+    return OptionalInt.empty();
   }
 
   public LossHints hints() {

@@ -47,6 +47,8 @@ public record UnknownLoss(Cause cause, Set<String> topics, Set<Integer> brokers)
     WHOLE_LOGS_NOT_COMPARED,
     /** A leader and the disks all skip offsets, in a topic that is not compacted now. */
     OFFSETS_SKIPPED,
+    /** A stopped node was ahead of the controllers, which may lack whole topics. */
+    METADATA_OLDER,
     /** Saved records count as unsaved, because their files are not where they were. */
     FILES_MISSING;
 
@@ -59,7 +61,8 @@ public record UnknownLoss(Cause cause, Set<String> topics, Set<Integer> brokers)
     public boolean suspect() {
       return this == LAST_LEADER_UNKNOWN
           || this == WHOLE_LOGS_NOT_COMPARED
-          || this == OFFSETS_SKIPPED;
+          || this == OFFSETS_SKIPPED
+          || this == METADATA_OLDER;
     }
   }
 

@@ -106,7 +106,7 @@ record UnreadLogs(OfflinePeriod period, KeptRecords leaders) {
     for (LogReading log : period.laterLogs) {
       if (log.is(LogReading.Mark.ON_DISK) && inTime(log)) {
         read.add(log.broker());
-        if (log.is(LogReading.Mark.FLUSHED)) {
+        if (log.is(LogReading.Mark.FLUSHED) && !log.is(LogReading.Mark.UNCONFIRMED)) {
           flushed.add(log.broker());
         }
       }

@@ -75,6 +75,9 @@ public record UnsavedCheck(
     Map<Integer, List<LogTail>> removed = atRisk(recovery);
     restarts.forEach((broker, verdict) -> removed.putIfAbsent(broker, verdict.unsaved()));
     UnsavedRecords found = compare(history, removed, notJournalled);
+    if (journalled) {
+      journalOlderMetadata(history, recovery, notJournalled);
+    }
     for (BrokerRecovery node : recovery.values()) {
       boolean awaitsSave =
           found.unread().contains(node.broker())
@@ -95,6 +98,29 @@ public record UnsavedCheck(
       }
     }
     return found;
+  }
+
+  private void journalOlderMetadata(
+      IncidentHistory history,
+      Map<Integer, BrokerRecovery> recovery,
+      Consumer<FileException> notJournalled) {
+    List<IncidentEvent> news = new ArrayList<>();
+    for (BrokerRecovery node : recovery.values()) {
+      StartVerdict verdict = node.start().verdict().orElse(null);
+      if (verdict == null || verdict.has(StartRisk.Kind.NO_CLUSTER)) {
+        continue;
+      }
+      boolean shown = verdict.has(StartRisk.Kind.METADATA_OLDER);
+      boolean judged = shown || (verdict.kind() != StartVerdict.Kind.UNKNOWN && !node.runs());
+      if (judged && shown != history.observations().hints().aheadOfControllers(node.broker())) {
+        news.add(new IncidentEvent.MetadataOlder(node.broker(), shown));
+      }
+    }
+    try {
+      log.record(news);
+    } catch (FileException e) {
+      notJournalled.accept(e);
+    }
   }
 
   /** A verdict with offline partitions may be older than their election. */

@@ -61,6 +61,8 @@ final class UnknownLossText {
           "which records of the logs that were saved whole the cluster lacks. Keep that salvage directory: a restore of it puts them back and counts them.";
       case OFFSETS_SKIPPED ->
           "what was at the offsets that the leader and the disks all skip. Unless the topic was once compacted, those records are lost, or only on another replica.";
+      case METADATA_OLDER ->
+          "what the controllers have forgotten, since a stopped node's disk was ahead of them. Whole topics may be missing too: a check with --broker-shell lists their stray logs.";
       case FILES_MISSING ->
           "where their saved files are, so those records count as unsaved. Put the salvage directory back, or restore from its new place.";
     };

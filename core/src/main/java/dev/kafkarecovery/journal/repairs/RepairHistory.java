@@ -3,6 +3,7 @@ package dev.kafkarecovery.journal.repairs;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.repairs.RepairEvent.CommitSeen;
@@ -22,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -187,36 +189,41 @@ public final class RepairHistory {
    * A disk that was read after the election can show that the histories part earlier, or that they
    * part at all.
    *
-   * @param unreadEpoch whether its last records are of a history that the election did not know.
-   *     Otherwise a save that ends within the leader's log may be of a hole
+   * @param unreadIn the outage whose election did not know the history of these records. Otherwise
+   *     a save that ends within the leader's log may be of a hole
    */
-  public void salvaged(RecordSpan saved, int lastEpoch, boolean unreadEpoch) {
+  public void salvaged(RecordSpan saved, int lastEpoch, OptionalInt unreadIn) {
     List<Election> known = journalled(saved.partition());
-    if (known.isEmpty()) {
-      return;
-    }
-    Election last = known.get(known.size() - 1);
-    Divergence divergence = last.divergence();
     long from = saved.fromOffset();
     long to = saved.toOffset();
-    boolean partsEarlier =
-        from < divergence.lowest()
-            && (to > divergence.leaderEnd() || unreadEpoch)
-            && divergence.branches().stream().anyMatch(branch -> branch.to().isEmpty());
-    boolean unexpectedTail =
-        divergence.branches().isEmpty()
-            && from == divergence.leaderEnd()
-            && lastEpoch >= 0
-            && lastEpoch <= divergence.epoch();
-    if (partsEarlier || unexpectedTail) {
-      known.set(
-          known.size() - 1,
-          new Election(
-              divergence.with(
-                  new Divergence.Branch(from, OptionalLong.of(to), /* current= */ unexpectedTail)),
-              last.at(),
-              last.examined(),
-              last.origin()));
+    for (int i = 0; i < known.size(); i++) {
+      Election election = known.get(i);
+      Divergence divergence = election.divergence();
+      boolean last = i == known.size() - 1;
+      boolean otherHistory =
+          unreadIn.isPresent()
+              && PartitionState.sameOutage(unreadIn.getAsInt(), divergence.epoch());
+      boolean partsEarlier =
+          from < divergence.lowest()
+              && (otherHistory || (last && to > divergence.leaderEnd()))
+              && divergence.branches().stream().anyMatch(branch -> branch.to().isEmpty());
+      boolean unexpectedTail =
+          last
+              && divergence.branches().isEmpty()
+              && from == divergence.leaderEnd()
+              && lastEpoch >= 0
+              && lastEpoch <= divergence.epoch();
+      if (partsEarlier || unexpectedTail) {
+        known.set(
+            i,
+            new Election(
+                divergence.with(
+                    new Divergence.Branch(
+                        from, OptionalLong.of(to), /* current= */ unexpectedTail)),
+                election.at(),
+                election.examined(),
+                election.origin()));
+      }
     }
   }
 
