@@ -226,6 +226,8 @@ final class ElectionEvidenceTest {
   @Test
   void a_late_save_of_a_newer_and_shorter_log_shows_where_the_logs_parted() throws IOException {
     cluster.put(pay().alive(1, "0:10").dead(3).isr(3).passedOn(3));
+    cluster.repairs().committed("billing", PAY, 7);
+    cluster.repairs().committed("behind", PAY, 4);
     assertThat(elect().status()).isZero();
     int epoch = cluster.state(PAY).leaderEpoch();
     incident.holds(3, plain(2, 5, "a b"));
@@ -237,6 +239,10 @@ final class ElectionEvidenceTest {
         .fill(0, 7);
 
     assertThat(tools.verb("save @saved --log-dirs 3=@data").status()).isZero();
+    assertThat(tools.verb("check --output json").tree().at("/result/findings"))
+        .filteredOn(finding -> finding.get("kind").asText().equals("GROUPS_UNCERTAIN"))
+        .extracting(finding -> finding.get("subjects").toString())
+        .containsExactly("[\"billing\"]");
 
     assertThat(tools.verb("report --topic pay").out()).contains("offset 5 in partition 0");
   }

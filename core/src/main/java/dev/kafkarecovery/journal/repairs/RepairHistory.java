@@ -76,6 +76,13 @@ public final class RepairHistory {
   record CommitKey(String group, TopicPartition id) {}
 
   private final Map<TopicPartition, List<Election>> elections = new HashMap<>();
+
+  /**
+   * The divergent offsets that only a late save has shown, and that no earlier check has compared
+   * with the commits.
+   */
+  private final Map<TopicPartition, List<Election>> lateTails = new HashMap<>();
+
   private final ExternalElectionLedger external = new ExternalElectionLedger();
   private final ReassignmentLedger reassignments = new ReassignmentLedger();
   private final Map<CommitKey, CommitSeen> commits = new LinkedHashMap<>();
@@ -129,7 +136,7 @@ public final class RepairHistory {
     } else if (event instanceof RepairEvent.Examined examined) {
       examined
           .partitions()
-          .forEach(id -> withUnproven(id).forEach(election -> election.examined().add(examined)));
+          .forEach(id -> withLateTails(id).forEach(election -> election.examined().add(examined)));
     } else if (event instanceof RepairEvent.GroupsStored stored) {
       storedGroups.putIfAbsent(stored.coordinator(), stored.groups());
     } else if (event instanceof RepairEvent.Accepted acceptance) {
@@ -213,6 +220,24 @@ public final class RepairHistory {
               && from == divergence.leaderEnd()
               && lastEpoch >= 0
               && lastEpoch <= divergence.epoch();
+      if (partsEarlier && otherHistory) {
+        Divergence.Branch tail =
+            new Divergence.Branch(
+                from, OptionalLong.of(Math.min(to, divergence.lowest())), /* current= */ false);
+        lateTails
+            .computeIfAbsent(saved.partition(), any -> new ArrayList<>())
+            .add(
+                new Election(
+                    new Divergence(
+                        divergence.id(),
+                        divergence.topicId(),
+                        divergence.epoch(),
+                        divergence.leaderEnd(),
+                        List.of(tail)),
+                    election.at(),
+                    new ArrayList<>(),
+                    Origin.UNPROVEN));
+      }
       if (partsEarlier || unexpectedTail) {
         known.set(
             i,
@@ -296,7 +321,13 @@ public final class RepairHistory {
 
   /** The same, and the changes of leader that may have been clean but left a divergence. */
   public List<Election> withUnproven(PartitionHealth partition) {
-    return ofTopic(partition, withUnproven(partition.id()));
+    return ofTopic(partition, withLateTails(partition.id()));
+  }
+
+  private List<Election> withLateTails(TopicPartition id) {
+    List<Election> all = new ArrayList<>(withUnproven(id));
+    all.addAll(lateTails.getOrDefault(id, List.of()));
+    return all;
   }
 
   private static List<Election> ofTopic(PartitionHealth partition, List<Election> all) {
