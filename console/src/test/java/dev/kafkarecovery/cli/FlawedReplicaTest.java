@@ -114,4 +114,25 @@ final class FlawedReplicaTest {
     assertThat(SalvageContents.read(folder.resolve("saved")).ranges().get(0).range().from())
         .isEqualTo(4);
   }
+
+  @Test
+  void a_log_start_inside_the_hole_does_not_end_it() {
+    rig.cluster.logs(
+        (id, broker, offset, bytes) ->
+            Observed.known(
+                new LogChunk(
+                    RestoreRig.plain(
+                            0, broker == 2 && offset >= 4 ? Math.max(8, offset) : offset, "a")
+                        .buffer(),
+                    0,
+                    10)));
+    assertThat(volume("--verify-leaders")).isEqualTo("UNVERIFIED");
+
+    rig.cluster.logs(
+        (id, broker, offset, bytes) ->
+            Observed.known(
+                new LogChunk(RestoreRig.plain(0, broker == 2 ? 8 : 6, "a").buffer(), 6, 10)));
+
+    assertThat(steps()).contains("REPLICAS_FLAWED");
+  }
 }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
@@ -128,6 +129,16 @@ public final class HoleSearch {
     keys.readDisk(reader.reader(range), Math.max(range.from(), gaps.get(0).from()), range.to());
     keys.readLeader(leaderOf(range), range.from(), readable);
     return keys.holes();
+  }
+
+  /** Whether a chunk begins with an intact batch before this offset. */
+  public static boolean beginsBefore(LogChunk chunk, long offset) {
+    try {
+      RecordBatch first = MemoryRecords.readableRecords(chunk.batches()).firstBatch();
+      return first != null && first.isValid() && first.baseOffset() < offset;
+    } catch (KafkaException | IllegalArgumentException damaged) {
+      return false;
+    }
   }
 
   private boolean hasBatchIn(TruncatedRange range, Offsets gap) throws InterruptedException {

@@ -18,7 +18,6 @@ import dev.kafkarecovery.text.findings.FindingTexts.Description;
 import dev.kafkarecovery.text.findings.FindingTexts.KindText;
 import dev.kafkarecovery.text.nodes.PodText;
 import dev.kafkarecovery.text.partitions.ExternalElectionText;
-import dev.kafkarecovery.text.records.ReleaseText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -204,11 +203,11 @@ final class ElectionFindingText {
                   flaw.id(),
                   flaw.broker(),
                   leads ? "LEADS, and " : "",
-                  ReleaseText.hole(new SavedRange.Offsets(flaw.from(), flaw.to()))));
+                  FindingText.hole(new SavedRange.Offsets(flaw.from(), flaw.to()))));
     }
     return new Description(
         "records missing if it leads",
-        "Kafka counts these replicas as in sync, and never copies the missing records to them. Keep the stopped brokers' volumes. Copy each flawed replica's folder, and reassign the partition to its other live replicas with kafka-reassign-partitions.sh. Add a replica only afterwards, since a new replica copies its leader's holes.",
+        "Kafka counts these replicas as in sync, and never copies the missing records to them. Keep the stopped brokers' volumes. Copy each flawed replica's folder, and reassign the partition to its other live replicas with kafka-reassign-partitions.sh. Add a replica only afterwards, since a new replica copies its leader's holes. Until then the partition has fewer copies, and before Kafka 3.7 acks=all writes fail if they are fewer than the minimum ISR.",
         lines);
   }
 }

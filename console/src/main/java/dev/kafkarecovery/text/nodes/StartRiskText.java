@@ -39,7 +39,7 @@ public final class StartRiskText {
 
   /** Words {@link StartRisk.Kind#ELECTION_SUSPECTED}. */
   public static String suspected(Collection<TopicPartition> ids) {
-    return "somebody may have elected a stale replica in %s. The broker's return would then lose records, so read or copy the disk first."
+    return "somebody may have elected a stale replica in %s. The broker's return would then lose records, so read or copy the disk first, or rule that out with --metadata-log."
         .formatted(Words.partitions(ids));
   }
 

@@ -7,8 +7,8 @@ import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.salvage.LeaderVerification;
 import dev.kafkarecovery.plan.PossibleCopy;
-import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.findings.FindingText;
 import dev.kafkarecovery.text.nodes.StartRiskText;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,14 +66,8 @@ public final class ReleaseText {
             (id, holes) ->
                 lines.add(
                     "%s: its leader has %s. A save copies the disk's log from there on."
-                        .formatted(id, Words.few(holes.stream().map(ReleaseText::hole).toList()))));
+                        .formatted(id, Words.few(holes.stream().map(FindingText::hole).toList()))));
     return lines;
-  }
-
-  public static String hole(Offsets hole) {
-    return hole.to() == Long.MAX_VALUE
-        ? "A CORRUPT BATCH at offset " + hole.from()
-        : "A HOLE at offsets %d to %d".formatted(hole.from(), hole.to() - 1);
   }
 
   public static List<String> failures(LeaderVerification.Result result) {
@@ -113,7 +107,10 @@ public final class ReleaseText {
             (id, gaps) ->
                 lines.add(
                     "%s: its leader and the disks all have %s%s. Unless the topic was once compacted, those records are lost, or only on another replica: look at its other copies before you replace one."
-                        .formatted(id, hole(gaps.get(0)), gaps.size() > 1 ? ", and more" : "")));
+                        .formatted(
+                            id,
+                            FindingText.hole(gaps.get(0)),
+                            gaps.size() > 1 ? ", and more" : "")));
     if (!result.earlier().isEmpty()) {
       lines.add(
           "Not read again, since an earlier run has verified the same leaders: %s."

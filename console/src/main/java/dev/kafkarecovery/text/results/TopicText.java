@@ -198,6 +198,14 @@ record TopicText(IncidentReport report) {
         || (!known && impacts(topic).anyMatch(impact -> !impact.loss().none()))) {
       facts.add("Groups past the truncation offset: unknown%s.".formatted(afterwards));
     }
+    Set<String> left = new TreeSet<>(groups.keySet());
+    left.addAll(report.groups().pastTruncation(topic.topic()));
+    left.removeAll(rewound);
+    if (!left.isEmpty()) {
+      facts.add(
+          "Not rewound by this tool: %s. A running consumer that tracks leader epochs goes back by itself, and any other may skip records."
+              .formatted(Words.few(left, named)));
+    }
     List<String> lost = report.groups().lostCommits(topic.topic());
     if (!lost.isEmpty()) {
       facts.add(

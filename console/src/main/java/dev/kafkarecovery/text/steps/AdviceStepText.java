@@ -253,8 +253,9 @@ public record AdviceStepText(Advice advice, Step step) {
    */
   public Optional<String> restartWarning() {
     boolean outsidePods = step.nodes().stream().allMatch(node -> advice.pod(node).isEmpty());
-    List<TopicPartition> ids =
-        step.action() == Action.READ_DISK && outsidePods ? step.replicated() : List.of();
+    boolean uncompared =
+        step.action() == Action.READ_DISK || step.action() == Action.SETTLE_VERDICT;
+    List<TopicPartition> ids = uncompared && outsidePods ? step.replicated() : List.of();
     return ids.isEmpty()
         ? Optional.empty()
         : Optional.of(

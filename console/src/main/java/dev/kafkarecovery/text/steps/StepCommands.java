@@ -187,7 +187,7 @@ public final class StepCommands {
           SAVE_LATER ->
           run("Afterwards", checkAgain());
       case FIX -> fix();
-      case SETTLE_VERDICT -> settle();
+      case SETTLE_VERDICT -> withRestartWarning(settle());
       case START_AT_RISK, START_UNCOMPARED, CHECK_PROCESS, KEEP_DOWN -> byVerdict();
       case INSPECT ->
           step.forbidsUncleanElections()
@@ -337,11 +337,7 @@ public final class StepCommands {
           withDisks(checkAgain()),
           Instruction.remark("If a disk cannot be read, begin with the broker that stopped last."));
     }
-    List<Instruction> lines = new ArrayList<>(List.of(withDisks(checkAgain())));
-    new AdviceStepText(advice, step)
-        .restartWarning()
-        .map(Instruction::remark)
-        .ifPresent(lines::add);
+    List<Instruction> lines = withRestartWarning(List.of(withDisks(checkAgain())));
     if (advice.returnWhole(step) > 0) {
       if (new RecoveringText(advice).mayLoadUnseen(step)) {
         lines.add(
@@ -534,5 +530,14 @@ public final class StepCommands {
 
   private Instruction line(String when, String command) {
     return new Instruction(when, Optional.of(command + " " + connection));
+  }
+
+  private List<Instruction> withRestartWarning(List<Instruction> first) {
+    List<Instruction> lines = new ArrayList<>(first);
+    new AdviceStepText(advice, step)
+        .restartWarning()
+        .map(Instruction::remark)
+        .ifPresent(lines::add);
+    return lines;
   }
 }

@@ -243,6 +243,10 @@ public final class SavePresenter {
   }
 
   public List<StepRow> rows() {
+    if (operations.running(LeaderOperation.class)) {
+      // An election saves records too, and may end before the next snapshot.
+      basis = Optional.empty();
+    }
     List<StepRow> rows = new ArrayList<>(segments.rows());
     rows.addAll(diskRows());
     rows.addAll(release.rows(offer()));

@@ -118,7 +118,7 @@ final class MainScreenTest {
             List.of(), Map.of(), List.of(), /* diskChecked= */ false, /* pending= */ true);
     console.recovery.put(3, broker(BrokerRecovery.State.UNKNOWN).with(pending));
     console.refresh();
-    assertThat(console.step()).contains("Wait").contains("broker 3");
+    assertThat(console.step()).contains("Check whether broker 3");
     assertThat(console.press("a").row("q quit")).contains("elect anyway");
   }
 

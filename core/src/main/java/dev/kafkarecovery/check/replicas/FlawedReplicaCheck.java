@@ -13,6 +13,7 @@ import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.salvage.HoleSearch;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -20,9 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Tests the flaws that a verification has found in followers again, with one fetch from each
@@ -109,7 +107,9 @@ public record FlawedReplicaCheck(RecoveryContext context) {
       // A replica outside the ISR may be a new one that has not copied those offsets yet.
       replicas.put(
           broker,
-          partition.isr().contains(broker) ? read(flaw, broker, answering) : Records.UNKNOWN);
+          partition.isr().contains(broker)
+              ? read(flaw, broker, flaw.from(), answering)
+              : Records.UNKNOWN);
     }
     return replicas;
   }
@@ -126,7 +126,7 @@ public record FlawedReplicaCheck(RecoveryContext context) {
   }
 
   /** Reads the first batch at a flaw. A broker that does not respond is not asked again. */
-  private Records read(FlawedReplica flaw, int broker, Set<Integer> answering)
+  private Records read(FlawedReplica flaw, int broker, long offset, Set<Integer> answering)
       throws InterruptedException {
     if (!answering.contains(broker)) {
       return Records.UNKNOWN;
@@ -135,12 +135,7 @@ public record FlawedReplicaCheck(RecoveryContext context) {
         context
             .cluster()
             .readLog(
-                flaw.id(),
-                flaw.topicId(),
-                broker,
-                flaw.from(),
-                1,
-                context.settings().readTimeout());
+                flaw.id(), flaw.topicId(), broker, offset, 1, context.settings().readTimeout());
     if (answer.isUnknown(Observed.Reason.NOT_RESPONDING)) {
       answering.remove(broker);
     }
@@ -151,15 +146,15 @@ public record FlawedReplicaCheck(RecoveryContext context) {
     if (chunk.startOffset() > flaw.to()) {
       return Records.EXPIRED;
     }
-    if (chunk.startOffset() > flaw.from()) {
-      return chunk.startOffset() < flaw.to() ? Records.SERVED : Records.DELETED;
+    if (chunk.startOffset() > offset) {
+      // A corrupt batch is gone with its segment, but a hole can reach beyond the log start.
+      if (flaw.to() == Long.MAX_VALUE) {
+        return Records.SERVED;
+      }
+      return chunk.startOffset() < flaw.to()
+          ? read(flaw, broker, chunk.startOffset(), answering)
+          : Records.DELETED;
     }
-    try {
-      RecordBatch first = MemoryRecords.readableRecords(chunk.batches()).firstBatch();
-      boolean served = first != null && first.isValid() && first.baseOffset() < flaw.to();
-      return served ? Records.SERVED : Records.MISSING;
-    } catch (KafkaException | IllegalArgumentException damaged) {
-      return Records.MISSING;
-    }
+    return HoleSearch.beginsBefore(chunk, flaw.to()) ? Records.SERVED : Records.MISSING;
   }
 }

@@ -303,7 +303,9 @@ public final class PlanExecutor {
   private List<ReadyElection> save(List<ReadyElection> ready) throws InterruptedException {
     List<ReadyElection> open = ready;
     for (int round = 0; saver.isPresent() && !open.isEmpty(); round++) {
-      listener.onStep(Phase.SAVING_RECORDS);
+      if (open.stream().anyMatch(election -> removes(election.election()))) {
+        listener.onStep(Phase.SAVING_RECORDS);
+      }
       List<Removal> removals = new ArrayList<>();
       for (ReadyElection election : open) {
         removals.add(Removal.of(election.partition(), election.election()));
