@@ -2,12 +2,14 @@ package dev.kafkarecovery.tui.screen;
 
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.tui.widget.App;
 import dev.kafkarecovery.tui.widget.PromptScreen;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -51,7 +53,13 @@ record PartitionActions(
     if (electable == 0) {
       return anyAllLost() ? "create empty replicas" : "elect";
     }
-    List<Integer> beingRead = session.state().advice().nodesTo(Action.AWAIT_VERDICT);
+    List<Integer> beingRead =
+        new ArrayList<>(session.state().advice().nodesTo(Action.AWAIT_VERDICT));
+    for (BrokerRecovery node : session.state().recovery().values()) {
+      if (node.start().pending()) {
+        beingRead.add(node.broker());
+      }
+    }
     Predicate<OfflineCase> early =
         cause -> !cause.allowsElection() || !Collections.disjoint(cause.actOn(), beingRead);
     boolean advised =
