@@ -53,7 +53,6 @@ public final class LossHints {
       startedAhead |= aheadOfControllers.remove(seen.change().broker());
     } else if (event instanceof LeaderVerified log) {
       verified.computeIfAbsent(log.id(), any -> new ArrayList<>()).add(log);
-
     } else if (event instanceof IncidentEvent.WholeLogsSaved save) {
       for (TopicPartition id : save.partitions().orElse(List.of())) {
         if (!id.internal()) {

@@ -110,7 +110,7 @@ public record Outage(
                 detail));
   }
 
-  /** Whether the record of somebody's election shows this broker in the ISR afterwards. */
+  /** Whether this broker has followed the leader that somebody else elected. */
   boolean rejoined(int broker) {
     return external.filter(election -> election.followedBy(broker)).isPresent();
   }

@@ -336,7 +336,6 @@ final class PartitionAccount {
             droppedEarlier ? RecordStatus.ABANDONED : range.status(), range.records(), Long::sum);
         truncated += range.records();
       }
-
       // Only a restore can tell whether a leader that was not compared with them has them.
       boolean proven =
           ledger.anyReading()

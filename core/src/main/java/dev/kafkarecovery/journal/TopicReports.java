@@ -21,7 +21,6 @@ final class TopicReports {
 
   /** Sorted by name. Topics with nothing to report are left out. */
   static List<IncidentReport.Topic> of(IncidentHistory history) {
-
     Map<String, List<TopicPartition>> partitions =
         history.concerned().stream()
             .collect(

@@ -116,6 +116,9 @@ public record UnsavedCheck(
         news.add(new IncidentEvent.MetadataOlder(node.broker(), shown));
       }
     }
+    if (news.isEmpty()) {
+      return;
+    }
     try {
       log.record(news);
     } catch (FileException e) {

@@ -164,7 +164,6 @@ public record RestoreReview(RestoreProposal proposal) {
               : "includes them, unless another doubt remains";
       lines.add("Leave out: " + records + "." + choice(left.getKey(), including, effect));
     }
-
     if (proposal.omitsDismissed()) {
       lines.add("Dismissed records stay out while an interrupted restore is being finished.");
     }

@@ -60,7 +60,7 @@ public final class UnservedRecordsCheck implements Check {
     }
     unknown.removeAll(health.partitions().keySet());
     found.limit(
-        "A start discards the logs of partitions that the cluster lacks. Unless their topics were deleted, the controllers may run from a backup, so first run quorum for",
+        "A start discards the logs of partitions that the cluster lacks. Unless their topics were deleted, the controllers may run from a backup, so run quorum first. The disks have such logs of",
         unknown);
   }
 

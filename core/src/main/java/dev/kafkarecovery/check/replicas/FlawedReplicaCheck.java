@@ -92,7 +92,8 @@ public record FlawedReplicaCheck(RecoveryContext context) {
           // Retention reaches replicas at different times.
           boolean mayBeRetention =
               broker != flaw.broker() && replicas.containsValue(Records.SERVED);
-          if (records == Records.MISSING || (records == Records.DELETED && !mayBeRetention)) {
+          boolean beginsLater = records == Records.DELETED || records == Records.EXPIRED;
+          if (records == Records.MISSING || (beginsLater && !mayBeRetention)) {
             brokers.add(broker);
           }
         });

@@ -51,7 +51,6 @@ final class RangeOutline {
     epochEnds.put(epoch, batch.nextOffset());
     maxTimestampMs = Math.max(maxTimestampMs, batch.maxTimestamp());
     firstTimestampMs = Math.min(firstTimestampMs, batch.maxTimestamp());
-
     if (batch.isControlBatch()) {
       hasMarkers = true;
       unfinished.remove(batch.producerId());

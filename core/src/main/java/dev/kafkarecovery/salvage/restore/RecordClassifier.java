@@ -202,7 +202,6 @@ final class RecordClassifier implements AutoCloseable {
     } else if (version == KeyVersions.Version.NONE && log.tombstonesMayBeGone()) {
       uncertainties.add(RecordStatus.POSSIBLY_DELETED);
     }
-
     // A record whose outcome is still to come stops its partition.
     if (record.kind() == Kind.OPEN && !log.markers.awaited(record)) {
       uncertainties.add(RecordStatus.OPEN_TRANSACTION);
