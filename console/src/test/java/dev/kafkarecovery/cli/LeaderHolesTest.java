@@ -50,6 +50,23 @@ final class LeaderHolesTest {
     rig.cluster.logs((id, broker, offset, bytes) -> read(broker, offset));
   }
 
+  private void addFollowerFrom(long start) {
+    rig.cluster.put(
+        partition("pay", 0)
+            .alive(1, "0:10")
+            .alive(2, start, "0:10")
+            .onDisk(3, "0:20")
+            .leader(1)
+            .isr(1, 2));
+  }
+
+  private void setRetention(long ms) {
+    rig.cluster
+        .topicPolicies()
+        .put(
+            "pay", new TopicPolicy(false, false, false, OptionalLong.of(ms), OptionalLong.empty()));
+  }
+
   private void setCompacted(boolean compacted) {
     rig.cluster
         .topicPolicies()
@@ -194,13 +211,7 @@ final class LeaderHolesTest {
   void a_hole_of_the_follower_alone_keeps_the_volume(boolean leaderToo, String volume) {
     withHole.clear();
     withHole.addAll(leaderToo ? Set.of(1, 2) : Set.of(2));
-    rig.cluster.put(
-        partition("pay", 0)
-            .alive(1, "0:10")
-            .alive(2, "0:10")
-            .onDisk(3, "0:20")
-            .leader(1)
-            .isr(1, 2));
+    addFollowerFrom(0);
     assertThat(save("--verify-leaders").at("/volumes/0/state").asText()).isEqualTo(volume);
   }
 
@@ -224,19 +235,8 @@ final class LeaderHolesTest {
   void a_follower_that_begins_later_keeps_the_volume_unless_retention_explains_that(
       long retentionMs, String volume) {
     withHole.clear();
-    rig.cluster
-        .topicPolicies()
-        .put(
-            "pay",
-            new TopicPolicy(
-                false, false, false, OptionalLong.of(retentionMs), OptionalLong.empty()));
-    rig.cluster.put(
-        partition("pay", 0)
-            .alive(1, "0:10")
-            .alive(2, 4, "0:10")
-            .onDisk(3, "0:20")
-            .leader(1)
-            .isr(1, 2));
+    setRetention(retentionMs);
+    addFollowerFrom(4);
     assertThat(save("--verify-leaders").at("/volumes/0/state").asText()).isEqualTo(volume);
   }
 
@@ -244,13 +244,7 @@ final class LeaderHolesTest {
   void a_check_names_a_flawed_follower_until_it_has_the_records() {
     withHole.clear();
     withHole.add(2);
-    rig.cluster.put(
-        partition("pay", 0)
-            .alive(1, "0:10")
-            .alive(2, "0:10")
-            .onDisk(3, "0:20")
-            .leader(1)
-            .isr(1, 2));
+    addFollowerFrom(0);
     assertThat(records("--verify-leaders")).isEqualTo(10);
     assertThat(findings()).contains("REPLICAS_FLAWED");
 
@@ -272,19 +266,8 @@ final class LeaderHolesTest {
 
   @Test
   void a_follower_that_begins_after_a_hole_of_the_leader_has_each_of_its_own_flaws_named() {
-    rig.cluster
-        .topicPolicies()
-        .put(
-            "pay",
-            new TopicPolicy(
-                false, false, false, OptionalLong.of(9_000_000_000_000L), OptionalLong.empty()));
-    rig.cluster.put(
-        partition("pay", 0)
-            .alive(1, "0:10")
-            .alive(2, 6, "0:10")
-            .onDisk(3, "0:20")
-            .leader(1)
-            .isr(1, 2));
+    setRetention(9_000_000_000_000L);
+    addFollowerFrom(6);
     rig.cluster.logs(
         (id, broker, offset, bytes) ->
             read(broker, broker != 2 ? offset : offset == 8 ? 9 : Math.max(6, offset)));

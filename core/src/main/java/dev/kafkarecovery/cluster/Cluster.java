@@ -32,9 +32,9 @@ public interface Cluster extends AutoCloseable {
   /** The leader epoch of every partition without a leader, by the metadata alone. */
   Map<TopicPartition, Integer> offline(Duration timeLimit) throws InterruptedException;
 
-  /** The last known ELR of every partition without a leader, by the metadata alone. */
-  Map<TopicPartition, List<Integer>> lastKnownLeaders(Duration timeLimit)
-      throws InterruptedException;
+  /** The last known ELR of the offline partitions. It may be cached while these are unchanged. */
+  Map<TopicPartition, List<Integer>> lastKnownLeaders(
+      List<PartitionHealth> offline, Duration timeLimit) throws InterruptedException;
 
   /** The partitions of which a broker has a replica, by the metadata alone. */
   Set<TopicPartition> assignedTo(int broker, Duration timeLimit) throws InterruptedException;

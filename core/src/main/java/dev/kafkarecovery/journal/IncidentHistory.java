@@ -245,7 +245,7 @@ public final class IncidentHistory {
       } else if (event instanceof IncidentEvent.Saved saved) {
         saves++;
         int epoch = PartitionEvents.offsets(saved).lastEpoch();
-        repairs.salvaged(saved.span(), epoch, observations.unreadIn(saved.span(), epoch));
+        repairs.salvaged(saved.span(), epoch, observations.outageWithoutLogOf(saved.span(), epoch));
       }
     }
     line.sent().forEach(id -> current(id).ifPresent(OutageTracker::sent));

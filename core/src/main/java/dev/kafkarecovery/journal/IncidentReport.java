@@ -71,7 +71,7 @@ public record IncidentReport(
    * What the owners of a topic ask about.
    *
    * @param suspected the partitions in which an election by others is neither proven nor ruled out
-   * @param undiverged the partitions whose new leaders' epochs show that an unread log can only
+   * @param withOneHistory the partitions whose new leaders' epochs show that an unread log can only
    *     continue theirs
    */
   public record Topic(
@@ -83,12 +83,12 @@ public record IncidentReport(
       @JsonIgnore RecordTotals totals,
       @JsonIgnore List<Parting> partings,
       @JsonIgnore List<TopicPartition> suspected,
-      @JsonIgnore Set<Integer> undiverged) {
+      @JsonIgnore Set<Integer> withOneHistory) {
     /** Returns when the records were written that an outage has cost. */
     public Optional<LostWrites> lostWrites(Outage outage) {
       return outage
           .impact()
-          .flatMap(impact -> LostWrites.of(impact, !undiverged.contains(outage.partition())));
+          .flatMap(impact -> LostWrites.of(impact, !withOneHistory.contains(outage.partition())));
     }
 
     public boolean internal() {
@@ -262,7 +262,7 @@ public record IncidentReport(
                   topic.totals,
                   topic.partings,
                   topic.suspected,
-                  topic.undiverged));
+                  topic.withOneHistory));
 
       // One tree of 100,000 outages would not fit into the heap.
       topic.outages.forEach(

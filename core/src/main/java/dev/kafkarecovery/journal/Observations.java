@@ -89,7 +89,7 @@ public final class Observations {
    * Returns the leader epoch of the outage that followed this epoch of these records, if no log
    * that was read then had it.
    */
-  OptionalInt unreadIn(RecordSpan records, int epoch) {
+  OptionalInt outageWithoutLogOf(RecordSpan records, int epoch) {
     for (Observation seen : of(records.partition())) {
       if (seen instanceof PartitionReading reading
           && leaderless(seen)

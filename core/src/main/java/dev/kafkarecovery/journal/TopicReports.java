@@ -72,29 +72,29 @@ final class TopicReports {
         ids.stream().sorted().flatMap(id -> partings(id, history).stream()).toList(),
         ids.stream().filter(history.observations().hints()::suspected).sorted().toList(),
         ids.stream()
-            .filter(id -> undiverged(id, history))
+            .filter(id -> hasOneHistory(id, history))
             .map(TopicPartition::partition)
             .collect(Collectors.toSet()));
   }
 
-  private static boolean undiverged(TopicPartition id, IncidentHistory history) {
+  private static boolean hasOneHistory(TopicPartition id, IncidentHistory history) {
     List<Outage> outages = history.salvage().summary(id).outages();
     if (outages.size() != 1 || outages.get(0).state() != Outage.State.ELECTED) {
       return false;
     }
-    boolean undiverged = false;
+    boolean oneHistory = false;
     for (Observation seen : history.observations().of(id)) {
       if (seen instanceof PartitionReading reading
           && reading.leader().isEmpty()
           && reading.leaderEpoch() >= 0) {
-        undiverged =
+        oneHistory =
             reading
                 .log(outages.get(0).leader().orElse(-1))
                 .filter(log -> !LostWrites.othersLed(log.lastEpoch(), reading.leaderEpoch()))
                 .isPresent();
       }
     }
-    return undiverged;
+    return oneHistory;
   }
 
   /**

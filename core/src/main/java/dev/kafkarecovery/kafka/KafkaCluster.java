@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Leadership;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.Targets;
@@ -44,6 +45,8 @@ public final class KafkaCluster implements Cluster {
 
   private final ClientSettings settings;
   private final BrokerClient brokers;
+  private final CachedRead<List<PartitionHealth>, Map<TopicPartition, List<Integer>>> lastLeaders =
+      new CachedRead<>();
 
   /** Elections can take long, and must not hold up what is read meanwhile. */
   private final BrokerClient controllerBrokers;
@@ -181,11 +184,17 @@ public final class KafkaCluster implements Cluster {
   }
 
   @Override
-  public Map<TopicPartition, List<Integer>> lastKnownLeaders(Duration timeLimit)
-      throws InterruptedException {
-    Deadline deadline = Deadline.after(timeLimit);
-    return brokers.askAny(
-        broker -> new MetadataReader(broker, deadline).lastKnownLeaders(), deadline);
+  public Map<TopicPartition, List<Integer>> lastKnownLeaders(
+      List<PartitionHealth> offline, Duration timeLimit) throws InterruptedException {
+    Map<TopicPartition, List<Integer>> leaders = lastLeaders.get(offline).orElse(null);
+    if (leaders == null) {
+      Deadline deadline = Deadline.after(timeLimit);
+      leaders =
+          brokers.askAny(
+              broker -> new MetadataReader(broker, deadline).lastKnownLeaders(), deadline);
+      lastLeaders.put(offline, leaders);
+    }
+    return leaders;
   }
 
   @Override

@@ -48,12 +48,25 @@ public final class SuspectedElections {
               .isPresent();
       open.add(new Suspicion(earlier.id(), earlier.broker(), earlier.rejoined() || inSync));
     }
-    if (!open.containsAll(find(Map.of()))) {
-      open.addAll(find(context.cluster().lastKnownLeaders(context.settings().checkTimeout())));
+    List<Suspicion> raised = find();
+    raised.removeIf(open::contains);
+    if (!raised.isEmpty()) {
+      Map<Integer, Set<Integer>> behind =
+          staleBehind(
+              context
+                  .cluster()
+                  .lastKnownLeaders(
+                      health.where(PartitionHealth::offline), context.settings().checkTimeout()));
+      raised.removeIf(
+          suspicion ->
+              !allStale(
+                  health.partition(suspicion.id()).orElseThrow(), suspicion.broker(), behind));
+      open.addAll(raised);
     }
   }
 
-  private List<Suspicion> find(Map<TopicPartition, List<Integer>> lastLeaders) {
+  /** Returns, for each broker that is down, the live ones that cannot lead in its place. */
+  private Map<Integer, Set<Integer>> staleBehind(Map<TopicPartition, List<Integer>> lastLeaders) {
     Map<Integer, Set<Integer>> behind = new HashMap<>();
     for (PartitionHealth offline : health.where(PartitionHealth::offline)) {
       List<Integer> stale = new ArrayList<>(offline.replicas());
@@ -65,12 +78,22 @@ public final class SuspectedElections {
           .down()
           .forEach(broker -> behind.computeIfAbsent(broker, any -> new HashSet<>()).addAll(stale));
     }
+    return behind;
+  }
+
+  private static boolean allStale(
+      PartitionHealth led, int down, Map<Integer, Set<Integer>> behind) {
+    return behind.getOrDefault(down, Set.of()).containsAll(led.isr());
+  }
+
+  /** Returns the suspicions that arise without the last known ELR, which costs a request. */
+  private List<Suspicion> find() {
+    Map<Integer, Set<Integer>> behind = staleBehind(Map.of());
     List<Suspicion> found = new ArrayList<>();
     for (PartitionHealth led :
         health.where(partition -> !partition.offline() && partition.leaderEpoch() != 0)) {
       for (int down : led.down()) {
-        if (behind.getOrDefault(down, Set.of()).containsAll(led.isr())
-            && !explained(led.id(), down)) {
+        if (allStale(led, down, behind) && !explained(led.id(), down)) {
           found.add(new Suspicion(led.id(), down, /* rejoined= */ false));
         }
       }

@@ -75,9 +75,7 @@ public record UnsavedCheck(
     Map<Integer, List<LogTail>> removed = atRisk(recovery);
     restarts.forEach((broker, verdict) -> removed.putIfAbsent(broker, verdict.unsaved()));
     UnsavedRecords found = compare(history, removed, notJournalled);
-    if (journalled) {
-      journalOlderMetadata(history, recovery, notJournalled);
-    }
+    List<IncidentEvent> news = olderMetadata(history, recovery);
     for (BrokerRecovery node : recovery.values()) {
       boolean awaitsSave =
           found.unread().contains(node.broker())
@@ -89,21 +87,15 @@ public record UnsavedCheck(
           node.start().verdict().map(ofDisk -> found.apply(node.broker(), ofDisk));
       if (verdict.filter(UnsavedCheck::leavesNothingToSave).isPresent()) {
         // No save will follow, and later runs could not tell its start from one without a verdict.
-        try {
-          log.record(
-              List.of(new IncidentEvent.Collected(node.broker(), /* running= */ false, List.of())));
-        } catch (FileException e) {
-          notJournalled.accept(e);
-        }
+        news.add(new IncidentEvent.Collected(node.broker(), /* running= */ false, List.of()));
       }
     }
+    journal(news, notJournalled);
     return found;
   }
 
-  private void journalOlderMetadata(
-      IncidentHistory history,
-      Map<Integer, BrokerRecovery> recovery,
-      Consumer<FileException> notJournalled) {
+  private static List<IncidentEvent> olderMetadata(
+      IncidentHistory history, Map<Integer, BrokerRecovery> recovery) {
     List<IncidentEvent> news = new ArrayList<>();
     for (BrokerRecovery node : recovery.values()) {
       StartVerdict verdict = node.start().verdict().orElse(null);
@@ -116,7 +108,11 @@ public record UnsavedCheck(
         news.add(new IncidentEvent.MetadataOlder(node.broker(), shown));
       }
     }
-    if (news.isEmpty()) {
+    return news;
+  }
+
+  private void journal(List<IncidentEvent> news, Consumer<FileException> notJournalled) {
+    if (!journalled || news.isEmpty()) {
       return;
     }
     try {
@@ -193,12 +189,8 @@ public record UnsavedCheck(
     Set<LogTail> open = LogTail.longest(unsettled.stream().filter(tails::contains).toList());
     List<LogTail> found = open.stream().filter(tail -> !ledger.open().contains(tail)).toList();
     List<LogTail> closed = ledger.open().stream().filter(tail -> !open.contains(tail)).toList();
-    if (journalled && !(found.isEmpty() && closed.isEmpty())) {
-      try {
-        log.record(List.of(new IncidentEvent.Unsaved(found, closed)));
-      } catch (FileException e) {
-        notJournalled.accept(e);
-      }
+    if (!found.isEmpty() || !closed.isEmpty()) {
+      journal(List.of(new IncidentEvent.Unsaved(found, closed)), notJournalled);
     }
     if (!found.isEmpty() && !history.outages().isEmpty()) {
       // Or this run's own sum would count them as lost.

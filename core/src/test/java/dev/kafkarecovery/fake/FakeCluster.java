@@ -12,6 +12,7 @@ import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.Replica;
@@ -352,7 +353,8 @@ public final class FakeCluster implements Cluster {
   }
 
   @Override
-  public Map<TopicPartition, List<Integer>> lastKnownLeaders(Duration timeLimit) {
+  public Map<TopicPartition, List<Integer>> lastKnownLeaders(
+      List<PartitionHealth> offline, Duration timeLimit) {
     return offline(timeLimit).keySet().stream()
         .collect(Collectors.toMap(id -> id, id -> state(id).lastKnownElr()));
   }

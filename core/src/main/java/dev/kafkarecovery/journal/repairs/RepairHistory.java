@@ -55,9 +55,20 @@ public final class RepairHistory {
    * A divergence, and the groups that were compared with it.
    *
    * @param at when it was journalled, which for an election by others may be much later
+   * @param foundLater the divergent offsets that only a later save has shown. Each has its own
+   *     {@code examined}, since earlier checks did not compare the commits with it
    */
   public record Election(
-      Divergence divergence, Instant at, List<RepairEvent.Examined> examined, Origin origin) {
+      Divergence divergence,
+      Instant at,
+      List<RepairEvent.Examined> examined,
+      Origin origin,
+      List<Election> foundLater) {
+    public Election(
+        Divergence divergence, Instant at, List<RepairEvent.Examined> examined, Origin origin) {
+      this(divergence, at, examined, origin, new ArrayList<>(0));
+    }
+
     public boolean examined(String group) {
       for (RepairEvent.Examined check : examined) {
         if (check.all() != check.groups().contains(group)) {
@@ -76,12 +87,6 @@ public final class RepairHistory {
   record CommitKey(String group, TopicPartition id) {}
 
   private final Map<TopicPartition, List<Election>> elections = new HashMap<>();
-
-  /**
-   * The divergent offsets that only a late save has shown, and that no earlier check has compared
-   * with the commits.
-   */
-  private final Map<TopicPartition, List<Election>> lateTails = new HashMap<>();
 
   private final ExternalElectionLedger external = new ExternalElectionLedger();
   private final ReassignmentLedger reassignments = new ReassignmentLedger();
@@ -136,7 +141,7 @@ public final class RepairHistory {
     } else if (event instanceof RepairEvent.Examined examined) {
       examined
           .partitions()
-          .forEach(id -> withLateTails(id).forEach(election -> election.examined().add(examined)));
+          .forEach(id -> withFoundLater(id).forEach(election -> election.examined().add(examined)));
     } else if (event instanceof RepairEvent.GroupsStored stored) {
       storedGroups.putIfAbsent(stored.coordinator(), stored.groups());
     } else if (event instanceof RepairEvent.Accepted acceptance) {
@@ -185,7 +190,7 @@ public final class RepairHistory {
                 : next);
     reassignments.take(result);
     if (result.sent()) {
-      RepairCodec.abortsIn(result.what()).ifPresent(withAborts::add);
+      result.abortsIn().ifPresent(withAborts::add);
     }
     if (result.what() instanceof RepairChange.Abandon abandon) {
       abandoned.add(abandon.transactionalId());
@@ -196,10 +201,10 @@ public final class RepairHistory {
    * A disk that was read after the election can show that the histories part earlier, or that they
    * part at all.
    *
-   * @param unreadIn the outage whose election did not know the history of these records. Otherwise
-   *     a save that ends within the leader's log may be of a hole
+   * @param blindOutage the outage whose election did not know the history of these records.
+   *     Otherwise a save that ends within the leader's log may be of a hole
    */
-  public void salvaged(RecordSpan saved, int lastEpoch, OptionalInt unreadIn) {
+  public void salvaged(RecordSpan saved, int lastEpoch, OptionalInt blindOutage) {
     List<Election> known = journalled(saved.partition());
     long from = saved.fromOffset();
     long to = saved.toOffset();
@@ -208,8 +213,8 @@ public final class RepairHistory {
       Divergence divergence = election.divergence();
       boolean last = i == known.size() - 1;
       boolean otherHistory =
-          unreadIn.isPresent()
-              && PartitionState.sameOutage(unreadIn.getAsInt(), divergence.epoch());
+          blindOutage.isPresent()
+              && PartitionState.sameOutage(blindOutage.getAsInt(), divergence.epoch());
       boolean partsEarlier =
           from < divergence.lowest()
               && (otherHistory || (last && to > divergence.leaderEnd()))
@@ -224,8 +229,8 @@ public final class RepairHistory {
         Divergence.Branch tail =
             new Divergence.Branch(
                 from, OptionalLong.of(Math.min(to, divergence.lowest())), /* current= */ false);
-        lateTails
-            .computeIfAbsent(saved.partition(), any -> new ArrayList<>())
+        election
+            .foundLater()
             .add(
                 new Election(
                     new Divergence(
@@ -247,7 +252,8 @@ public final class RepairHistory {
                         from, OptionalLong.of(to), /* current= */ unexpectedTail)),
                 election.at(),
                 election.examined(),
-                election.origin()));
+                election.origin(),
+                election.foundLater()));
       }
     }
   }
@@ -321,12 +327,12 @@ public final class RepairHistory {
 
   /** The same, and the changes of leader that may have been clean but left a divergence. */
   public List<Election> withUnproven(PartitionHealth partition) {
-    return ofTopic(partition, withLateTails(partition.id()));
+    return ofTopic(partition, withFoundLater(partition.id()));
   }
 
-  private List<Election> withLateTails(TopicPartition id) {
+  private List<Election> withFoundLater(TopicPartition id) {
     List<Election> all = new ArrayList<>(withUnproven(id));
-    all.addAll(lateTails.getOrDefault(id, List.of()));
+    journalled(id).forEach(election -> all.addAll(election.foundLater()));
     return all;
   }
 

@@ -2,6 +2,8 @@ package dev.kafkarecovery.journal.repairs;
 
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.Optional;
 
 /**
  * What became of one change.
@@ -98,5 +100,10 @@ public record RepairResult(RepairChange what, Status status, String detail, bool
     return success()
         && what instanceof RepairChange.Move move
         && move.to().size() < move.from().size();
+  }
+
+  /** Returns the partition in which it aborts a transaction; empty for any other change. */
+  public Optional<TopicPartition> abortsIn() {
+    return RepairCodec.abortsIn(what);
   }
 }
