@@ -127,6 +127,20 @@ final class RestoreChoiceTest extends RestoreFixture {
     assertThat(incident.restored()).isEqualTo("retried lost dropped");
   }
 
+  @Test
+  void an_abandoned_record_with_a_newer_value_is_counted_as_the_save_counts_it() throws Exception {
+    incident.leader.config.put("cleanup.policy", "compact");
+    incident.holds(2, plain(0, 10, "k=dropped"));
+    incident.holds(3, plain(1, 10, "j=lost"));
+    incident.elect(pay().alive(1, "0:10").onDisk(2, "0:11").onDisk(3, "0:10 1:11").isr(3));
+    incident.leaderGets(plain(99, 10, "k=new"));
+
+    assertThat(incident.rig.tools.verb("restore @saved --yes").status()).isZero();
+    assertThat(incident.rig.report().toString())
+        .contains("ABANDONED")
+        .doesNotContain("NEWER_VALUE");
+  }
+
   /** Makes the manifest like that of an earlier release. */
   private void forget(String field) throws IOException {
     Path manifest = folder.resolve("saved/manifest.jsonl");

@@ -283,8 +283,11 @@ public final class ReplicaFindingText {
   }
 
   private static String moveIfLost(Findings all) {
-    return "The replicas on %s return with a start, once the verdict allows one. Move them if that data is lost for good."
-            .formatted(down(all))
+    String choice =
+        all.offline().lost().containsAll(all.health().downBrokers())
+            ? "The replicas on %s are declared lost, so move them."
+            : "The replicas on %s return with a start, once the verdict allows one. Move them if that data is lost for good.";
+    return choice.formatted(down(all))
         + (all.offline().failedDirs().isEmpty()
             ? ""
             : " A log directory that was repaired needs a restart of its broker. "

@@ -61,24 +61,24 @@ public final class RepairText {
 
   /** {@code Replica moves: 40 done, 3 skipped.} */
   public static List<String> totals(List<RepairResult> results) {
-    Map<RepairResult.Action, Map<Status, Integer>> counts = new LinkedHashMap<>();
+    Map<String, Map<Status, Integer>> counts = new LinkedHashMap<>();
     results.forEach(
         result ->
             counts
-                .computeIfAbsent(result.action(), any -> new TreeMap<>())
+                .computeIfAbsent(title(result), any -> new TreeMap<>())
                 .merge(result.status(), 1, Integer::sum));
     List<String> lines = new ArrayList<>();
     counts.forEach(
-        (action, byStatus) ->
+        (title, byStatus) ->
             lines.add(
                 byStatus.entrySet().stream()
                     .map(entry -> Words.number(entry.getValue()) + " " + word(entry.getKey()))
-                    .collect(Collectors.joining(", ", title(action) + ": ", "."))));
+                    .collect(Collectors.joining(", ", title + ": ", "."))));
     return lines;
   }
 
-  private static String title(RepairResult.Action action) {
-    return switch (action) {
+  private static String title(RepairResult result) {
+    return switch (result.action()) {
       case MOVE -> "Replica moves";
       case SET -> "Settings changed temporarily";
       case RESTORE_SETTING -> "Settings reverted";
@@ -89,7 +89,8 @@ public final class RepairText {
       case ABORT -> "Aborts, by partition";
       case ABANDON -> "Transactional IDs abandoned";
       case DISMISS -> "Dismissals";
-      case FENCE -> "Fencing";
+      case FENCE ->
+          result.abortsIn().isPresent() ? "Fencing, by partition" : "Producer epochs raised";
     };
   }
 

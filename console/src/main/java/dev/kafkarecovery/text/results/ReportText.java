@@ -170,7 +170,7 @@ public record ReportText(IncidentReport report, String cluster) {
                             : "Only the partitions still offline afterwards were checked for a loss."));
   }
 
-  public Optional<String> internalLoss() {
+  private Optional<String> internalLoss() {
     RecordTotals internal = RecordTotals.of(report.topics(/* internal= */ true));
     if (!internal.anyLoss()) {
       return Optional.empty();
@@ -415,7 +415,9 @@ public record ReportText(IncidentReport report, String cluster) {
           "Declared lost: %s.%s"
               .formatted(
                   Words.brokers(lost),
-                  holding.isEmpty() ? "" : " For later runs: " + JournalText.lostOption(holding)));
+                  holding.isEmpty()
+                      ? ""
+                      : " For later elections: " + JournalText.lostOption(holding)));
     }
     Map<Integer, List<String>> seen = new TreeMap<>();
     for (Uptimes.Change change : report.brokers()) {

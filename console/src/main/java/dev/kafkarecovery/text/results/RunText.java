@@ -112,13 +112,21 @@ public final class RunText {
     };
   }
 
+  /** The progress of a run. The table can show a new leader before the run has verified it. */
+  public static String verified(int results, int elections) {
+    return "Results verified so far: %s of %s."
+        .formatted(Words.number(results), Words.number(elections));
+  }
+
   /** {@code 12 elected, 4 failed}. */
-  public static String outcomes(Map<ResultCode.Outcome, Integer> counts) {
-    Map<String, Integer> named = new LinkedHashMap<>(Map.of("elected", 0));
+  public static String outcomes(
+      Map<ResultCode.Outcome, Integer> counts, ElectionProposal proposal) {
+    String done = proposal.newReplicas().isEmpty() ? "elected" : "created";
+    Map<String, Integer> named = new LinkedHashMap<>(Map.of(done, 0));
     for (var count : counts.entrySet()) {
       String name =
           switch (count.getKey()) {
-            case ELECTED -> "elected";
+            case ELECTED -> done;
             case NOT_NEEDED -> "had a leader";
             case UNKNOWN -> "unverified";
             default -> "failed";

@@ -186,10 +186,14 @@ record TopicText(IncidentReport report) {
       }
     }
     boolean known = impacts(topic).allMatch(Impact::clientsKnown) || groupsChecked(topic);
-    String afterwards = rewound.isEmpty() ? "" : "; rewound: " + Words.few(rewound, named);
+    String afterwards =
+        rewound.isEmpty()
+            ? ""
+            : "; rewound: %s. A rewound group may process records twice"
+                .formatted(Words.few(rewound, named));
     if (!past.isEmpty()) {
       facts.add(
-          "Groups past the truncation offset: %s%s%s."
+          "Groups that were or may have been past the truncation offset: %s%s%s."
               .formatted(
                   Words.few(past, named),
                   known ? "" : "; others could not be checked",

@@ -188,10 +188,6 @@ public final class CheckPresenter {
     ReportText text = new ReportText(report, "");
     RecordTotals internal = RecordTotals.of(report.topics(/* internal= */ true));
     List<String> remarks = text.limits(net);
-    if (!internal.unknown()) {
-      // The bar of the records has the count.
-      text.internalLoss().ifPresent(remarks::remove);
-    }
 
     text.reminders(net).forEach(reminder -> remarks.add("To do: " + reminder));
     return new Result(net, internal, remarks);

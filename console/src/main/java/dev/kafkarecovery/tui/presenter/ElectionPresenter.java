@@ -333,21 +333,22 @@ public final class ElectionPresenter {
       operations.finish(
           anyFailed || !ending.problems().isEmpty() ? StepRow.State.FAILED : StepRow.State.FINISHED,
           title,
-          RunText.outcomes(outcomes),
+          RunText.outcomes(outcomes, operation.proposal()),
           details);
     }
 
     StepRow row() {
       String status =
           run.ending().isPresent()
-              ? RunText.outcomes(outcomes) + "; checking ..."
+              ? RunText.outcomes(outcomes, operation.proposal()) + "; checking ..."
               : RunText.step(step);
       return StepRow.of(
           key,
           StepRow.State.RUNNING,
           title,
           status,
-          List.of("So far: " + RunText.outcomes(outcomes) + "."));
+          List.of(
+              RunText.verified(settled.size(), operation.proposal().plan().elections().size())));
     }
   }
 }

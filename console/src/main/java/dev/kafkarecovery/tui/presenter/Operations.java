@@ -54,6 +54,7 @@ public final class Operations {
   private final Map<String, List<String>> failures = new HashMap<>();
 
   private final List<StepRow> finished = new ArrayList<>();
+  private final List<Consumer<Operation<?, ?>>> startListeners = new ArrayList<>();
   private int started;
   private boolean any;
   private volatile boolean stopped;
@@ -183,6 +184,7 @@ public final class Operations {
     Run<P> run = new Run<>(operation);
     running.add(run);
     started++;
+    startListeners.forEach(listener -> listener.accept(operation));
     failures.remove(key);
 
     // A pod can be changed before any broker has answered.
@@ -252,6 +254,10 @@ public final class Operations {
   /** Keeps a step that has ended in the list. */
   public void finish(StepRow.State state, String title, String result, List<String> details) {
     finished.add(StepRow.of("FINISHED " + finished.size(), state, title, result, details));
+  }
+
+  void onStart(Consumer<Operation<?, ?>> listener) {
+    startListeners.add(listener);
   }
 
   /** How many operations were begun. */

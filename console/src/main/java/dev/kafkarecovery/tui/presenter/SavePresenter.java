@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.journal.LossHints;
 import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.operation.Operation;
 import dev.kafkarecovery.operation.election.LeaderOperation;
 import dev.kafkarecovery.operation.salvage.DiskComparison;
 import dev.kafkarecovery.operation.salvage.LeaderVerification;
@@ -91,6 +92,15 @@ public final class SavePresenter {
     this.disks = disks;
     segments = new SegmentPresenter(console, operations, disks);
     release = new ReleasePresenter(console, operations, this::compareAgain);
+    operations.onStart(this::beforeOperation);
+  }
+
+  /** An election saves records too, and may end before the next snapshot. */
+  private void beforeOperation(Operation<?, ?> operation) {
+    if (operation instanceof LeaderOperation) {
+      basis = Optional.empty();
+      compared = Optional.empty();
+    }
   }
 
   /** Compares the disks again if something has changed. */
@@ -243,10 +253,7 @@ public final class SavePresenter {
   }
 
   public List<StepRow> rows() {
-    if (operations.running(LeaderOperation.class)) {
-      // An election saves records too, and may end before the next snapshot.
-      basis = Optional.empty();
-    }
+
     List<StepRow> rows = new ArrayList<>(segments.rows());
     rows.addAll(diskRows());
     rows.addAll(release.rows(offer()));
