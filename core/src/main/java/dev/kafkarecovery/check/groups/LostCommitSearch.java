@@ -81,6 +81,11 @@ final class LostCommitSearch {
           String name = commits.getKey();
           bySalvage(name, byName.get(name), commits.getValue(), coordinator.id())
               .ifPresent(lostCommits -> lost.put(name, lostCommits));
+          if (history.diverged(coordinator)) {
+            // A saved commit below the present one may have been a reset.
+            lost.putIfAbsent(
+                name, new LostCommits(name, State.POSSIBLY_LOST, coordinator.id().toString(), 0));
+          }
         }
       }
     }
