@@ -109,10 +109,12 @@ final class FlawedReplicaTest {
                 .path("netResult")
                 .findValuesAsText("cause"))
         .contains("REPLICA_FLAWED");
+    assertThat(steps()).containsSubsequence("HOLES_UNSAVED", "REPLICAS_OFFLINE");
     assertThat(volume()).isEqualTo("UNVERIFIED");
     assertThat(volume("--verify-leaders")).isEqualTo("RELEASABLE");
     assertThat(SalvageContents.read(folder.resolve("saved")).ranges().get(0).range().from())
         .isEqualTo(4);
+    assertThat(steps()).doesNotContain("HOLES_UNSAVED");
   }
 
   @Test
@@ -133,6 +135,13 @@ final class FlawedReplicaTest {
             Observed.known(
                 new LogChunk(RestoreRig.plain(0, broker == 2 ? 8 : 6, "a").buffer(), 6, 10)));
 
+    assertThat(steps()).contains("REPLICAS_FLAWED");
+  }
+
+  @Test
+  void a_flawed_replica_that_does_not_answer_stays_a_finding() {
+    rig.cluster.logs(
+        (id, broker, offset, bytes) -> Observed.unknown(Observed.Reason.NOT_RESPONDING, ""));
     assertThat(steps()).contains("REPLICAS_FLAWED");
   }
 }

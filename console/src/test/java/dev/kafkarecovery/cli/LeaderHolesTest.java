@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.FakeTopics;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
@@ -81,6 +83,11 @@ final class LeaderHolesTest {
     }
     if (offset >= 30) {
       return Observed.known(new LogChunk(ByteBuffer.allocate(0), 0, 30));
+    }
+    long start =
+        rig.cluster.state(RestoreRig.PAY).log(broker).map(ReplicaLog::startOffset).orElse(0L);
+    if (offset < start) {
+      return Observed.known(new LogChunk(ByteBuffer.allocate(0), start, 30));
     }
     long first = withHole.contains(broker) && offset >= 3 ? Math.max(6, offset) : offset;
     ByteBuffer batch =
@@ -300,5 +307,30 @@ final class LeaderHolesTest {
     console.press("c", "y");
 
     assertThat(save().at("/volumes/0/text").asText()).doesNotContain("--verify-leaders");
+  }
+
+  @Test
+  void the_first_records_are_put_back_once_a_follower_that_lost_them_leads() {
+    TopicPartition id = new TopicPartition("pay", 0);
+    withHole.clear();
+    setRetention(9_000_000_000_000L);
+    addFollowerFrom(4);
+    assertThat(records("--verify-leaders")).isEqualTo(10);
+    rig.cluster.put(
+        partition("pay", 0)
+            .alive(1, 4, "0:10")
+            .alive(2, 4, "0:10")
+            .onDisk(3, "0:20")
+            .leader(2)
+            .isr(1, 2));
+    rig.cluster.lead(id, OptionalInt.of(2));
+    FakeTopics leader = rig.cluster.topicClient();
+    leader.create(id, rig.cluster.state(id).topicId(), 4);
+    leader.put(id, RestoreRig.plain(0, 4, "a b c d e f"));
+    leader.logStart = 4;
+
+    assertThat(records("--verify-leaders")).isEqualTo(20);
+    Rig.Run restore = rig.tools.verb("restore @saved --yes --new-timestamps");
+    assertThat(leader.produced(id)).as(restore.out() + restore.err()).hasSize(14);
   }
 }

@@ -32,10 +32,16 @@ final class OlderMetadataTest {
   }
 
   @Test
-  void a_check_names_a_log_whose_topic_the_cluster_lacks() throws IOException {
+  void the_step_names_a_log_whose_topic_the_cluster_lacks() throws IOException {
     disk.log(partition("late", 0).onDisk(3, "0:10").build()).fill(0, 10);
 
-    assertThat(rig.tools.verb("check --log-dirs 3=@disk").out()).contains("late-0");
+    assertThat(
+            rig.tools
+                .verb("check --log-dirs 3=@disk --output json")
+                .tree()
+                .at("/steps/0/text")
+                .asText())
+        .contains("late-0");
   }
 
   @ParameterizedTest
@@ -54,5 +60,21 @@ final class OlderMetadataTest {
         rig.tools.verb("check --output json").tree().get("netResult").findValuesAsText("cause");
 
     assertThat(causes.contains("METADATA_OLDER")).isEqualTo(!repaired);
+  }
+
+  @Test
+  void a_topic_that_the_start_has_discarded_stays_in_the_result() throws IOException {
+    disk.log(partition("pay", 1).onDisk(3, "0:10").build()).fill(0, 10);
+    disk.log(partition("late", 0).onDisk(3, "0:10").build()).fill(0, 10);
+    rig.tools.verb("check --log-dirs 3=@disk");
+    rig.cluster.put(partition("pay", 0).alive(3, "0:10").leader(3).isr(3));
+
+    assertThat(
+            rig.tools
+                .verb("check --output json")
+                .tree()
+                .at("/netResult/unknown")
+                .findValues("topics"))
+        .anyMatch(topics -> topics.toString().contains("late"));
   }
 }

@@ -10,6 +10,7 @@ import dev.kafkarecovery.journal.file.JournalStore;
 import dev.kafkarecovery.lab.Await;
 import dev.kafkarecovery.lab.Topics;
 import dev.kafkarecovery.salvage.SalvageContents;
+import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.TruncatedRange;
 import dev.kafkarecovery.salvage.UnverifiedWrite;
 import java.nio.file.Files;
@@ -134,25 +135,44 @@ final class ReplicaFindings {
     cluster.write(id, 10);
     cluster.stop(3);
     cluster.damageFirstBatch(2, id);
-    Path folder = checks.tools().folder();
-
-    Tool.Run save =
-        Tool.run(
-            folder,
-            "kafka-recovery",
-            "save",
-            folder.resolve("saved").toString(),
-            "--verify-leaders",
-            "--log-dirs=3=" + cluster.lab().logDirs(3).get(0),
-            "--bootstrap-server=" + cluster.lab().address(1));
-
-    assertThat(save.status()).as(save.out() + save.err()).isEqualTo(1);
+    assertThat(verifyLeaders(cluster, checks)).isEqualTo(1);
     checks.expect("REPLICAS_FLAWED", id);
     cluster.move(id, 1);
     cluster.move(id, 1, 2);
     checks.expectEnded("REPLICAS_FLAWED");
     cluster.move(id, 2);
     assertThat(cluster.readableOffsets(id)).hasSize(10);
+  }
+
+  static void damagedFollowerLeads(FindingCluster cluster, FindingChecks checks) throws Exception {
+    TopicPartition id = cluster.create("invoices", 1, 2, 3);
+    cluster.write(id, 10);
+    cluster.stop(3);
+    cluster.damageFirstBatch(2, id);
+    assertThat(verifyLeaders(cluster, checks)).isEqualTo(1);
+    cluster.beginMove(id, List.of(2, 3));
+    cluster.awaitIsr(id, 2);
+
+    checks.expect("HOLES_UNSAVED", id);
+    assertThat(verifyLeaders(cluster, checks)).isZero();
+    checks.expectEnded("HOLES_UNSAVED");
+    assertThat(SalvageContents.read(checks.tools().folder().resolve("saved")).ranges())
+        .map(SavedRange::records)
+        .containsExactly(10L);
+  }
+
+  /** Returns the exit status. */
+  private static int verifyLeaders(FindingCluster cluster, FindingChecks checks) throws Exception {
+    Path folder = checks.tools().folder();
+    return Tool.run(
+            folder,
+            "kafka-recovery",
+            "save",
+            folder.resolve("saved").toString(),
+            "--verify-leaders",
+            "--log-dirs=3=" + cluster.lab().logDirs(3).get(0),
+            "--bootstrap-server=" + cluster.lab().address(1))
+        .status();
   }
 
   static void minIsrLowered(FindingCluster cluster, FindingChecks checks) throws Exception {

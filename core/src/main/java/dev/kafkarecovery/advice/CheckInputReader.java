@@ -97,10 +97,18 @@ final class CheckInputReader {
     found.unknown(
         "A trace of an unclean election could not be compared with the leader of",
         search.unanswered());
+    Map<Integer, Set<TopicPartition>> unknownLogs =
+        OlderMetadata.unknownLogs(context.sources(), health);
+    IncidentHistory seen =
+        context.withEvents(
+            search.history(),
+            OlderMetadata.news(
+                search.history().observations().hints(), stopped.values(), unknownLogs),
+            found::notJournalled);
     IncidentHistory incident =
         new LedgerUpdate(context)
             .run(
-                new FlawedReplicaCheck(context).run(search.history(), health, found),
+                new FlawedReplicaCheck(context).run(seen, health, found),
                 health,
                 search.searched(),
                 found::notJournalled);
@@ -116,7 +124,8 @@ final class CheckInputReader {
             stopped,
             lost,
             minIsrOfOffline(health, stopped),
-            SuspectedElections.byBroker(health, incident));
+            SuspectedElections.byBroker(health, incident),
+            unknownLogs);
     return new CheckInput(
         health,
         incident,

@@ -41,6 +41,8 @@ public enum FindingAction {
   PROTECT_UPLOADS(Mode.IF_POSSIBLE),
   /** Replicas with a hole or a corrupt batch have to copy their logs again. */
   REPLACE_REPLICAS(Mode.IF_POSSIBLE),
+  /** Saves from a stopped broker's disk what every in-sync replica lacks. */
+  VERIFY_LEADERS(Mode.IF_POSSIBLE),
   AWAIT_FOLLOWERS(Mode.WAIT),
   AWAIT_REASSIGNMENT(Mode.WAIT),
   AWAIT_WRITE(Mode.WAIT),

@@ -114,8 +114,11 @@ public sealed interface IncidentEvent {
   /**
    * Whether a stopped node's disk shows that the controllers run from older metadata. Its start
    * removes that evidence.
+   *
+   * @param partitions those on its disk that the cluster lacks
    */
-  record MetadataOlder(int node, boolean shown) implements IncidentEvent {}
+  record MetadataOlder(int node, boolean shown, Optional<List<TopicPartition>> partitions)
+      implements IncidentEvent {}
 
   /** The unclean elections that no source has proven or ruled out. Replaces the last such event. */
   record ElectionsSuspected(List<Suspicion> open) implements IncidentEvent {

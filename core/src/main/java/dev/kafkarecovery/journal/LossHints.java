@@ -30,13 +30,14 @@ public final class LossHints {
 
   private final FlawedReplicas flawed = new FlawedReplicas();
 
-  private final Set<Integer> aheadOfControllers = new HashSet<>();
+  /** By node, the partitions on its disk that the cluster lacks. */
+  private final Map<Integer, List<TopicPartition>> aheadOfControllers = new HashMap<>();
 
   /**
-   * Whether a node that was ahead of the controllers has served since, so that no later verdict on
-   * its disk tells anything.
+   * The nodes that were ahead of the controllers and have served since, so that no later verdict on
+   * their disks tells anything.
    */
-  private boolean startedAhead;
+  private final Map<Integer, List<TopicPartition>> startedAhead = new HashMap<>();
 
   LossHints() {}
 
@@ -47,10 +48,13 @@ public final class LossHints {
     } else if (event instanceof IncidentEvent.MetadataOlder older) {
       aheadOfControllers.remove(older.node());
       if (older.shown()) {
-        aheadOfControllers.add(older.node());
+        aheadOfControllers.put(older.node(), older.partitions().orElse(List.of()));
       }
     } else if (event instanceof IncidentEvent.BrokerSeen seen && seen.change().serving()) {
-      startedAhead |= aheadOfControllers.remove(seen.change().broker());
+      List<TopicPartition> discarded = aheadOfControllers.remove(seen.change().broker());
+      if (discarded != null) {
+        startedAhead.put(seen.change().broker(), discarded);
+      }
     } else if (event instanceof LeaderVerified log) {
       verified.computeIfAbsent(log.id(), any -> new ArrayList<>()).add(log);
     } else if (event instanceof IncidentEvent.WholeLogsSaved save) {
@@ -72,7 +76,7 @@ public final class LossHints {
     suspected = Map.of();
     verified.clear();
     aheadOfControllers.clear();
-    startedAhead = false;
+    startedAhead.clear();
     wholeLogs.values().removeIf(log -> !log.at().isAfter(before));
   }
 
@@ -86,7 +90,7 @@ public final class LossHints {
   }
 
   public boolean aheadOfControllers(int node) {
-    return aheadOfControllers.contains(node);
+    return aheadOfControllers.containsKey(node);
   }
 
   public Set<Suspicion> suspicions() {
@@ -102,7 +106,7 @@ public final class LossHints {
     if (suspected(id)) {
       causes.add(UnknownLoss.Cause.LAST_LEADER_UNKNOWN);
     }
-    if (startedAhead || !aheadOfControllers.isEmpty()) {
+    if (!startedAhead.isEmpty() || !aheadOfControllers.isEmpty()) {
       causes.add(UnknownLoss.Cause.METADATA_OLDER);
     }
     if (wholeLogs.containsKey(id)) {
@@ -123,6 +127,8 @@ public final class LossHints {
     ids.addAll(wholeLogs.keySet());
     flawed.all().forEach(flaw -> ids.add(flaw.id()));
     ids.addAll(suspected.keySet());
+    aheadOfControllers.values().forEach(ids::addAll);
+    startedAhead.values().forEach(ids::addAll);
     return ids;
   }
 }

@@ -75,7 +75,7 @@ public record UnsavedCheck(
     Map<Integer, List<LogTail>> removed = atRisk(recovery);
     restarts.forEach((broker, verdict) -> removed.putIfAbsent(broker, verdict.unsaved()));
     UnsavedRecords found = compare(history, removed, notJournalled);
-    List<IncidentEvent> news = olderMetadata(history, recovery);
+    List<IncidentEvent> news = new ArrayList<>();
     for (BrokerRecovery node : recovery.values()) {
       boolean awaitsSave =
           found.unread().contains(node.broker())
@@ -92,23 +92,6 @@ public record UnsavedCheck(
     }
     journal(news, notJournalled);
     return found;
-  }
-
-  private static List<IncidentEvent> olderMetadata(
-      IncidentHistory history, Map<Integer, BrokerRecovery> recovery) {
-    List<IncidentEvent> news = new ArrayList<>();
-    for (BrokerRecovery node : recovery.values()) {
-      StartVerdict verdict = node.start().verdict().orElse(null);
-      if (verdict == null || verdict.has(StartRisk.Kind.NO_CLUSTER)) {
-        continue;
-      }
-      boolean shown = verdict.has(StartRisk.Kind.METADATA_OLDER);
-      boolean judged = shown || (verdict.kind() != StartVerdict.Kind.UNKNOWN && !node.runs());
-      if (judged && shown != history.observations().hints().aheadOfControllers(node.broker())) {
-        news.add(new IncidentEvent.MetadataOlder(node.broker(), shown));
-      }
-    }
-    return news;
   }
 
   private void journal(List<IncidentEvent> news, Consumer<FileException> notJournalled) {
@@ -153,7 +136,9 @@ public record UnsavedCheck(
         new DoubtfulDisks(
                 context.map(RecoveryContext::sources).orElse(ElectionSources.NONE), unread)
             .all();
-    if (ledger.open().isEmpty() && removed.values().stream().allMatch(List::isEmpty)) {
+    if (ledger.open().isEmpty()
+        && history.observations().hints().flawed().all().isEmpty()
+        && removed.values().stream().allMatch(List::isEmpty)) {
       return UnsavedRecords.NONE.withUnread(unread.keySet(), doubted);
     }
     Set<LogTail> tails = new LinkedHashSet<>(ledger.open());

@@ -18,4 +18,9 @@ public record KnownRecords(
   public static final KnownRecords NONE =
       new KnownRecords(
           OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY);
+
+  /** Whether a leader was found to lack all these offsets. */
+  public boolean inOneHole(long from, long to) {
+    return !holes.isEmpty() && OffsetSet.plain(from, to).minusOffsets(holes).isEmpty();
+  }
 }

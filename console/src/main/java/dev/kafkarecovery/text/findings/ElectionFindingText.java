@@ -74,7 +74,13 @@ final class ElectionFindingText {
             "partition",
             "with a flawed replica",
             "`save --verify-leaders` has found a follower with a hole or a corrupt batch, and it still has that flaw.",
-            ElectionFindingText::flawed));
+            ElectionFindingText::flawed),
+        new KindText<>(
+            FlawedReplicaCheck.HOLES_UNSAVED,
+            "partition",
+            "without an intact replica",
+            "Every in-sync replica has that flaw by now, and a stopped broker's disk may have the records.",
+            ElectionFindingText::holes));
   }
 
   private static Description oldLeaders(Finding<OldLeader> finding, Findings all) {
@@ -193,7 +199,7 @@ final class ElectionFindingText {
         lines);
   }
 
-  private static Description flawed(Finding<FlawedReplica> finding, Findings all) {
+  private static List<String> flaws(Finding<FlawedReplica> finding, Findings all) {
     List<String> lines = new ArrayList<>();
     for (FlawedReplica flaw : finding.evidence()) {
       boolean leads = all.health().partition(flaw.id()).orElseThrow().leader() == flaw.broker();
@@ -205,9 +211,20 @@ final class ElectionFindingText {
                   leads ? "LEADS, and " : "",
                   FindingText.hole(new SavedRange.Offsets(flaw.from(), flaw.to()))));
     }
+    return lines;
+  }
+
+  private static Description holes(Finding<FlawedReplica> finding, Findings all) {
+    return new Description(
+        "consumers miss records",
+        "No in-sync replica has these records any more. Save them from a stopped broker's disk with --verify-leaders, and restore them. A start of that broker or a move of its replicas can remove the last copy.",
+        flaws(finding, all));
+  }
+
+  private static Description flawed(Finding<FlawedReplica> finding, Findings all) {
     return new Description(
         "records missing if it leads",
         "Kafka counts these replicas as in sync, and never copies the missing records to them. Keep the stopped brokers' volumes. Copy each flawed replica's folder, and reassign the partition to its other live replicas with kafka-reassign-partitions.sh. Add a replica only afterwards, since a new replica copies its leader's holes. Until then the partition has fewer copies, and before Kafka 3.7 acks=all writes fail if they are fewer than the minimum ISR.",
-        lines);
+        flaws(finding, all));
   }
 }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text.records;
 
+import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.Findings;
@@ -14,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * What a comparison by epochs and log ends cannot show, for an operator who is about to give up a
@@ -46,6 +49,24 @@ public final class ReleaseText {
         : Optional.of(
             "If what was read is a copy, and the broker has run since, read its real disk first: it may truncate records of %s."
                 .formatted(Words.partitions(elected)));
+  }
+
+  /** Warns of the logs that the start of a step's brokers would discard. */
+  public static Optional<String> discardedLogs(Advice advice, Step step) {
+    Findings found = advice.findings().orElse(null);
+    boolean leadsToStart =
+        step.action().starts() || step.action() == Action.FIX || step.action() == Action.KEEP_DOWN;
+    if (found == null || !leadsToStart) {
+      return Optional.empty();
+    }
+    Set<TopicPartition> ids = new TreeSet<>();
+    step.nodes()
+        .forEach(node -> ids.addAll(found.offline().unknownLogs().getOrDefault(node, Set.of())));
+    return ids.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "A start discards %s, which the cluster lacks. Unless those topics were deleted, the controllers may run from a backup: run kafka-recovery quorum first."
+                .formatted(Words.partitions(ids)));
   }
 
   /** Returns why to verify the leaders, and at what cost. */

@@ -145,6 +145,7 @@ public record AdviceStepText(Advice advice, Step step) {
     }
     sentences.add(suspectedElections());
     ReleaseText.startOnCopy(advice, step).ifPresent(sentences::add);
+    ReleaseText.discardedLogs(advice, step).ifPresent(sentences::add);
     sentences.addAll(ChangedIdText.caveats(advice, step));
     sentences.addAll(new RecoveringText(advice).caveats(step));
     advice

@@ -186,6 +186,14 @@ public final class FindingStepText {
           new StepWords(
               "replace the flawed replicas",
               "Once you have done what check lists for those replicas");
+      case VERIFY_LEADERS ->
+          new StepWords(
+              "save the missing records",
+              "Before a start or a move, with the stopped brokers' disks in --log-dirs or behind --broker-shell",
+              all.offline()
+                  .unsaved()
+                  .directory()
+                  .map(folder -> VerdictText.collect(folder) + " --verify-leaders"));
       case PROTECT_UPLOADS ->
           new StepWords(
               "keep them from leading",

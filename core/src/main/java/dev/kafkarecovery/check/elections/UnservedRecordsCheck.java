@@ -44,24 +44,12 @@ public final class UnservedRecordsCheck implements Check {
   public void run(CheckInput evidence, FindingList found) throws InterruptedException {
     StorageTraces storage = evidence.storage();
     addStrays(storage, evidence.health(), found);
-    addUnknownTopics(evidence.health(), found);
+
     addNewDisks(storage, evidence.health(), found);
     boolean allListed = storage.listed().containsAll(evidence.health().liveBrokers());
     found.limit(
         "Not checked: %swhether all earlier records still exist."
             .formatted(allListed ? "" : "stray logs, and "));
-  }
-
-  /** A topic that controllers from a recent backup lack looks like a deleted one. */
-  private void addUnknownTopics(ClusterHealth health, FindingList found) {
-    Set<TopicPartition> unknown = new TreeSet<>();
-    if (!health.cluster().mayHidePartitions()) {
-      context.sources().onDisks().values().forEach(unknown::addAll);
-    }
-    unknown.removeAll(health.partitions().keySet());
-    found.limit(
-        "A start discards the logs of partitions that the cluster lacks. Unless their topics were deleted, the controllers may run from a backup, so run quorum first. The disks have such logs of",
-        unknown);
   }
 
   /** A broker also sets aside what was deleted or reassigned while it was down. */

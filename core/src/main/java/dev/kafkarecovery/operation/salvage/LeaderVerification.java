@@ -216,14 +216,16 @@ public record LeaderVerification(
     }
     for (TruncatedRange range : ranges) {
       try {
-        List<Offsets> own = search.holes(range, gaps, compacted);
+        List<Offsets> own = lostHead(partition, range.broker());
+        long first = own.isEmpty() ? range.from() : own.get(0).from();
+        own.addAll(search.holes(range, gaps, compacted));
         if (!own.isEmpty()) {
           holes.addAll(own);
           unsaved.add(
               LogTail.of(
                   partition,
                   partition.replica(range.broker()).orElseThrow(),
-                  Math.max(range.from(), own.get(0).from())));
+                  Math.max(first, own.get(0).from())));
         }
       } catch (SalvageException e) {
         result.failed().putIfAbsent(partition.id(), String.valueOf(e.getMessage()));
@@ -290,6 +292,28 @@ public record LeaderVerification(
       news.add(log);
     }
     return news;
+  }
+
+  /**
+   * Returns what a disk has before the leader's log start, if a flawed replica has passed that
+   * start on. Without the journal it looks like a purge.
+   */
+  private List<Offsets> lostHead(PartitionState partition, int disk) {
+    long start = partition.log(partition.leader().orElseThrow()).orElseThrow().startOffset();
+    long from = start;
+    for (FlawedReplica flaw : journalled.flawed().of(partition.id())) {
+      if (flaw.to() == start
+          && flaw.topicId().equals(partition.topicId())
+          && flaw.leaderEpoch() != partition.leaderEpoch()) {
+        from = Math.min(from, flaw.from());
+      }
+    }
+    from = Math.max(from, localStart(partition.log(disk).orElseThrow()));
+    List<Offsets> head = new ArrayList<>();
+    if (from < start) {
+      head.add(new Offsets(from, start));
+    }
+    return head;
   }
 
   /** Returns the holes of a follower, except if it has the same gaps as its leader. */

@@ -216,6 +216,10 @@ final class RecordClassifier implements AutoCloseable {
    * save does not know where the elected log ended, so the log and the journal come before it.
    */
   private boolean copyMayBeDeleted(Position position) {
+    if (position.offset() < log.logStart()
+        && source.known().inOneHole(position.offset(), log.logStart())) {
+      return false;
+    }
     if (!log.deletedSince()) {
       return log.overtook(position.offset());
     }
