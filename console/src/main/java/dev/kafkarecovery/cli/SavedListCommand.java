@@ -57,6 +57,7 @@ final class SavedListCommand extends VerbCommand {
                 salvage.clusterId().isEmpty()
                     ? "with these topic IDs (the manifest has no cluster ID)"
                     : salvage.clusterId()));
+    output.line(SalvageText.IN_FILES);
     List<String> faults =
         salvage.ranges().stream()
             .filter(saved -> verify)

@@ -65,7 +65,7 @@ final class SalvageCommandTest {
     assertThat(sound.status()).as(sound.err()).isZero();
     assertThat(sound.out())
         .containsPattern("payments-3 +2 +1 +3 +3 +\\d+ B +1 +20")
-        .contains("1 range with 3 records, ")
+        .contains("1 range with 3 records ")
         .endsWith("All files are intact.\n");
 
     Path file = directory.resolve("saved").resolve(FILE);

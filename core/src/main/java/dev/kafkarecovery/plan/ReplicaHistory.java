@@ -99,6 +99,20 @@ public record ReplicaHistory(
     return offsets;
   }
 
+  /**
+   * Returns where it diverges from another log, if that is beyond what either shares with the
+   * leader.
+   */
+  public OptionalLong laterDivergence(ReplicaHistory other) {
+    if (relation(other.log, log) != Relation.DIVERGED) {
+      return OptionalLong.empty();
+    }
+    OptionalLong fork = Truncation.divergence(other.log, log);
+    long shared =
+        Math.max(sharedEnd.orElse(Long.MAX_VALUE), other.sharedEnd.orElse(Long.MAX_VALUE));
+    return fork.orElseThrow() > shared ? fork : OptionalLong.empty();
+  }
+
   /** Returns how many offsets it is known to remove as a follower. */
   public long truncated() {
     return log.endOffset() - truncatedFrom.orElse(log.endOffset());

@@ -21,11 +21,14 @@ import org.jspecify.annotations.Nullable;
 
 /** Saved records, for people and as JSON. */
 public final class SalvageText {
+  public static final String IN_FILES =
+      "The files hold each replica's whole batches, with their transaction markers and any records before the truncation. The report counts each truncated record once.";
+
   private SalvageText() {}
 
-  /** {@code 3 ranges with 5,120 records, 1.2 GiB}. */
+  /** {@code 3 ranges with 5,120 records in all copies, 1.2 GiB}. */
   public static String size(SalvageContents salvage) {
-    return "%s with %s, %s"
+    return "%s with %s in all copies, %s"
         .formatted(
             Words.count(salvage.ranges().size(), "range"),
             Words.count(salvage.ranges().stream().mapToLong(SavedRange::records).sum(), "record"),
@@ -40,7 +43,7 @@ public final class SalvageText {
             .column("BROKER", Align.RIGHT)
             .column("TRUNCATED FROM", Align.RIGHT)
             .column("LOG END", Align.RIGHT)
-            .column("RECORDS", Align.RIGHT)
+            .column("RECORDS IN FILES", Align.RIGHT)
             .column("SIZE", Align.RIGHT)
             .column("NEW LEADER", Align.RIGHT)
             .column("SAVED", Align.LEFT);

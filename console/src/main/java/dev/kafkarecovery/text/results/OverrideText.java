@@ -73,7 +73,7 @@ public final class OverrideText {
         ? "This removes %s, and brings back %s that an earlier election had dropped."
             .formatted(
                 LossText.records(loss, loss.lost().getAsLong(), "current record"),
-                Words.number(loss.revived()))
+                LossText.records(loss, loss.revived(), "record"))
         : "This removes %s from the partition."
             .formatted(LossText.records(loss, loss.lost().getAsLong(), "current record"));
   }

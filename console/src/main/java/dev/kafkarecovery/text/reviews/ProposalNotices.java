@@ -389,8 +389,12 @@ public final class ProposalNotices {
     }
     long offloaded = proposal.offloaded();
     long lastSeen = proposal.onlyLastSeen();
+    String internal =
+        proposal.cost().internal() == 0
+            ? ""
+            : " That includes records of internal topics, which count as lost because they cannot be put back.";
     return summary
         .saved(proposal.salvageDirectory().get(), offloaded, lastSeen)
-        .map(sentence -> new Notice("Salvage details", sentence, List.of()));
+        .map(sentence -> new Notice("Salvage details", sentence + internal, List.of()));
   }
 }

@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
@@ -168,6 +169,7 @@ final class HistoryPicture {
         tail = Math.max(tail, offset);
       }
     }
+    tail = Math.max(tail, drawLaterForks(row, scale, history));
     row.put(end, 0, "┫", Role.TEXT);
     // Different epochs of a shared part may have been read, which would look like a divergence.
     boolean ownTail = tail > log.startOffset();
@@ -176,6 +178,23 @@ final class HistoryPicture {
         history.epochsFrom(ownTail ? tail : log.endOffset() - 1),
         end - scale.column(tail),
         end);
+  }
+
+  /**
+   * Marks where a log diverges from another after both have left the leader's. Returns the last
+   * such offset, or 0.
+   */
+  private long drawLaterForks(Canvas row, OffsetScale scale, ReplicaHistory history) {
+    long last = 0;
+    for (ReplicaHistory other : histories) {
+      OptionalLong fork = history.laterDivergence(other);
+      if (fork.isPresent()) {
+        boolean newer = histories.indexOf(history) < histories.indexOf(other);
+        row.put(scale.column(fork.getAsLong()), 0, newer ? "┳" : "┗", Role.STRONG);
+        last = Math.max(last, fork.getAsLong());
+      }
+    }
+    return last;
   }
 
   /** Labels a tail inside its bar, or else with its last epoch behind it. */

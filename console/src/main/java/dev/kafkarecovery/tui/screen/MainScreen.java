@@ -390,7 +390,8 @@ final class MainScreen extends Screen {
 
   @Override
   public void refresh() {
-    if (changesDrawn != state.changes()) {
+    // The rows stand still under a dialog about them. The steps have to agree with the brokers.
+    if (changesDrawn != state.changes() && app.top() == this) {
       changesDrawn = state.changes();
       table.update();
     }

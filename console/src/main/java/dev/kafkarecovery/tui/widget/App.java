@@ -239,11 +239,12 @@ public final class App {
       }
       return;
     }
-    top().refresh();
+
     int first = screens.size() - 1;
     while (first > 0 && !screens.get(first).full()) {
       first--;
     }
+    screens.subList(first, screens.size()).forEach(Screen::refresh);
     Footer keys = new Footer(top().bindings(), canvas.width(), canvas.height());
     List<String> said =
         message.isEmpty()

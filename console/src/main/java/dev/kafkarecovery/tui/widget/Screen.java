@@ -34,6 +34,6 @@ public abstract class Screen {
     return false;
   }
 
-  /** Takes in changes before a frame, unless a dialog lies over it. Keys act on what was drawn. */
+  /** Takes in changes before each frame that shows it. Keys act on what was drawn. */
   public void refresh() {}
 }

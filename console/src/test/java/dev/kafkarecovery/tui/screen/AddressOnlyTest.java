@@ -97,4 +97,13 @@ final class AddressOnlyTest {
     console.refresh();
     assertThat(console.text()).containsOnlyOnce("4 came back");
   }
+
+  @Test
+  void the_steps_follow_the_cluster_beneath_a_dialog() {
+    ConsoleRig console = outage().window(120, 50);
+    assertThat(console.press("r").step()).contains("broker 4");
+    console.cluster.put(partition("other", 0).alive(1, "0:100").dead(5).isr(5));
+    console.refresh();
+    assertThat(console.step()).contains("brokers 4 and 5");
+  }
 }

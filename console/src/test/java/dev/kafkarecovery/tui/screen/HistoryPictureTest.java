@@ -181,6 +181,19 @@ final class HistoryPictureTest {
     assertThat(console.text()).contains("Broker 5: ");
   }
 
+  @Test
+  void two_truncated_tails_show_where_they_diverge_from_each_other() {
+    PartitionState partition =
+        partition("t", 0)
+            .alive(1, "0:40 2:60 3:75")
+            .alive(2, "0:40 2:60 5:72")
+            .alive(3, "0:40 7:58")
+            .build();
+    List<String> lines = draw(partition, 3, AffectedClients.NONE, 76);
+    assertThat(bar(lines, 1).indexOf('\\')).isEqualTo(column(lines, 40));
+    assertThat(bar(lines, 1).lastIndexOf('\\')).isEqualTo(column(lines, 60));
+  }
+
   private static List<String> draw(
       PartitionState partition, int leader, AffectedClients clients, int width) {
     HistoryPicture picture =
