@@ -46,6 +46,7 @@ final class TablePane {
         List.of(table.order(), table.extent(), table.comparesWaiting(), canvas.width());
     if (!shape.equals(measured)) {
       measured = shape;
+      wrapped = 0;
       columns = new TableLayout(table.columns());
     }
     if (changesDrawn != state.changes()) {

@@ -106,4 +106,21 @@ final class AddressOnlyTest {
     console.refresh();
     assertThat(console.step()).contains("brokers 4 and 5");
   }
+
+  @Test
+  void a_wider_window_fills_the_lines_that_wrapped_rows_took() {
+    ConsoleRig console = new ConsoleRig(folder, true, "", false);
+    for (int i = 0; i < 60; i++) {
+      console.cluster.put(
+          partition("accounts.balances.by-region", i)
+              .alive(1, "0:130000")
+              .alive(2, "0:100 3:120")
+              .dead(4)
+              .isr(4));
+    }
+    console.refresh();
+    String more = console.window(140, 35).row("   … ");
+    assertThat(console.window(80, 24).row("   … ")).isNotEqualTo(more);
+    assertThat(console.window(140, 35).row("   … ")).isEqualTo(more);
+  }
 }
