@@ -128,7 +128,7 @@ final class RestoreChoiceTest extends RestoreFixture {
   }
 
   @Test
-  void an_abandoned_record_with_a_newer_value_is_counted_as_the_save_counts_it() throws Exception {
+  void an_abandoned_record_with_a_newer_value_is_not_left_to_decide() throws Exception {
     incident.leader.config.put("cleanup.policy", "compact");
     incident.holds(2, plain(0, 10, "k=dropped"));
     incident.holds(3, plain(1, 10, "j=lost"));
@@ -137,8 +137,8 @@ final class RestoreChoiceTest extends RestoreFixture {
 
     assertThat(incident.rig.tools.verb("restore @saved --yes").status()).isZero();
     assertThat(incident.rig.report().toString())
-        .contains("ABANDONED")
-        .doesNotContain("NEWER_VALUE");
+        .contains("NEWER_VALUE")
+        .doesNotContain("ABANDONED");
   }
 
   /** Makes the manifest like that of an earlier release. */

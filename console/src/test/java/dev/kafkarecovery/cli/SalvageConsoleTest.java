@@ -4,14 +4,19 @@ import static dev.kafkarecovery.cli.RestoreRig.pay;
 import static dev.kafkarecovery.cli.RestoreRig.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.TopicClient;
+import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.tui.screen.Golden;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -176,5 +181,26 @@ final class SalvageConsoleTest {
     assertThat(console.press("c", "elect 1", "enter"))
         .contains("1 elected")
         .doesNotContain("Save up to");
+  }
+
+  @Test
+  void the_records_of_a_starting_broker_can_be_saved_before_any_election() throws Exception {
+    incident.rig.tools.checkDisks();
+    incident.holds(3, plain(0, 10, "a b c d e f g h i j"));
+    Partitions offline = pay().alive(1, "0:10").onDisk(3, "0:20").dead(4).isr(4);
+    incident.rig.cluster.put(offline);
+    new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID).log(offline.build()).fill(0, 20);
+    // The verdict on a broker that is starting leaves out the partitions that stay offline.
+    try (FileChannel lock =
+        FileChannel.open(
+            folder.resolve("disk/.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      assertThat(lock.lock().isValid()).isTrue();
+      HeadlessConsole console = incident.rig.console("--log-dirs", "@disk");
+      console.awaitFirstReadings();
+
+      assertThat(console.currentStep().flatMap(Step::finding)).as(console.press()).isPresent();
+      console.press("c", "y");
+      assertThat(console.advice().unsaved().open()).isEmpty();
+    }
   }
 }

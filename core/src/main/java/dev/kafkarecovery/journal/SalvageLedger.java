@@ -391,7 +391,7 @@ public final class SalvageLedger {
     List<String> unfinished = new ArrayList<>();
     for (int broker : disks.unfinished()) {
       unfinished.add(
-          "the end of the salvage of broker %d, which was incomplete, was killed or is still running. Save its disk again"
+          "the end of the salvage of broker %d, which was incomplete, was killed or is still running. While that broker is stopped, a check with its disk says whether anything is left to save"
               .formatted(broker));
     }
     if (partitions.values().stream().anyMatch(ledger -> ledger.untracked().isPresent())) {

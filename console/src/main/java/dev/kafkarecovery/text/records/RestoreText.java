@@ -31,7 +31,7 @@ public final class RestoreText {
   static String reason(RecordStatus status) {
     return switch (status) {
       case REMOVED_SINCE -> "Consumers may have read them already.";
-      case ABANDONED -> "Applications have gone on without them.";
+      case ABANDONED -> "The partition has gone on without them.";
       case POSSIBLY_RESENT ->
           "The leader has the same key and value, or has deleted that part of its log.";
       case OPEN_TRANSACTION -> "They may have been aborted, and would become visible.";

@@ -108,10 +108,7 @@ public final class ProposalText {
             + text.lost()
             + ".";
     // Once some are saved, a count of offsets would compete with their count of records.
-    String saved =
-        advice.atRisk().saved() > 0
-            ? "all other truncated records, unless they are saved already"
-            : text.saved();
+    String saved = advice.atRisk().saved() > 0 ? "all other truncated records" : text.saved();
     return text.cost().saved() == 0 ? List.of(lost) : List.of(lost, "Saved first: " + saved + ".");
   }
 

@@ -2,6 +2,7 @@ package dev.kafkarecovery.tui.presenter;
 
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.DiskContents;
@@ -114,7 +115,7 @@ public final class SavePresenter {
     // Elections come first, and save what they truncate.
     boolean early =
         !console.state().decisions().isEmpty()
-            && console.state().advice().nodesTo(Action.SAVE).isEmpty()
+            && console.state().advice().steps().stream().noneMatch(SavePresenter::asksForSave)
             && checks.findings().filter(found -> found.history().anyElection()).isEmpty();
     if (stopped.isEmpty() || early || operations.running(LeaderOperation.class)) {
       basis = Optional.empty();
@@ -139,6 +140,14 @@ public final class SavePresenter {
       compare();
     }
     segments.see(current().filter(comparison -> comparison.proposal().offloaded()).isPresent());
+  }
+
+  /** Whether a verdict or the journals ask for this save in a step. */
+  static boolean asksForSave(Step step) {
+    return step.action() == Action.SAVE
+        || step.finding()
+            .filter(finding -> finding.is(UnfinishedCheck.UNSAVED_RECORDS))
+            .isPresent();
   }
 
   private Optional<Compared> current() {

@@ -76,8 +76,7 @@ public record StepRow(
       case FINDING ->
           key.equals(step.finding().orElseThrow().kind().code())
               || (key.equals(RepairPresenter.MOVE) && step.movesReplicas())
-              || (key.equals(SavePresenter.KEY)
-                  && step.finding().orElseThrow().is(UnfinishedCheck.UNSAVED_RECORDS));
+              || (key.equals(SavePresenter.KEY) && SavePresenter.asksForSave(step));
       case SAVE ->
           key.equals(SavePresenter.KEY) || key.equals(UnfinishedCheck.UNSAVED_RECORDS.code());
       case SAVE_DIFFERENCES -> key.equals(DifferencesPresenter.KEY);

@@ -228,6 +228,9 @@ final class ProgressSourceScreen extends Screen {
     }
     if (!results.isEmpty()) {
       text.add(Line.of(""));
+      if (working.isPresent()) {
+        text.add(new Line("Its first reading was:", Role.DIM));
+      }
       text.addAll(results);
     }
     int width = Math.min(WIDTH, canvas.width()) - 4;

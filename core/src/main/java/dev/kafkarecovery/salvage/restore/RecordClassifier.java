@@ -192,15 +192,16 @@ final class RecordClassifier implements AutoCloseable {
     if (record.kind() == Kind.ABORTED) {
       uncertainties.add(RecordStatus.ABORTED);
     }
-    // The reasons that a save knows come first, so that its counts and the review's agree.
-    if (abandonment.covers(record.position())) {
-      uncertainties.add(RecordStatus.ABANDONED);
-    }
+
     KeyVersions.Version version = log.keys.of(record, log.firstWritten(record));
     if (version == KeyVersions.Version.NEWER) {
       uncertainties.add(RecordStatus.NEWER_VALUE);
     } else if (version == KeyVersions.Version.NONE && log.tombstonesMayBeGone()) {
       uncertainties.add(RecordStatus.POSSIBLY_DELETED);
+    }
+    // A newer value comes first, since it leaves the operator nothing to decide.
+    if (abandonment.covers(record.position())) {
+      uncertainties.add(RecordStatus.ABANDONED);
     }
     // A record whose outcome is still to come stops its partition.
     if (record.kind() == Kind.OPEN && !log.markers.awaited(record)) {
