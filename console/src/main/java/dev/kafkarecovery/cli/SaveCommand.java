@@ -297,7 +297,7 @@ final class SaveCommand extends VerbCommand {
                       after,
                       broker,
                       disk,
-                      SaveText.verdict(after, broker, disk, disks.current())
+                      SaveText.verdict(after, broker, disk, disks.current(), verified)
                           + offer(after, broker, disk, verified)));
       output.line(SaveText.complete(after));
     } else {

@@ -25,7 +25,7 @@ public final class ActivityText {
     Activity.Share share = progress.share().get();
     String done =
         share.unit().equals(Activity.Share.BYTES)
-            ? "%s of %s".formatted(Words.size(share.done()), Words.size(share.total()))
+            ? "%s of about %s".formatted(Words.size(share.done()), Words.size(share.total()))
             : "%s of %s %s"
                 .formatted(Words.number(share.done()), Words.number(share.total()), share.unit());
     if (share.done() > 0 && share.elapsed().compareTo(STEADY) >= 0) {

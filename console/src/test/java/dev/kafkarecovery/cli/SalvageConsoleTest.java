@@ -198,7 +198,8 @@ final class SalvageConsoleTest {
       HeadlessConsole console = incident.rig.console("--log-dirs", "@disk");
       console.awaitFirstReadings();
 
-      assertThat(console.currentStep().flatMap(Step::finding)).as(console.press()).isPresent();
+      assertThat(console.currentStep().flatMap(Step::finding)).isPresent();
+      console.select("Save up to 10");
       console.press("c", "y");
       assertThat(console.advice().unsaved().open()).isEmpty();
     }

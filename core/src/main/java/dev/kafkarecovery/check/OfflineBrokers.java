@@ -20,7 +20,6 @@ import java.util.Set;
  * @param minIsr of the topics with offline partitions; read only while a broker is starting
  * @param suspected by broker, the partitions that an unrecorded election may have given a leader
  *     without its records
- * @param unknownLogs by broker, the logs on its disk whose partitions the cluster lacks
  */
 public record OfflineBrokers(
     Map<Integer, List<String>> failedDirs,
@@ -29,8 +28,7 @@ public record OfflineBrokers(
     Map<Integer, BrokerRecovery> nodes,
     Set<Integer> lost,
     Map<String, Integer> minIsr,
-    Map<Integer, Set<TopicPartition>> suspected,
-    Map<Integer, Set<TopicPartition>> unknownLogs) {
+    Map<Integer, Set<TopicPartition>> suspected) {
 
   public boolean anyInPod(Collection<Integer> brokers) {
     return nodes.values().stream()

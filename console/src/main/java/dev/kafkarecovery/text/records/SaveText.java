@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.LossHints;
 import dev.kafkarecovery.operation.salvage.SaveOperation;
 import dev.kafkarecovery.operation.salvage.SaveProposal;
 import dev.kafkarecovery.plan.PossibleCopy;
@@ -136,12 +137,20 @@ public final class SaveText {
 
   /** Whether a broker's volume is still needed, and what a salvage does not cover. */
   public static String verdict(
-      SaveProposal proposal, int broker, DiskContents disk, Set<Integer> ownDisks) {
+      SaveProposal proposal,
+      int broker,
+      DiskContents disk,
+      Set<Integer> ownDisks,
+      LossHints verified) {
     SaveProposal.Volume volume = proposal.volume(broker, disk);
     String why =
         volume == SaveProposal.Volume.UNVERIFIED && proposal.unread().containsKey(broker)
             ? ": " + proposal.unread().get(broker)
             : "";
+    if (volume == SaveProposal.Volume.RELEASABLE
+        && proposal.beforeRelease(broker, disk, verified).isPresent()) {
+      why = ", but verify the leaders first";
+    }
     String verdict = "Broker %d: %s%s.".formatted(broker, volume(volume), why);
     if (volume != SaveProposal.Volume.RELEASABLE) {
       return verdict;

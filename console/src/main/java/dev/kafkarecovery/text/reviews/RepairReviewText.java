@@ -137,9 +137,10 @@ final class RepairReviewText {
             + Words.count(transactions.count(), "transaction"),
         warnings,
         List.of(
-            transactions.mayBeLive()
-                ? "Consumers can then read on."
-                : "Consumers can then read on. Left open, these records would become part of their producer's next commit."));
+            "Consumers can then read on, up to any other open transaction."
+                + (transactions.mayBeLive()
+                    ? ""
+                    : " Left open, these records would become part of their producer's next commit.")));
   }
 
   private static RepairReview review(ProducerEpochRepair raise) {

@@ -204,7 +204,7 @@ public final class SavePresenter {
       SaveProposal.Volume volume = proposal.volume(broker, disk.getValue());
 
       notes.put(broker, new Note(volume, history.salvage().anySavedFrom(broker)));
-      verdicts.add(SaveText.verdict(proposal, broker, disk.getValue(), disks.current()));
+      verdicts.add(SaveText.verdict(proposal, broker, disk.getValue(), disks.current(), verified));
       if (wanted.lost().contains(broker)
           && proposal.beforeRelease(broker, disk.getValue(), verified).isPresent()) {
         toVerify.add(broker);
@@ -273,8 +273,10 @@ public final class SavePresenter {
     if (running.isPresent()) {
       return List.of(running.get().get());
     }
-    boolean advised = advised();
-    if (basis.isEmpty() && !advised) {
+    boolean anyFound =
+        console.state().advice().unsaved().open().stream()
+            .anyMatch(tail -> withDisks.contains(tail.broker()));
+    if (basis.isEmpty() && !advised() && !anyFound) {
       return List.of();
     }
     Optional<Compared> known = current();
@@ -400,7 +402,10 @@ public final class SavePresenter {
                   run.progress().orElse(new SaveOperation.Progress(0, 0));
               return row.showing(
                   StepRow.State.RUNNING,
-                  Words.size(progress.bytes()),
+                  "%s of %s"
+                      .formatted(
+                          Words.number(progress.replicas()),
+                          Words.count(comparison.proposal().unsaved().size(), "log")),
                   OptionalDouble.of(
                       (double) progress.replicas() / comparison.proposal().unsaved().size()),
                   List.of());
