@@ -136,6 +136,9 @@ final class FlawedReplicaTest {
                 new LogChunk(RestoreRig.plain(0, broker == 2 ? 8 : 6, "a").buffer(), 6, 10)));
 
     assertThat(steps()).contains("REPLICAS_FLAWED");
+    assertThat(rig.tools.verb("check").out())
+        .contains("offsets 6 to 7")
+        .doesNotContain("offsets 4 to");
   }
 
   @Test

@@ -13,6 +13,8 @@ import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeTopics;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.DiskFolder;
+import dev.kafkarecovery.salvage.SalvageContents;
+import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -309,8 +311,9 @@ final class LeaderHolesTest {
     assertThat(save().at("/volumes/0/text").asText()).doesNotContain("--verify-leaders");
   }
 
-  @Test
-  void the_first_records_are_put_back_once_a_follower_that_lost_them_leads() {
+  @ParameterizedTest
+  @CsvSource({"4, 14", "5, 10"})
+  void a_lost_first_segment_is_put_back_unless_a_purge_has_passed_it(long start, int restored) {
     TopicPartition id = new TopicPartition("pay", 0);
     withHole.clear();
     setRetention(9_000_000_000_000L);
@@ -327,10 +330,27 @@ final class LeaderHolesTest {
     FakeTopics leader = rig.cluster.topicClient();
     leader.create(id, rig.cluster.state(id).topicId(), 4);
     leader.put(id, RestoreRig.plain(0, 4, "a b c d e f"));
-    leader.logStart = 4;
+    leader.logStart = start;
 
     assertThat(records("--verify-leaders")).isEqualTo(20);
     Rig.Run restore = rig.tools.verb("restore @saved --yes --new-timestamps");
-    assertThat(leader.produced(id)).as(restore.out() + restore.err()).hasSize(14);
+    assertThat(leader.produced(id)).as(restore.out() + restore.err()).hasSize(restored);
+  }
+
+  @Test
+  void a_disk_that_has_only_the_lost_first_segment_is_verified() {
+    withHole.clear();
+    setRetention(9_000_000_000_000L);
+    addFollowerFrom(4);
+    assertThat(records("--verify-leaders")).isEqualTo(10);
+    rig.cluster.put(partition("pay", 0).alive(2, 4, "0:10").onDisk(3, "0:4").leader(2).isr(2));
+    rig.cluster.lead(RestoreRig.PAY, OptionalInt.of(2));
+    assertThat(findings()).contains("HOLES_UNSAVED");
+
+    Rig.Run save = rig.tools.verb("save @head --log-dirs 3=@data --verify-leaders");
+    assertThat(findings()).as(save.out() + save.err()).doesNotContain("HOLES_UNSAVED");
+    assertThat(SalvageContents.read(folder.resolve("head")).ranges())
+        .map(SavedRange::records)
+        .containsExactly(4L);
   }
 }

@@ -77,4 +77,11 @@ final class OlderMetadataTest {
                 .findValues("topics"))
         .anyMatch(topics -> topics.toString().contains("late"));
   }
+
+  @Test
+  void the_verdict_names_those_logs_if_no_step_needs_their_broker() throws IOException {
+    rig.cluster.put(partition("pay", 0).alive(1, "0:10").leader(1).isr(1));
+    disk.log(partition("late", 0).onDisk(3, "0:10").build()).fill(0, 10);
+    assertThat(rig.tools.verb("check --log-dirs 3=@disk").out()).contains("late-0");
+  }
 }

@@ -97,13 +97,10 @@ final class CheckInputReader {
     found.unknown(
         "A trace of an unclean election could not be compared with the leader of",
         search.unanswered());
-    Map<Integer, Set<TopicPartition>> unknownLogs =
-        OlderMetadata.unknownLogs(context.sources(), health);
     IncidentHistory seen =
         context.withEvents(
             search.history(),
-            OlderMetadata.news(
-                search.history().observations().hints(), stopped.values(), unknownLogs),
+            OlderMetadata.news(search.history().observations().hints(), stopped.values()),
             found::notJournalled);
     IncidentHistory incident =
         new LedgerUpdate(context)
@@ -124,8 +121,7 @@ final class CheckInputReader {
             stopped,
             lost,
             minIsrOfOffline(health, stopped),
-            SuspectedElections.byBroker(health, incident),
-            unknownLogs);
+            SuspectedElections.byBroker(health, incident));
     return new CheckInput(
         health,
         incident,

@@ -20,6 +20,15 @@ public record FlawedReplica(
     return new FlawedReplica(id, topicId, other, leaderEpoch, compacted, from, to);
   }
 
+  /** Whether both are of one replica's same offsets, in whichever epoch they were found. */
+  public boolean samePlace(FlawedReplica other) {
+    return id.equals(other.id) && broker == other.broker && from == other.from && to == other.to;
+  }
+
+  public FlawedReplica startingAt(long offset) {
+    return new FlawedReplica(id, topicId, broker, leaderEpoch, compacted, offset, to);
+  }
+
   /** Returns an offline partition with this flaw, if it is that of a live replica. */
   public PartitionState mark(PartitionState partition) {
     if (!partition.offline() || !partition.topicId().equals(topicId)) {

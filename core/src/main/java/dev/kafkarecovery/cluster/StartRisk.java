@@ -114,6 +114,11 @@ public record StartRisk(
     DROPS_UNCOMMITTED(StartVerdict.Kind.SAFE),
     /** It has records before its leader's log start that are within their retention time. */
     DELETED_EARLY(StartVerdict.Kind.SAFE),
+    /**
+     * It discards logs that the cluster lacks. A deletion and controllers from a recent backup look
+     * the same.
+     */
+    DISCARDS_LOGS(StartVerdict.Kind.SAFE),
     /** It truncates records that somebody chose not to save. */
     TRUNCATES_DISMISSED(StartVerdict.Kind.SAFE);
 

@@ -27,6 +27,7 @@ public final class FlawedReplicas {
       if (seen.ended()) {
         flaws.remove(seen.replica());
       } else {
+        flaws.removeIf(seen.replica()::samePlace);
         flaws.add(seen.replica());
       }
     } else if (event instanceof IncidentEvent.LeaderVerified log && open.containsKey(log.id())) {

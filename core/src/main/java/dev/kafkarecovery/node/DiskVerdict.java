@@ -165,6 +165,21 @@ final class DiskVerdict {
         && known.stream().noneMatch(partition -> records.topicIds().contains(partition.topicId()));
   }
 
+  private List<TopicPartition> unknownLogs(ClusterView cluster) {
+    List<TopicPartition> unknown = new ArrayList<>();
+    for (StorageDirectory directory : disk.directories()) {
+      directory
+          .logs()
+          .forEach(
+              (id, log) -> {
+                if (log.hasRecords() && !cluster.partitions().containsKey(id)) {
+                  unknown.add(id);
+                }
+              });
+    }
+    return unknown;
+  }
+
   private static boolean hasPresentTopic(ClusterView cluster, StorageDirectory directory) {
     return directory.logs().values().stream().anyMatch(log -> cluster.partitionOf(log).isPresent());
   }
@@ -205,6 +220,8 @@ final class DiskVerdict {
     }
     if (seen.has(MissingEvidence.Kind.TOPIC)) {
       add(Kind.NOT_COMPARED, "some of its topics are hidden from this user");
+    } else {
+      add(Kind.DISCARDS_LOGS, unknownLogs(cluster));
     }
     disk.directories().forEach(directory -> checkTopics(cluster, directory));
     List<PartitionState> described = disk.describe(seen.partitions(), cluster.topicPolicies());

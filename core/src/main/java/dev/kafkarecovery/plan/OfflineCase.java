@@ -225,6 +225,8 @@ public record OfflineCase(
       // A broker that is starting needs no repair.
       List<Integer> faulty = new ArrayList<>(loss.unseen());
       faulty.removeAll(decision.better());
+      // Nothing fills the hole of a live replica while its partition is offline.
+      faulty.removeAll(decision.partition().brokers(Replica::hasHiddenFlaw));
       return faulty.isEmpty()
           ? naming(loss.unseen(), decision, Cause.UNREADABLE, Recommendation.ELECT)
           : naming(faulty, decision, Cause.UNREADABLE, Recommendation.REPAIR);

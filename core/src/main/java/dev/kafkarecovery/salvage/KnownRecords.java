@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage;
 
+import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.OffsetSet;
 
 /**
@@ -19,8 +20,16 @@ public record KnownRecords(
       new KnownRecords(
           OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY);
 
-  /** Whether a leader was found to lack all these offsets. */
-  public boolean inOneHole(long from, long to) {
-    return !holes.isEmpty() && OffsetSet.plain(from, to).minusOffsets(holes).isEmpty();
+  /**
+   * Whether an offset lies in a hole that ends at this log start. Any other start was set by
+   * retention or a purge.
+   */
+  public boolean lostBefore(long logStart, long offset) {
+    for (EpochRange hole : holes.ranges()) {
+      if (hole.to() == logStart && hole.from() <= offset && offset < logStart) {
+        return true;
+      }
+    }
+    return false;
   }
 }

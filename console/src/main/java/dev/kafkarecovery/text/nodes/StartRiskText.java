@@ -37,6 +37,12 @@ public final class StartRiskText {
             Words.duration(Duration.ofSeconds(bytes / 200_000_000)));
   }
 
+  /** Words {@link StartRisk.Kind#DISCARDS_LOGS}. */
+  public static String discarded(Collection<TopicPartition> ids) {
+    return "a start discards %s, which the cluster lacks and only save --whole-logs copies. Unless those topics were deleted, the controllers may run from a backup: run kafka-recovery quorum first."
+        .formatted(Words.partitions(ids));
+  }
+
   /** Words {@link StartRisk.Kind#ELECTION_SUSPECTED}. */
   public static String suspected(Collection<TopicPartition> ids) {
     return "somebody may have elected a stale replica in %s. The broker's return would then lose records, so read or copy the disk first, or rule that out with --metadata-log."
@@ -175,6 +181,7 @@ public final class StartRiskText {
       case TRUNCATES_IN_FLIGHT ->
           "as after any controlled shutdown, it truncates only the writes to %s that were under way and never committed. Producers with acks=1 may have taken them for written."
               .formatted(partitions);
+      case DISCARDS_LOGS -> discarded(risk.partitions());
       case TRUNCATES_DISMISSED ->
           "it truncates records of %s that were dismissed and never saved. Until it starts, kafka-recovery save can still save them."
               .formatted(partitions);

@@ -270,6 +270,7 @@ public final class VerdictText {
       reasons.add("it also " + truncation(subject.node(), verdict));
     } else if (verdict.kind() == StartVerdict.Kind.SAFE
         && !verdict.has(StartRisk.Kind.TRUNCATES_DISMISSED)
+        && !verdict.has(StartRisk.Kind.DISCARDS_LOGS)
         && !verdict.has(StartRisk.Kind.TRUNCATES_IN_FLIGHT)) {
       reasons.add(
           0,
@@ -322,7 +323,11 @@ public final class VerdictText {
       }
       String ifStarting =
           verdict.has(StartRisk.Kind.COMPARED_WHILE_RUNNING) ? "STOP IT OR SAVE" : "STOP IT";
-      return (starting ? ifStarting : "DO NOT START") + ": would truncate unsaved records";
+      String why =
+          verdict.has(StartRisk.Kind.BEING_READ)
+              ? "its disk is being compared"
+              : "would truncate unsaved records";
+      return (starting ? ifStarting : "DO NOT START") + ": " + why;
     }
     if (starting && advice.outcome().onlyNeedsSetting()) {
       return "ACT NOW: Kafka would elect it";

@@ -337,6 +337,11 @@ public final class DecisionText {
     }
     List<Integer> unread = new ArrayList<>(loss.unseen());
     unread.removeAll(decision.lostRecords());
+    Replica leader = decision.partition().replica(decision.leader().orElse(-1)).orElse(null);
+    if (leader != null && leader.hasHiddenFlaw()) {
+      unread.removeAll(List.of(leader.broker()));
+      sentences.add(HistoryText.flawedLeader(leader));
+    }
     List<Integer> guessed = decision.partition().brokers(Replica::guessed);
     if (unread.removeAll(guessed)) {
       sentences.add(

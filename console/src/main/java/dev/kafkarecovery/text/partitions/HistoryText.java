@@ -9,8 +9,10 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.LostWrites;
 import dev.kafkarecovery.plan.ReplicaHistory;
 import dev.kafkarecovery.plan.ReplicaRanking;
+import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.text.TextTable;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.findings.FindingText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +34,21 @@ public final class HistoryText {
     return role(decision, history)
         + (removed == 0 ? "" : ", truncates " + bound + Words.number(removed))
         + (older == 0 ? "" : ", deletes %s%s older".formatted(bound, Words.number(older)));
+  }
+
+  /** Returns what consumers miss if a replica with a known flaw leads. */
+  public static String flawedLeader(Replica leader) {
+    return "Broker %d has %s: if it leads, consumers miss those records too."
+        .formatted(leader.broker(), flaws(leader));
+  }
+
+  /** Returns the flaws that a verification has found in a live replica. */
+  public static String flaws(Replica replica) {
+    return Words.few(
+        replica.flaws().stream()
+            .map(flaw -> FindingText.hole(new SavedRange.Offsets(flaw.from(), flaw.to())))
+            .toList(),
+        2);
   }
 
   /** Returns the words before a count of offsets that may hold fewer records. */

@@ -5,6 +5,7 @@ import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.elections.ElectionCheck;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.salvage.LeaderVerification;
 import dev.kafkarecovery.plan.PossibleCopy;
@@ -53,20 +54,15 @@ public final class ReleaseText {
 
   /** Warns of the logs that the start of a step's brokers would discard. */
   public static Optional<String> discardedLogs(Advice advice, Step step) {
-    Findings found = advice.findings().orElse(null);
-    boolean leadsToStart =
-        step.action().starts() || step.action() == Action.FIX || step.action() == Action.KEEP_DOWN;
-    if (found == null || !leadsToStart) {
-      return Optional.empty();
-    }
     Set<TopicPartition> ids = new TreeSet<>();
-    step.nodes()
-        .forEach(node -> ids.addAll(found.offline().unknownLogs().getOrDefault(node, Set.of())));
+    if (step.action().starts() || step.action() == Action.FIX) {
+      advice
+          .risks(step.nodes(), StartRisk.Kind.DISCARDS_LOGS)
+          .forEach(risk -> ids.addAll(risk.partitions()));
+    }
     return ids.isEmpty()
         ? Optional.empty()
-        : Optional.of(
-            "A start discards %s, which the cluster lacks. Unless those topics were deleted, the controllers may run from a backup: run kafka-recovery quorum first."
-                .formatted(Words.partitions(ids)));
+        : Optional.of(Words.capital(StartRiskText.discarded(ids)));
   }
 
   /** Returns why to verify the leaders, and at what cost. */

@@ -91,6 +91,11 @@ final class HistoryPicture {
         canvas.putRight(canvas.width(), ++y, outcome, Role.TEXT);
       }
       y++;
+      if (history.replica().hasHiddenFlaw()) {
+        for (String line : Text.wrap("╳ " + HistoryText.flaws(history.replica()), room)) {
+          canvas.put(margin, y++, line, Role.LOSS);
+        }
+      }
     }
     for (Replica replica : partition.replicas()) {
       if (replica.latestLog().isEmpty()) {
@@ -156,6 +161,12 @@ final class HistoryPicture {
           0,
           "╌".repeat(scale.column(log.startOffset() + older(history)) - start),
           Role.LOSS);
+    }
+    if (history.replica().hasHiddenFlaw()) {
+      history
+          .replica()
+          .flaws()
+          .forEach(flaw -> row.put(scale.column(flaw.from()), 0, "╳", Role.LOSS));
     }
     boolean trunk =
         history.relation() == ReplicaHistory.Relation.LEADS

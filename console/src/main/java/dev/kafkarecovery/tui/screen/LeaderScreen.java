@@ -1,11 +1,13 @@
 package dev.kafkarecovery.tui.screen;
 
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.partitions.HistoryText;
 import dev.kafkarecovery.text.partitions.LossText;
 import dev.kafkarecovery.text.results.OverrideText;
 import dev.kafkarecovery.text.results.ResultText;
@@ -240,6 +242,8 @@ final class LeaderScreen extends Screen {
   /** What choosing an older log means, in plain words. */
   private String warning(Decision decision) {
     DataLoss loss = loss(decision, brokers.get(cursor));
-    return OverrideText.warning(loss);
+    Replica leader = decision.partition().replica(brokers.get(cursor)).orElseThrow();
+    String flaws = leader.hasHiddenFlaw() ? HistoryText.flawedLeader(leader) : "";
+    return (OverrideText.warning(loss) + " " + flaws).strip();
   }
 }

@@ -4,6 +4,7 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.AffectedClients;
+import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.plan.DataLoss;
@@ -192,6 +193,18 @@ final class HistoryPictureTest {
     List<String> lines = draw(partition, 3, AffectedClients.NONE, 76);
     assertThat(bar(lines, 1).indexOf('\\')).isEqualTo(column(lines, 40));
     assertThat(bar(lines, 1).lastIndexOf('\\')).isEqualTo(column(lines, 60));
+  }
+
+  @Test
+  void a_known_hole_is_marked_on_its_bar() {
+    PartitionState intact = partition("t", 0).alive(1, "0:160").alive(2, "0:150").build();
+    PartitionState partition =
+        new FlawedReplica(intact.id(), intact.topicId(), 1, 0, false, 50, 145).mark(intact);
+    List<String> lines = draw(partition, 1, AffectedClients.NONE, 76);
+    assertThat(bar(lines, 1).indexOf("=x="))
+        .isStrictlyBetween(column(lines, 0), column(lines, 150));
+    assertThat(lines.get(lines.indexOf(bar(lines, 1)) + 1)).contains("50 to 144");
+    assertThat(bar(lines, 2)).doesNotContain("=x=");
   }
 
   private static List<String> draw(

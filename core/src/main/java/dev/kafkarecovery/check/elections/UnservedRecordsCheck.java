@@ -44,7 +44,6 @@ public final class UnservedRecordsCheck implements Check {
   public void run(CheckInput evidence, FindingList found) throws InterruptedException {
     StorageTraces storage = evidence.storage();
     addStrays(storage, evidence.health(), found);
-
     addNewDisks(storage, evidence.health(), found);
     boolean allListed = storage.listed().containsAll(evidence.health().liveBrokers());
     found.limit(

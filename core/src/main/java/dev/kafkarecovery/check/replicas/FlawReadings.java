@@ -33,9 +33,14 @@ final class FlawReadings {
     UNKNOWN
   }
 
+  /**
+   * @param from the flaw's first offset that is not before the replica's log start
+   */
+  private record Reading(Records records, long from) {}
+
   private final Cluster cluster;
   private final Deadline deadline;
-  private final Map<FlawedReplica, Records> read = new HashMap<>();
+  private final Map<FlawedReplica, Reading> read = new HashMap<>();
 
   /** Blocks. */
   FlawReadings(RecoveryContext context, ClusterHealth health, List<FlawedReplica> flaws)
@@ -51,11 +56,11 @@ final class FlawReadings {
     }
     byBroker.keySet().retainAll(health.liveBrokers());
     byBroker.keySet().removeAll(health.silent());
-    List<BackgroundTask<Map<FlawedReplica, Records>>> tasks = new ArrayList<>();
+    List<BackgroundTask<Map<FlawedReplica, Reading>>> tasks = new ArrayList<>();
     for (Set<FlawedReplica> ofBroker : byBroker.values()) {
       tasks.add(new BackgroundTask<>("read-flaws", () -> readAll(ofBroker)));
     }
-    for (BackgroundTask<Map<FlawedReplica, Records>> task : tasks) {
+    for (BackgroundTask<Map<FlawedReplica, Reading>> task : tasks) {
       read.putAll(task.get());
     }
   }
@@ -64,26 +69,42 @@ final class FlawReadings {
   Map<Integer, Records> of(FlawedReplica flaw, PartitionHealth partition) {
     Map<Integer, Records> replicas = new TreeMap<>();
     for (int broker : partition.replicas()) {
-      replicas.put(broker, read.getOrDefault(flaw.on(broker), Records.UNKNOWN));
+      replicas.put(broker, at(flaw.on(broker)).records());
     }
     return replicas;
   }
 
-  private Map<FlawedReplica, Records> readAll(Set<FlawedReplica> flaws)
+  /** Returns a flaw without the offsets that an intact leader has deleted since. */
+  FlawedReplica narrowed(FlawedReplica flaw, PartitionHealth partition) {
+    Reading leader = at(flaw.on(partition.leader()));
+    return leader.records() == Records.SERVED ? flaw.startingAt(leader.from()) : flaw;
+  }
+
+  private Reading at(FlawedReplica flaw) {
+    return read.getOrDefault(flaw, new Reading(Records.UNKNOWN, flaw.from()));
+  }
+
+  private Map<FlawedReplica, Reading> readAll(Set<FlawedReplica> flaws)
       throws InterruptedException {
-    Map<FlawedReplica, Records> results = new HashMap<>();
+    Map<FlawedReplica, Reading> results = new HashMap<>();
     for (FlawedReplica flaw : flaws) {
       results.put(flaw, readAt(flaw, flaw.from()));
     }
     return results;
   }
 
-  private Records readAt(FlawedReplica flaw, long offset) throws InterruptedException {
+  private Reading readAt(FlawedReplica flaw, long offset) throws InterruptedException {
     if (deadline.passed()) {
-      return Records.UNKNOWN;
+      return new Reading(Records.UNKNOWN, offset);
     }
     Observed<LogChunk> answer =
         cluster.readLog(flaw.id(), flaw.topicId(), flaw.broker(), offset, 1, deadline.remaining());
+    long start = answer.asOptional().map(LogChunk::startOffset).orElse(offset);
+    boolean startsInHole = offset < start && start < flaw.to() && flaw.to() != Long.MAX_VALUE;
+    return startsInHole ? readAt(flaw, start) : new Reading(judge(flaw, offset, answer), offset);
+  }
+
+  private static Records judge(FlawedReplica flaw, long offset, Observed<LogChunk> answer) {
     LogChunk chunk = answer.asOptional().orElse(null);
     if (chunk == null) {
       return answer.equals(LogChunk.CORRUPT) ? Records.MISSING : Records.UNKNOWN;
@@ -92,11 +113,8 @@ final class FlawReadings {
       return Records.EXPIRED;
     }
     if (chunk.startOffset() > offset) {
-      // A corrupt batch is gone with its segment, but a hole can reach beyond the log start.
-      if (flaw.to() == Long.MAX_VALUE) {
-        return Records.SERVED;
-      }
-      return chunk.startOffset() < flaw.to() ? readAt(flaw, chunk.startOffset()) : Records.DELETED;
+      // A corrupt batch is gone with its segment.
+      return flaw.to() == Long.MAX_VALUE ? Records.SERVED : Records.DELETED;
     }
     return HoleSearch.beginsBefore(chunk, flaw.to()) ? Records.SERVED : Records.MISSING;
   }

@@ -32,7 +32,6 @@ public record FlawedReplicaCheck(RecoveryContext context) {
   /** Adds the findings, and returns the history with the flaws that have spread or ended. */
   public IncidentHistory run(IncidentHistory history, ClusterHealth health, FindingList found)
       throws InterruptedException {
-
     List<FlawedReplica> known = history.observations().hints().flawed().all();
     FlawReadings readings = new FlawReadings(context, health, known);
     Set<FlawedReplica> onlyOnDisks = new LinkedHashSet<>();
@@ -50,14 +49,15 @@ public record FlawedReplicaCheck(RecoveryContext context) {
       Map<Integer, Records> replicas = readings.of(flaw, partition);
       List<Integer> lacking = lacking(flaw, partition, replicas);
       boolean removed = removedEverywhere(flaw, partition, replicas);
+      FlawedReplica left = readings.narrowed(flaw, partition);
       for (int broker : removed ? List.<Integer>of() : lacking) {
         if (!lacking.containsAll(partition.isr())) {
-          replaceable.add(flaw.on(broker));
+          replaceable.add(left.on(broker));
         } else if (broker == partition.leader() && !partition.down().isEmpty()) {
-          onlyOnDisks.add(flaw.on(broker));
+          onlyOnDisks.add(left.on(broker));
         }
-        if (!known.contains(flaw.on(broker))) {
-          news.add(new IncidentEvent.ReplicaFlawed(flaw.on(broker), /* ended= */ false));
+        if (known.stream().noneMatch(left.on(broker)::samePlace)) {
+          news.add(new IncidentEvent.ReplicaFlawed(left.on(broker), /* ended= */ false));
         }
       }
       // Until every live replica is read, one may have copied the flaw.
@@ -71,6 +71,9 @@ public record FlawedReplicaCheck(RecoveryContext context) {
       boolean replaced = replicas.getOrDefault(flaw.broker(), Records.SERVED) == Records.SERVED;
       if (removed || (replaced && allRead)) {
         news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ true));
+      } else if (!left.equals(flaw)) {
+        news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ true));
+        news.add(new IncidentEvent.ReplicaFlawed(left, /* ended= */ false));
       }
     }
     found.add(HOLES_UNSAVED, List.copyOf(onlyOnDisks), FindingAction.VERIFY_LEADERS);

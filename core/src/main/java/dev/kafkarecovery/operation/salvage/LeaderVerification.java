@@ -151,6 +151,12 @@ public record LeaderVerification(
       if (led != null && own != null && brokers.contains(broker)) {
         long from = Math.max(localStart(led), localStart(own));
         long to = Truncation.offset(led, own).orElse(0);
+        List<Offsets> head = lostHead(partition, broker);
+        if (from >= to && !head.isEmpty()) {
+          // The disk has nothing but what the leader has lost.
+          from = head.get(0).from();
+          to = Math.min(head.get(0).to(), own.endOffset());
+        }
         if (from < to) {
           ranges.add(
               new TruncatedRange(
@@ -299,7 +305,8 @@ public record LeaderVerification(
    * start on. Without the journal it looks like a purge.
    */
   private List<Offsets> lostHead(PartitionState partition, int disk) {
-    long start = partition.log(partition.leader().orElseThrow()).orElseThrow().startOffset();
+    long start =
+        partition.log(partition.leader().orElse(-1)).map(ReplicaLog::startOffset).orElse(0L);
     long from = start;
     for (FlawedReplica flaw : journalled.flawed().of(partition.id())) {
       if (flaw.to() == start
@@ -308,9 +315,10 @@ public record LeaderVerification(
         from = Math.min(from, flaw.from());
       }
     }
-    from = Math.max(from, localStart(partition.log(disk).orElseThrow()));
+    ReplicaLog own = partition.log(disk).orElseThrow();
+    from = Math.max(from, localStart(own));
     List<Offsets> head = new ArrayList<>();
-    if (from < start) {
+    if (from < Math.min(start, own.endOffset())) {
       head.add(new Offsets(from, start));
     }
     return head;
