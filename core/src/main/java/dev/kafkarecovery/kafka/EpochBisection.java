@@ -4,8 +4,8 @@ import dev.kafkarecovery.cluster.EpochEnd;
 
 /**
  * Checks where an epoch ends against the batches of the log. Deleting records also cuts a broker's
- * list of epochs. If a crash brings the records back, the broker claims that every older epoch ends
- * where that list begins. Pure: it says what to read, and takes the answers.
+ * list of epochs. If a crash brings the records back, or the list is lost, the broker claims that
+ * every older epoch ends where that list begins. Pure: it says what to read, and takes the answers.
  */
 final class EpochBisection {
   private final EpochEnd claimed;

@@ -265,8 +265,8 @@ final class ReplicaLogReader {
   }
 
   /**
-   * As {@link #epochs}, but what is said of offline partitions is checked against their batches
-   * wherever the broker may know no epoch so old. Those whose batches cannot be read are missing.
+   * As {@link #epochs}, but the answers are checked against the batches wherever the broker may
+   * know no epoch so old. Those whose batches cannot be read are missing.
    */
   Map<TopicPartition, Optional<EpochEnd>> checkedEpochs(Map<PartitionState, Integer> lookups)
       throws BrokerException, InterruptedException {
@@ -276,7 +276,7 @@ final class ReplicaLogReader {
     lookups.forEach(
         (partition, epoch) -> {
           EpochEnd end = found.getOrDefault(partition.id(), Optional.empty()).orElse(null);
-          if (end != null && partition.offline() && end.epoch() == epoch && end.endOffset() > 0) {
+          if (end != null && end.epoch() == epoch && end.endOffset() > 0) {
             checks.put(partition.id(), new EpochBisection(end));
             if (epoch > 0) {
               older.put(partition, epoch - 1);

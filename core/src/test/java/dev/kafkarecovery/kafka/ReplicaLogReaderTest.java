@@ -75,7 +75,9 @@ final class ReplicaLogReaderTest {
   private Map<TopicPartition, Optional<EpochEnd>> endsOfEpochOne() throws Exception {
     Map<PartitionState, Integer> lookups = new HashMap<>();
     for (int index = 0; index < PARTITIONS; index++) {
-      lookups.put(Partitions.partition("orders", index).dead(2).isr(2).build(), 1);
+      Partitions orders = Partitions.partition("orders", index).dead(2);
+      lookups.put(
+          (index == 0 ? orders.alive(1, "3:20").leader(1).isr(1) : orders.isr(2)).build(), 1);
     }
     try (FakePort port =
         new FakePort(new FakeBroker().on(ApiKeys.FETCH, FetchRequest.class, this::fetch))) {

@@ -286,9 +286,7 @@ public final class BrokerDisks {
   public Set<Integer> current() {
     Set<Integer> brokers = layouts().inUse();
     for (DiskReader reader : byBroker.values()) {
-      // No process holds the lock of a copy.
-      boolean locked = reader.stopped().disks().stream().allMatch(DirectoryLogs::running);
-      if (locked || lastUses.stoppedOn(reader.stopped())) {
+      if (lastUses.stoppedOn(reader.stopped())) {
         brokers.add(reader.broker());
       }
     }

@@ -261,13 +261,4 @@ final class MovingFilesTest {
     assertThat(logs.lockHidden()).isEqualTo(hasLockFile);
     assertThat(logs.mayServe()).isEqualTo(mayServe);
   }
-
-  @Test
-  void a_directory_whose_lock_is_held_is_no_copy() throws Exception {
-    open(false);
-    assertThat(disks.current()).containsExactly(3);
-    lock.close();
-    open(false);
-    assertThat(disks.current()).isEmpty();
-  }
 }
