@@ -312,8 +312,9 @@ final class LeaderHolesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"4, 14", "5, 10"})
-  void a_lost_first_segment_is_put_back_unless_a_purge_has_passed_it(long start, int restored) {
+  @CsvSource({"4, 9000000000000, 14", "5, 9000000000000, 10", "4, 1000, 10"})
+  void a_lost_first_segment_is_put_back_unless_it_was_purged_or_has_expired(
+      long start, long retentionMs, int restored) {
     TopicPartition id = new TopicPartition("pay", 0);
     withHole.clear();
     setRetention(9_000_000_000_000L);
@@ -331,8 +332,9 @@ final class LeaderHolesTest {
     leader.create(id, rig.cluster.state(id).topicId(), 4);
     leader.put(id, RestoreRig.plain(0, 4, "a b c d e f"));
     leader.logStart = start;
+    setRetention(retentionMs);
 
-    assertThat(records("--verify-leaders")).isEqualTo(20);
+    assertThat(save("--verify-leaders").get("complete").asBoolean()).isTrue();
     Rig.Run restore = rig.tools.verb("restore @saved --yes --new-timestamps");
     assertThat(leader.produced(id)).as(restore.out() + restore.err()).hasSize(restored);
   }

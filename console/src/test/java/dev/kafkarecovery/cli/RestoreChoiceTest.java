@@ -12,6 +12,7 @@ import static org.apache.kafka.common.record.internal.ControlRecordType.COMMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicClient;
@@ -139,6 +140,25 @@ final class RestoreChoiceTest extends RestoreFixture {
     assertThat(incident.rig.report().toString())
         .contains("NEWER_VALUE")
         .doesNotContain("ABANDONED");
+  }
+
+  @Test
+  void a_transaction_whose_marker_is_damaged_is_not_decided_by_the_next_one() throws Exception {
+    incident.rig.cluster.logs(
+        (id, broker, offset, bytes) -> {
+          MemoryRecords batch =
+              switch ((int) offset) {
+                case 10 -> transactional(0, 10, 7, "undecided");
+                case 11 -> MemoryRecords.EMPTY;
+                case 12 -> transactional(0, 12, 7, "committed");
+                default -> marker(0, 13, 7, COMMIT);
+              };
+          return Observed.known(new LogChunk(batch.buffer(), offset == 11 ? 12 : 0, 14));
+        });
+    incident.elect(pay().alive(1, "0:10").onDisk(3, "0:14").isr(3));
+
+    incident.rig.tools.verb("restore @saved --yes");
+    assertThat(incident.restored()).isEqualTo("committed");
   }
 
   /** Makes the manifest like that of an earlier release. */

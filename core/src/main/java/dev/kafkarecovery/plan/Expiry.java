@@ -99,6 +99,13 @@ public record Expiry(Optional<TopicPolicy> retention, Instant now) {
     return deletedEarly(deletedTimestamp(older).orElse(-1), later);
   }
 
+  /**
+   * Whether retention can have deleted from a live replica what a disk has before that log start.
+   */
+  public boolean mayExplain(Replica disk, Replica later) {
+    return !deletedEarly(deletedTimestamp(disk).orElse(now.toEpochMilli()), later);
+  }
+
   /** Whether retention would have kept a record of this time, which a live replica has deleted. */
   public boolean deletedEarly(long newest, Replica later) {
     if (retention.isEmpty() || newest < 0 || !later.online()) {

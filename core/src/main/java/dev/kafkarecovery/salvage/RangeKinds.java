@@ -10,6 +10,7 @@ final class RangeKinds implements AutoCloseable {
   private final SavedRange saved;
   private final TransactionOutcomes outcomes = new TransactionOutcomes();
   private boolean scanned;
+  private long scannedEnd;
 
   RangeKinds(Path salvage, SavedRange saved) {
     this.salvage = salvage;
@@ -18,10 +19,18 @@ final class RangeKinds implements AutoCloseable {
 
   Kind of(RecordBatch batch) {
     if (batch.isTransactional() && !scanned) {
-      SavedBatches.forEach(salvage, saved, outcomes::add);
+      SavedBatches.forEach(salvage, saved, this::scan);
       scanned = true;
     }
     return outcomes.kind(batch);
+  }
+
+  private void scan(RecordBatch batch) {
+    if (saved.hasGapBetween(scannedEnd, batch.baseOffset())) {
+      outcomes.addGap();
+    }
+    scannedEnd = batch.nextOffset();
+    outcomes.add(batch);
   }
 
   @Override

@@ -92,6 +92,15 @@ public record SavedRange(
     return files.stream().mapToLong(SavedFile::records).sum();
   }
 
+  /**
+   * Whether unsaved offsets lie between two of its batches. Those may have held any transaction's
+   * marker.
+   */
+  public boolean hasGapBetween(long previousEnd, long baseOffset) {
+    return previousEnd < baseOffset
+        && deleted.stream().anyMatch(gap -> gap.from() < baseOffset && gap.to() > previousEnd);
+  }
+
   /** The offset from which its records are known to be abandoned; its end if none are. */
   public long abandonedFrom() {
     return election.map(Election::abandonedFrom).orElse(range.to());

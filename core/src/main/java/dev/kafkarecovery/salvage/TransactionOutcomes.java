@@ -33,6 +33,11 @@ public final class TransactionOutcomes implements AutoCloseable {
     }
   }
 
+  /** Leaves the open transactions undecided, since the next markers may end later ones. */
+  void addGap() {
+    open.clear();
+  }
+
   /** What the records of a batch are, as far as the added batches tell. */
   public Kind kind(RecordBatch batch) {
     if (batch.isControlBatch()) {

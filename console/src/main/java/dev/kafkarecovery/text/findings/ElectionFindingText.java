@@ -18,6 +18,7 @@ import dev.kafkarecovery.text.findings.FindingTexts.Description;
 import dev.kafkarecovery.text.findings.FindingTexts.KindText;
 import dev.kafkarecovery.text.nodes.PodText;
 import dev.kafkarecovery.text.partitions.ExternalElectionText;
+import dev.kafkarecovery.text.partitions.HistoryText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -209,7 +210,7 @@ final class ElectionFindingText {
                   flaw.id(),
                   flaw.broker(),
                   leads ? "LEADS, and " : "",
-                  FindingText.hole(new SavedRange.Offsets(flaw.from(), flaw.to()))));
+                  HistoryText.hole(new SavedRange.Offsets(flaw.from(), flaw.to()))));
     }
     return lines;
   }

@@ -8,7 +8,6 @@ import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.journal.repairs.FindingSummary;
-import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.partitions.ExternalElectionText;
 import java.util.ArrayList;
@@ -138,15 +137,5 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
     }
     return Optional.of(
         "A restore leaves out doubtful records, because they could be repeats or unwanted. Its review, also with --dry-run, names the option that includes each kind.");
-  }
-
-  /**
-   * Words the offsets that a replica does not serve. A run without an end begins at a corrupt
-   * batch.
-   */
-  public static String hole(SavedRange.Offsets hole) {
-    return hole.to() == Long.MAX_VALUE
-        ? "A CORRUPT BATCH at offset " + hole.from()
-        : "A HOLE at offsets %d to %d".formatted(hole.from(), hole.to() - 1);
   }
 }

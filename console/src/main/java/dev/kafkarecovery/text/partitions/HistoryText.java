@@ -12,7 +12,6 @@ import dev.kafkarecovery.plan.ReplicaRanking;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.text.TextTable;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.text.findings.FindingText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -46,9 +45,19 @@ public final class HistoryText {
   public static String flaws(Replica replica) {
     return Words.few(
         replica.flaws().stream()
-            .map(flaw -> FindingText.hole(new SavedRange.Offsets(flaw.from(), flaw.to())))
+            .map(flaw -> hole(new SavedRange.Offsets(flaw.from(), flaw.to())))
             .toList(),
         2);
+  }
+
+  /**
+   * Words the offsets that a replica does not serve. A run without an end begins at a corrupt
+   * batch.
+   */
+  public static String hole(SavedRange.Offsets hole) {
+    return hole.to() == Long.MAX_VALUE
+        ? "A CORRUPT BATCH at offset " + hole.from()
+        : "A HOLE at offsets %d to %d".formatted(hole.from(), hole.to() - 1);
   }
 
   /** Returns the words before a count of offsets that may hold fewer records. */

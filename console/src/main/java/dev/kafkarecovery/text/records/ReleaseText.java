@@ -10,8 +10,8 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.operation.salvage.LeaderVerification;
 import dev.kafkarecovery.plan.PossibleCopy;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.text.findings.FindingText;
 import dev.kafkarecovery.text.nodes.StartRiskText;
+import dev.kafkarecovery.text.partitions.HistoryText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +83,7 @@ public final class ReleaseText {
             (id, holes) ->
                 lines.add(
                     "%s: its leader has %s. A save copies the disk's log from there on."
-                        .formatted(id, Words.few(holes.stream().map(FindingText::hole).toList()))));
+                        .formatted(id, Words.few(holes.stream().map(HistoryText::hole).toList()))));
     return lines;
   }
 
@@ -126,7 +126,7 @@ public final class ReleaseText {
                     "%s: its leader and the disks all have %s%s. Unless the topic was once compacted, those records are lost, or only on another replica: look at its other copies before you replace one."
                         .formatted(
                             id,
-                            FindingText.hole(gaps.get(0)),
+                            HistoryText.hole(gaps.get(0)),
                             gaps.size() > 1 ? ", and more" : "")));
     if (!result.earlier().isEmpty()) {
       lines.add(

@@ -222,16 +222,14 @@ public record LeaderVerification(
     }
     for (TruncatedRange range : ranges) {
       try {
-        List<Offsets> own = lostHead(partition, range.broker());
+        Replica disk = partition.replica(range.broker()).orElseThrow();
+        boolean expired = expiry.mayExplain(disk, partition.replica(range.leader()).orElseThrow());
+        List<Offsets> own = expired ? new ArrayList<>() : lostHead(partition, range.broker());
         long first = own.isEmpty() ? range.from() : own.get(0).from();
         own.addAll(search.holes(range, gaps, compacted));
         if (!own.isEmpty()) {
           holes.addAll(own);
-          unsaved.add(
-              LogTail.of(
-                  partition,
-                  partition.replica(range.broker()).orElseThrow(),
-                  Math.max(first, own.get(0).from())));
+          unsaved.add(LogTail.of(partition, disk, Math.max(first, own.get(0).from())));
         }
       } catch (SalvageException e) {
         result.failed().putIfAbsent(partition.id(), String.valueOf(e.getMessage()));

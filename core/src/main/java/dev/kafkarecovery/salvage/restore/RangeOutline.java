@@ -35,18 +35,28 @@ final class RangeOutline {
   private long firstTimestampMs = Long.MAX_VALUE;
 
   private boolean hasMarkers;
+  private long end;
 
   RangeOutline(Path salvage, SavedRange saved) {
     this.saved = saved;
     this.salvage = salvage;
     forEachBatch(this::add);
+    passGapsBefore(saved.range().to());
   }
 
   void forEachBatch(Consumer<RecordBatch> visitor) {
     SavedBatches.forEach(salvage, saved, visitor);
   }
 
+  private void passGapsBefore(long offset) {
+    if (saved.hasGapBetween(end, offset)) {
+      unfinished.clear();
+    }
+  }
+
   private void add(RecordBatch batch) {
+    passGapsBefore(batch.baseOffset());
+    end = batch.nextOffset();
     int epoch = batch.partitionLeaderEpoch();
     epochEnds.put(epoch, batch.nextOffset());
     maxTimestampMs = Math.max(maxTimestampMs, batch.maxTimestamp());
