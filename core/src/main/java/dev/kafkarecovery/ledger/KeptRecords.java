@@ -42,6 +42,9 @@ final class KeptRecords {
   /** The latest log start that was read. A later one is taken for retention's work. */
   private long latestStart;
 
+  /** The last epoch whose leader's batches were compared with other logs. */
+  private int comparedIn = -1;
+
   private final Map<Integer, OffsetSet> flawsOfLeaders = new TreeMap<>();
 
   KeptRecords(EpochTree tree, OffsetSet seen, boolean mayBeCompacted) {
@@ -94,6 +97,7 @@ final class KeptRecords {
     for (LogReading log : reading.stopped()) {
       lacks = lacks.union(log.records(tree).from(leader.divergence(log).orElse(Long.MAX_VALUE)));
     }
+    comparedIn = reading.leader().isPresent() ? reading.leaderEpoch() : -1;
     int lastClosed = reading.leaderEpoch() - (reading.leader().isPresent() ? 1 : 0);
     boolean revives = dropped.contains(leader.lastEpoch(), leader.end() - 1);
     take(
@@ -159,7 +163,9 @@ final class KeptRecords {
         }
       }
     }
-    take(mayBeCompacted ? has.minus(dropped) : has, lacks, Math.min(answer.start(), latestStart));
+    // A leader answers from its epoch checkpoint, which it may have lost. Its batches count more.
+    boolean revives = !mayBeCompacted && answer.leaderEpoch() != comparedIn;
+    take(revives ? has : has.minus(dropped), lacks, Math.min(answer.start(), latestStart));
   }
 
   private void take(OffsetSet inHistory, OffsetSet lacks, long start) {
