@@ -77,9 +77,17 @@ public final class GroupFindingText {
 
   private static Description willSkip(Finding<Rewind> finding, Findings all) {
     List<Rewind> rewinds = finding.evidence();
+    boolean mayGoBack =
+        rewinds.stream()
+            .anyMatch(
+                rewind ->
+                    rewind.active() && rewind.commit().epoch().isPresent() && !rewind.staleEpoch());
     return new Description(
-        "will skip " + Words.count(distance(rewinds), "offset"),
+        (mayGoBack ? "may skip " : "will skip ") + Words.count(distance(rewinds), "offset"),
         "These commits belong to truncated records, so new records at those offsets would be skipped. Rewind before the consumers restart."
+            + (mayGoBack
+                ? " A running consumer that tracks leader epochs goes back by itself, which ends this step within seconds."
+                : "")
             + stopFirst(rewinds)
             + hiddenCommits(all),
         rewinds.stream().map(GroupFindingText::divergence).toList());

@@ -281,12 +281,15 @@ public final class SavePresenter {
     }
     Optional<Compared> known = current();
     if (known.isEmpty()) {
-      String title = "Look for unsaved records on " + Words.brokers(withDisks);
+      boolean awaited =
+          !operations.running()
+              && console.state().advice().steps().stream().anyMatch(SavePresenter::asksForSave);
+      String title = "Save records from " + Words.brokers(withDisks);
       return List.of(
           trouble.isEmpty()
               ? StepRow.of(
                   KEY,
-                  StepRow.State.OPEN,
+                  awaited ? StepRow.State.RUNNING : StepRow.State.OPEN,
                   title,
                   "comparing ...",
                   List.of("Their disks are being compared with the leaders."))
@@ -406,8 +409,7 @@ public final class SavePresenter {
                       .formatted(
                           Words.number(progress.replicas()),
                           Words.count(comparison.proposal().unsaved().size(), "log")),
-                  OptionalDouble.of(
-                      (double) progress.replicas() / comparison.proposal().unsaved().size()),
+                  OptionalDouble.empty(),
                   List.of());
             });
   }
