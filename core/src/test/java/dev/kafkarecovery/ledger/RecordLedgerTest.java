@@ -76,6 +76,15 @@ final class RecordLedgerTest {
   }
 
   @Test
+  void an_answer_does_not_overrule_the_batches_of_the_same_leader() {
+    elect(pay().alive(1, "0:50").dead(3).isr(3).build(), 1);
+    PartitionState led = pay().alive(1, "0:50 2:150").onDisk(3, "0:120").leader(1).isr(1).build();
+    seen.add(PartitionReading.besideLeader(led, ElectionSources.NONE));
+    answer(led.leaderEpoch(), 0, Map.of(0, new EpochEnd(0, 150)));
+    assertThat(ledger().dropped()).isEqualTo(OffsetSet.of(0, 50, 120));
+  }
+
+  @Test
   void an_answer_at_the_log_start_proves_nothing() {
     elect(pay().alive(1, "0:100").onDisk(3, "0:150").isr(3).build(), 1);
     answer(5, 200, Map.of(0, new EpochEnd(0, 200)));
