@@ -144,14 +144,13 @@ final class ReplicaFindings {
     assertThat(cluster.readableOffsets(id)).hasSize(10);
   }
 
-  static void damagedFollowerLeads(FindingCluster cluster, FindingChecks checks) throws Exception {
+  static void leaderDamagedToo(FindingCluster cluster, FindingChecks checks) throws Exception {
     TopicPartition id = cluster.create("invoices", 1, 2, 3);
     cluster.write(id, 10);
     cluster.stop(3);
     cluster.damageFirstBatch(2, id);
     assertThat(verifyLeaders(cluster, checks)).isEqualTo(1);
-    cluster.beginMove(id, List.of(2, 3));
-    cluster.awaitIsr(id, 2);
+    cluster.damageFirstBatch(1, id);
 
     checks.expect("HOLES_UNSAVED", id);
     assertThat(verifyLeaders(cluster, checks)).isZero();

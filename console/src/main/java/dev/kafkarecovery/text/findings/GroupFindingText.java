@@ -86,7 +86,7 @@ public final class GroupFindingText {
         (mayGoBack ? "may skip " : "will skip ") + Words.count(distance(rewinds), "offset"),
         "These commits belong to truncated records, so new records at those offsets would be skipped. Rewind before the consumers restart."
             + (mayGoBack
-                ? " A running consumer that tracks leader epochs goes back by itself, which ends this step within seconds."
+                ? " A running consumer that tracks leader epochs goes back by itself, and its next commit ends this step."
                 : "")
             + stopFirst(rewinds)
             + hiddenCommits(all),

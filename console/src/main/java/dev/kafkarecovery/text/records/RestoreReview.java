@@ -165,8 +165,7 @@ public record RestoreReview(RestoreProposal proposal) {
       lines.add("Leave out: " + records + "." + choice(left.getKey(), including, effect));
     }
     if (skipped.containsKey(RecordStatus.ABANDONED) && skipped.size() > 1) {
-      lines.add(
-          "A record with several reasons counts under one, which may not be the one shown so far.");
+      lines.add("A record with several reasons counts under only one, so more may be abandoned.");
     }
     if (proposal.omitsDismissed()) {
       lines.add("Dismissed records stay out while an interrupted restore is being finished.");

@@ -262,7 +262,6 @@ public final class SavePresenter {
   }
 
   public List<StepRow> rows() {
-
     List<StepRow> rows = new ArrayList<>(segments.rows());
     rows.addAll(diskRows());
     rows.addAll(release.rows(offer()));
