@@ -41,7 +41,7 @@ public final class SalvageText {
         new TextTable()
             .column("PARTITION", Align.LEFT)
             .column("BROKER", Align.RIGHT)
-            .column("TRUNCATED FROM", Align.RIGHT)
+            .column("SAVED FROM", Align.RIGHT)
             .column("LOG END", Align.RIGHT)
             .column("RECORDS IN FILES", Align.RIGHT)
             .column("SIZE", Align.RIGHT)

@@ -18,7 +18,7 @@ public record DiskPrompt(ConsoleContext console, BrokerDisks disks, ResumePresen
       "The directories of its log.dirs, mounted here or as ID=DIR behind its shell, separated by commas. They are never modified. Records that exist only on this disk can then be counted and salvaged.";
 
   /** What came of the directories that were typed. */
-  private record Added(List<String> counted, List<String> refused, List<String> problems) {}
+  private record Added(List<String> accepted, List<String> refused, List<String> problems) {}
 
   public Binding binding(char key) {
     return Binding.of(
@@ -67,7 +67,7 @@ public record DiskPrompt(ConsoleContext console, BrokerDisks disks, ResumePresen
       try {
         int broker = disks.add(Words.withHome(directory), clusterId);
         added
-            .counted()
+            .accepted()
             .add(
                 "%s (broker %d%s)"
                     .formatted(
@@ -84,8 +84,12 @@ public record DiskPrompt(ConsoleContext console, BrokerDisks disks, ResumePresen
 
   private void added(Added added) {
     resume.record();
-    if (!added.counted().isEmpty()) {
-      console.app().say("Now counted: %s.".formatted(String.join(", ", added.counted())));
+    if (!added.accepted().isEmpty()) {
+      console
+          .app()
+          .say(
+              "Added: %s. The counts follow once the logs are read."
+                  .formatted(String.join(", ", added.accepted())));
     }
     if (!added.refused().isEmpty()) {
       ask(String.join(",", added.refused()), String.join(" ", added.problems()));

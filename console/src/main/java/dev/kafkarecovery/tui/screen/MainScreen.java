@@ -250,20 +250,7 @@ final class MainScreen extends Screen {
   }
 
   private void showStep() {
-    app.open(TextScreen.of(app, steps.cursor().row().title(), inFull(steps.cursor())));
-  }
-
-  private static List<String> inFull(StepList.Item item) {
-    StepRow row = item.row();
-    List<String> lines = new ArrayList<>();
-    if (row.state() != StepRow.State.OPTIONAL) {
-      lines.add(row.title() + (row.cost().isEmpty() ? "" : ": " + row.cost()));
-      lines.add(item.caveat());
-    } else if (row.review().isPresent()) {
-      lines.add("This is optional. On its row, c reviews what can be done.");
-    }
-    lines.addAll(row.details());
-    return lines;
+    app.open(new StepPage(session, steps.cursor().row()).screen(app));
   }
 
   private Binding enter() {
@@ -293,7 +280,7 @@ final class MainScreen extends Screen {
     }
     Optional<List<String>> advice = script(steps.cursor());
     if (advice.isEmpty()) {
-      return prose(inFull(steps.cursor()));
+      return prose(StepPage.inFull(steps.cursor()));
     }
     // A step without a command is one sentence; a command comes below its comment.
     boolean hasCommand = advice.get().size() > 1;

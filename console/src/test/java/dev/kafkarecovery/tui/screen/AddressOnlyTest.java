@@ -123,4 +123,17 @@ final class AddressOnlyTest {
     assertThat(console.window(80, 24).row("   … ")).isNotEqualTo(more);
     assertThat(console.window(140, 35).row("   … ")).isEqualTo(more);
   }
+
+  @Test
+  void the_page_of_a_step_follows_the_cluster() {
+    ConsoleRig console = outage();
+    assertThat(console.press("enter").text()).contains("2 partitions");
+    console.cluster.put(partition("lagging", 0).alive(1, "0:120").leader(1).isr(1));
+    console.refresh();
+    assertThat(console.text()).contains("1 partition ", "diverged-0");
+
+    console.cluster.put(partition("diverged", 0).alive(1, "0:130").leader(1).isr(1));
+    console.refresh();
+    assertThat(console.text()).contains("esc back").doesNotContain("example diverged-0");
+  }
 }
