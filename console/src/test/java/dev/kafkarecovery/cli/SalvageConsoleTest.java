@@ -179,7 +179,7 @@ final class SalvageConsoleTest {
     assertThat(console.awaitFirstReadings()).contains("Save up to 2");
 
     assertThat(console.press("c", "elect 1", "enter"))
-        .contains("1 elected")
+        .contains("1 elected", "keep the volume")
         .doesNotContain("Save up to");
   }
 

@@ -45,7 +45,7 @@ public final class SalvageText {
             .column("LOG END", Align.RIGHT)
             .column("RECORDS IN FILES", Align.RIGHT)
             .column("SIZE", Align.RIGHT)
-            .column("NEW LEADER", Align.RIGHT)
+            .column("COMPARED WITH", Align.RIGHT)
             .column("SAVED", Align.LEFT);
     for (SavedRange saved : salvage.ranges()) {
       long deleted = saved.deleted().stream().mapToLong(gone -> gone.to() - gone.from()).sum();
@@ -56,7 +56,9 @@ public final class SalvageText {
           Words.number(saved.range().to()),
           Words.number(saved.records()),
           Words.size(saved.bytes()),
-          String.valueOf(saved.range().leader()),
+          saved.range().leader() == saved.range().broker()
+              ? "-"
+              : String.valueOf(saved.range().leader()),
           saved.savedAt()
               + saved.folder().map(folder -> " in " + folder).orElse("")
               + (deleted == 0

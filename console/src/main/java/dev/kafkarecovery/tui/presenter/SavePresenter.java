@@ -231,6 +231,10 @@ public final class SavePresenter {
   /** What a broker's row says about its disk. */
   public Optional<String> note(int broker) {
     boolean lost = console.state().lostBrokers().contains(broker);
+    if (lost && withDisks.contains(broker) && current().isEmpty()) {
+      // Only a current comparison can release a volume.
+      return Optional.of("keep the volume for now");
+    }
     StartAdvice.Need need =
         console.state().verdict(broker).map(StartAdvice::step).orElse(StartAdvice.Need.CHECK);
 
