@@ -305,7 +305,9 @@ public final class BrokerRun {
 
   private boolean stuck(Sighting retry) {
     boolean excerpt = beforeKafka() && !shutDown;
-    return excerpt || (stage != Stage.STARTED && retry.second() - retry.first() >= USUAL_RETRIES);
+    // A broker that loads its logs waits for no other node, and may be too busy for heartbeats.
+    boolean waits = stage != Stage.LOADING && stage != Stage.STARTED;
+    return excerpt || (waits && retry.second() - retry.first() >= USUAL_RETRIES);
   }
 
   private Stream<Sighting> recent() {

@@ -56,6 +56,10 @@ enum OrdinaryEvent {
       "Its log tells of a request that reached a controller which was not the active one. That is usual for a moment. If it lasts, run kafka-recovery quorum.",
       "NotControllerException",
       "ControllerMovedException"),
+  STALE_EPOCH(
+      "a request from before its registration",
+      "Its log tells of a request with an earlier broker epoch, which it repeats. That is usual during a start. If it lasts, run kafka-recovery check with --bootstrap-server.",
+      "STALE_BROKER_EPOCH. Retrying"),
   WRONG_PROTOCOL(
       "a client with another protocol",
       "Its log tells of a client that spoke TLS or HTTP to a plaintext listener, sent too large a request, or failed its TLS handshake. That does not stop a broker. Compare that client's security.protocol and certificates with the listener's.",

@@ -377,4 +377,24 @@ final class LogFormsTest {
     logs.add(StandardCharsets.UTF_8.encode(line.formatted(32, "The broker is in RECOVERY.")), 4e9);
     assertThat(run.suspects()).isEmpty();
   }
+
+  @Test
+  void timeouts_count_only_while_the_start_waits_for_a_controller() {
+    String line = "[2026-03-02 04:11:%d,000] INFO %s\n";
+    String timeout =
+        "Unable to send a heartbeat because the RPC got timed out before it could be sent.";
+    String loading =
+        line.formatted(10, "Loading logs from log dirs ArrayBuffer(/data)")
+            + line.formatted(11, timeout)
+            + line.formatted(30, timeout);
+    String loaded =
+        line.formatted(31, "Loaded 94 logs in 21000ms")
+            + line.formatted(32, timeout)
+            + line.formatted(50, timeout);
+
+    assertThat(Logs.only(loading).runs().get(0).suspects()).isEmpty();
+    assertThat(Logs.only(loading + loaded).runs().get(0).suspects())
+        .extracting(StartFault::cause)
+        .containsExactly("no-quorum");
+  }
 }

@@ -56,4 +56,13 @@ final class TrafficErrorsTest {
 
     assertThat(verdict.start().faults().get(0).logLine()).startsWith(FAULT);
   }
+
+  @Test
+  void a_request_before_the_registration_is_ordinary() {
+    ServerLog log =
+        Logs.only(
+            "ERROR [AssignmentsManager id=3] handleResponse: 1 assignments failed; global error: Response-level error: STALE_BROKER_EPOCH. Retrying.");
+
+    assertThat(log.runs().get(0).errors().ordinaryEvent()).isPresent();
+  }
 }
