@@ -297,8 +297,7 @@ final class SaveCommand extends VerbCommand {
                       after,
                       broker,
                       disk,
-                      SaveText.verdict(after, broker, disk, disks.current(), verified)
-                          + offer(after, broker, disk, verified)));
+                      verdict(after, broker, disk, disks.current(), verified)));
       output.line(SaveText.complete(after));
     } else {
       output.error(SaveText.incomplete(after.incomplete()));
@@ -350,17 +349,23 @@ final class SaveCommand extends VerbCommand {
     return found.failed().isEmpty();
   }
 
-  private String offer(SaveProposal after, int broker, DiskContents disk, LossHints verified) {
-    return after
-        .beforeRelease(broker, disk, verified)
-        .map(
-            verification ->
-                " %s To do that first: %s --verify-leaders %s"
-                    .formatted(
-                        ReleaseText.offer(verification),
-                        VerdictText.collect(directory),
-                        connection.asTyped(journal)))
-        .orElse("");
+  private String verdict(
+      SaveProposal after,
+      int broker,
+      DiskContents disk,
+      Set<Integer> ownDisks,
+      LossHints verified) {
+    Optional<LeaderVerification> offer = after.beforeRelease(broker, disk, verified);
+    return SaveText.verdict(after, broker, disk, ownDisks, offer.isPresent())
+        + offer
+            .map(
+                verification ->
+                    " %s To do that first: %s --verify-leaders %s"
+                        .formatted(
+                            ReleaseText.offer(verification),
+                            VerdictText.collect(directory),
+                            connection.asTyped(journal)))
+            .orElse("");
   }
 
   /** Journals whether the directories are current, which cannot be seen after the elections. */

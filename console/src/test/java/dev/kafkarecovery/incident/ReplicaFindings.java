@@ -130,12 +130,18 @@ final class ReplicaFindings {
     checks.expectEnded("BELOW_MIN_ISR", "REPLICAS_OFFLINE");
   }
 
-  static void followerDamaged(FindingCluster cluster, FindingChecks checks) throws Exception {
+  private static TopicPartition withDamagedFollower(FindingCluster cluster, FindingChecks checks)
+      throws Exception {
     TopicPartition id = cluster.create("invoices", 1, 2, 3);
     cluster.write(id, 10);
     cluster.stop(3);
     cluster.damageFirstBatch(2, id);
-    assertThat(verifyLeaders(cluster, checks)).isEqualTo(1);
+    verifyLeaders(cluster, checks, 1);
+    return id;
+  }
+
+  static void followerDamaged(FindingCluster cluster, FindingChecks checks) throws Exception {
+    TopicPartition id = withDamagedFollower(cluster, checks);
     checks.expect("REPLICAS_FLAWED", id);
     cluster.move(id, 1);
     cluster.move(id, 1, 2);
@@ -145,33 +151,30 @@ final class ReplicaFindings {
   }
 
   static void leaderDamagedToo(FindingCluster cluster, FindingChecks checks) throws Exception {
-    TopicPartition id = cluster.create("invoices", 1, 2, 3);
-    cluster.write(id, 10);
-    cluster.stop(3);
-    cluster.damageFirstBatch(2, id);
-    assertThat(verifyLeaders(cluster, checks)).isEqualTo(1);
+    TopicPartition id = withDamagedFollower(cluster, checks);
     cluster.damageFirstBatch(1, id);
 
     checks.expect("HOLES_UNSAVED", id);
-    assertThat(verifyLeaders(cluster, checks)).isZero();
+    verifyLeaders(cluster, checks, 0);
     checks.expectEnded("HOLES_UNSAVED");
     assertThat(SalvageContents.read(checks.tools().folder().resolve("saved")).ranges())
         .map(SavedRange::records)
         .containsExactly(10L);
   }
 
-  /** Returns the exit status. */
-  private static int verifyLeaders(FindingCluster cluster, FindingChecks checks) throws Exception {
+  private static void verifyLeaders(FindingCluster cluster, FindingChecks checks, int status)
+      throws Exception {
     Path folder = checks.tools().folder();
-    return Tool.run(
+    Tool.Run save =
+        Tool.run(
             folder,
             "kafka-recovery",
             "save",
             folder.resolve("saved").toString(),
             "--verify-leaders",
             "--log-dirs=3=" + cluster.lab().logDirs(3).get(0),
-            "--bootstrap-server=" + cluster.lab().address(1))
-        .status();
+            "--bootstrap-server=" + cluster.lab().address(1));
+    assertThat(save.status()).as(save.out() + save.err()).isEqualTo(status);
   }
 
   static void minIsrLowered(FindingCluster cluster, FindingChecks checks) throws Exception {

@@ -43,7 +43,7 @@ final class KeptRecords {
   private long latestStart;
 
   /** The last epoch whose leader's batches were compared with other logs. */
-  private int comparedIn = -1;
+  private int lastComparedEpoch = -1;
 
   private final Map<Integer, OffsetSet> flawsOfLeaders = new TreeMap<>();
 
@@ -97,7 +97,7 @@ final class KeptRecords {
     for (LogReading log : reading.stopped()) {
       lacks = lacks.union(log.records(tree).from(leader.divergence(log).orElse(Long.MAX_VALUE)));
     }
-    comparedIn = reading.leader().isPresent() ? reading.leaderEpoch() : -1;
+    lastComparedEpoch = reading.leader().isPresent() ? reading.leaderEpoch() : -1;
     int lastClosed = reading.leaderEpoch() - (reading.leader().isPresent() ? 1 : 0);
     boolean revives = dropped.contains(leader.lastEpoch(), leader.end() - 1);
     take(
@@ -164,7 +164,7 @@ final class KeptRecords {
       }
     }
     // A leader answers from its epoch checkpoint, which it may have lost. Its batches count more.
-    boolean revives = !mayBeCompacted && answer.leaderEpoch() != comparedIn;
+    boolean revives = !mayBeCompacted && answer.leaderEpoch() != lastComparedEpoch;
     take(revives ? has : has.minus(dropped), lacks, Math.min(answer.start(), latestStart));
   }
 

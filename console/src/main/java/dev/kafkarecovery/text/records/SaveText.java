@@ -4,7 +4,6 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.journal.LossHints;
 import dev.kafkarecovery.operation.salvage.SaveOperation;
 import dev.kafkarecovery.operation.salvage.SaveProposal;
 import dev.kafkarecovery.plan.PossibleCopy;
@@ -141,14 +140,13 @@ public final class SaveText {
       int broker,
       DiskContents disk,
       Set<Integer> ownDisks,
-      LossHints verified) {
+      boolean verifyFirst) {
     SaveProposal.Volume volume = proposal.volume(broker, disk);
     String why =
         volume == SaveProposal.Volume.UNVERIFIED && proposal.unread().containsKey(broker)
             ? ": " + proposal.unread().get(broker)
             : "";
-    if (volume == SaveProposal.Volume.RELEASABLE
-        && proposal.beforeRelease(broker, disk, verified).isPresent()) {
+    if (volume == SaveProposal.Volume.RELEASABLE && verifyFirst) {
       why = ", but verify the leaders first";
     }
     String verdict = "Broker %d: %s%s.".formatted(broker, volume(volume), why);

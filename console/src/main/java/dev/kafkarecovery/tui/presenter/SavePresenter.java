@@ -115,7 +115,7 @@ public final class SavePresenter {
     // Elections come first, and save what they truncate.
     boolean early =
         !console.state().decisions().isEmpty()
-            && console.state().advice().steps().stream().noneMatch(SavePresenter::asksForSave)
+            && !anyStepAsksForSave()
             && checks.findings().filter(found -> found.history().anyElection()).isEmpty();
     if (stopped.isEmpty() || early || operations.running(LeaderOperation.class)) {
       basis = Optional.empty();
@@ -148,6 +148,10 @@ public final class SavePresenter {
         || step.finding()
             .filter(finding -> finding.is(UnfinishedCheck.UNSAVED_RECORDS))
             .isPresent();
+  }
+
+  private boolean anyStepAsksForSave() {
+    return console.state().advice().steps().stream().anyMatch(SavePresenter::asksForSave);
   }
 
   private Optional<Compared> current() {
@@ -204,9 +208,10 @@ public final class SavePresenter {
       SaveProposal.Volume volume = proposal.volume(broker, disk.getValue());
 
       notes.put(broker, new Note(volume, history.salvage().anySavedFrom(broker)));
-      verdicts.add(SaveText.verdict(proposal, broker, disk.getValue(), disks.current(), verified));
-      if (wanted.lost().contains(broker)
-          && proposal.beforeRelease(broker, disk.getValue(), verified).isPresent()) {
+      boolean verifyFirst = proposal.beforeRelease(broker, disk.getValue(), verified).isPresent();
+      verdicts.add(
+          SaveText.verdict(proposal, broker, disk.getValue(), disks.current(), verifyFirst));
+      if (verifyFirst && wanted.lost().contains(broker)) {
         toVerify.add(broker);
       }
     }
@@ -284,9 +289,7 @@ public final class SavePresenter {
     }
     Optional<Compared> known = current();
     if (known.isEmpty()) {
-      boolean awaited =
-          !operations.running()
-              && console.state().advice().steps().stream().anyMatch(SavePresenter::asksForSave);
+      boolean awaited = !operations.running() && anyStepAsksForSave();
       String title = "Save records from " + Words.brokers(withDisks);
       return List.of(
           trouble.isEmpty()

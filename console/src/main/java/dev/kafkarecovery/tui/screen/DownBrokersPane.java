@@ -196,7 +196,7 @@ record DownBrokersPane(App app, Session session) {
     }
     lines.addAll(PodText.resume(advice().paused()));
     return lines.isEmpty()
-        ? List.of(AdviceLine.of("Nothing is known about a broker that is down."))
+        ? List.of(AdviceLine.of("There is no advice about a stopped broker."))
         : lines;
   }
 

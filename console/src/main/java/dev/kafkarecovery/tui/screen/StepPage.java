@@ -4,10 +4,9 @@ import dev.kafkarecovery.tui.presenter.StepRow;
 import dev.kafkarecovery.tui.widget.App;
 import dev.kafkarecovery.tui.widget.TextScreen;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 
 /** The whole text of a step, which follows the advice while it is open. */
@@ -19,8 +18,7 @@ final class StepPage {
   private final StepRow opened;
   private List<String> shown = List.of();
 
-  /** By width, since a step can name thousands of partitions. */
-  private final Map<Integer, List<TextScreen.Line>> wrapped = new HashMap<>();
+  private IntFunction<List<TextScreen.Line>> wrapped = width -> List.of();
 
   StepPage(Session session, StepRow opened) {
     list = new StepList(session);
@@ -47,9 +45,9 @@ final class StepPage {
     List<String> now = item().map(StepPage::inFull).orElse(ENDED);
     if (!now.equals(shown)) {
       shown = now;
-      wrapped.clear();
+      wrapped = TextScreen.once(columns -> TextScreen.wrap(now, columns));
     }
-    return wrapped.computeIfAbsent(width, any -> TextScreen.wrap(now, width));
+    return wrapped.apply(width);
   }
 
   static List<String> inFull(StepList.Item item) {

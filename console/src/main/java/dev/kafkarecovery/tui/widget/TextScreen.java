@@ -42,7 +42,7 @@ public class TextScreen extends Screen {
   }
 
   /** For a text that stays the same, and may be long. */
-  static IntFunction<List<Line>> once(IntFunction<List<Line>> lines) {
+  public static IntFunction<List<Line>> once(IntFunction<List<Line>> lines) {
     Map<Integer, List<Line>> wrapped = new HashMap<>();
     return width -> wrapped.computeIfAbsent(width, lines::apply);
   }

@@ -201,10 +201,10 @@ public final class RepairHistory {
    * A disk that was read after the election can show that the histories part earlier, or that they
    * part at all.
    *
-   * @param blindOutage the outage whose election did not know the history of these records.
+   * @param uncomparedOutage the outage whose election did not know the history of these records.
    *     Otherwise a save that ends within the leader's log may be of a hole
    */
-  public void salvaged(RecordSpan saved, int lastEpoch, OptionalInt blindOutage) {
+  public void salvaged(RecordSpan saved, int lastEpoch, OptionalInt uncomparedOutage) {
     List<Election> known = journalled(saved.partition());
     long from = saved.fromOffset();
     long to = saved.toOffset();
@@ -213,8 +213,8 @@ public final class RepairHistory {
       Divergence divergence = election.divergence();
       boolean last = i == known.size() - 1;
       boolean otherHistory =
-          blindOutage.isPresent()
-              && PartitionState.sameOutage(blindOutage.getAsInt(), divergence.epoch());
+          uncomparedOutage.isPresent()
+              && PartitionState.sameOutage(uncomparedOutage.getAsInt(), divergence.epoch());
       boolean partsEarlier =
           from < divergence.lowest()
               && (otherHistory || (last && to > divergence.leaderEnd()))

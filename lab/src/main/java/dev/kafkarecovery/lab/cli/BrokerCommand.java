@@ -21,7 +21,7 @@ final class BrokerCommand implements Callable<Integer> {
     KILL("is killed"),
     SUSPEND("is suspended: it is silent, its connections stay open"),
     RESUME("is resumed"),
-    RELEASE("is not slowed");
+    RELEASE("runs at full speed");
 
     private final String done;
 
