@@ -37,6 +37,9 @@ final class EpochBisection {
       boolean wrong = newer && baseOffset < high;
       low = wrong ? logStart : high;
       high = wrong ? Math.max(logStart, baseOffset) : high;
+      if (!newer && epoch >= 0) {
+        epochBeforeLow = epoch;
+      }
     } else if (newer) {
       high = Math.max(low, Math.min(next(), baseOffset));
     } else {

@@ -272,23 +272,20 @@ final class ReplicaLogReader {
       throws BrokerException, InterruptedException {
     Map<TopicPartition, Optional<EpochEnd>> found = epochs(lookups);
     Map<TopicPartition, EpochBisection> checks = new HashMap<>();
-    Map<PartitionState, Integer> older = new HashMap<>();
+    Map<PartitionState, Integer> adjacent = new HashMap<>();
     lookups.forEach(
         (partition, epoch) -> {
           EpochEnd end = found.getOrDefault(partition.id(), Optional.empty()).orElse(null);
           if (end != null && end.epoch() == epoch && end.endOffset() > 0) {
             checks.put(partition.id(), new EpochBisection(end));
-            if (epoch > 0) {
-              older.put(partition, epoch - 1);
-            }
+            adjacent.put(partition, epoch > 0 ? epoch - 1 : 1);
           }
         });
-    // An epoch that began after an older one is known to the broker, and costs no records to check.
-    epochs(older)
+    epochs(adjacent)
         .forEach(
-            (id, end) -> {
-              if (!end.map(EpochEnd::endOffset)
-                  .equals(found.getOrDefault(id, end).map(EpochEnd::endOffset))) {
+            (id, answer) -> {
+              EpochEnd claimed = Objects.requireNonNull(found.get(id)).orElseThrow();
+              if (answer.isPresent() && isListed(claimed, answer.get())) {
                 checks.remove(id);
               }
             });
@@ -323,6 +320,16 @@ final class ReplicaLogReader {
     }
     checks.forEach((id, check) -> found.put(id, Optional.of(check.result())));
     return found;
+  }
+
+  /**
+   * Whether the answer for an adjacent epoch shows that the broker knows this one, so that no
+   * records need to be fetched.
+   */
+  private static boolean isListed(EpochEnd claimed, EpochEnd adjacent) {
+    return claimed.epoch() == 0
+        ? adjacent.equals(claimed)
+        : adjacent.endOffset() != claimed.endOffset();
   }
 
   private static boolean tellFirstBatch(PartitionData data, EpochBisection check) {

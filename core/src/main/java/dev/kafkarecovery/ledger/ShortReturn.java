@@ -38,7 +38,7 @@ public record ShortReturn(int epoch, OffsetSet dropped, boolean unread) {
    */
   private Optional<Divergence> divergence(LeaderAnswer answer) {
     EpochEnd inherited = answer.ends().get(epoch);
-    if (inherited == null || EpochEnd.mayBeForgotten(inherited.endOffset(), answer.start())) {
+    if (inherited == null || answer.mayHaveForgotten(inherited)) {
       return Optional.empty();
     }
     long first = inherited.endOffset();

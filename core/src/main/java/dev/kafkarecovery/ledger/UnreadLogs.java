@@ -85,7 +85,7 @@ record UnreadLogs(OfflinePeriod period, KeptRecords leaders) {
     for (LogReading log : period.logs()) {
       beyondStale &=
           period.inSync().contains(log.broker())
-              || Math.max(log.end(), answer.start()) < inherited.endOffset();
+              || (log.end() < inherited.endOffset() && !answer.mayHaveForgotten(inherited));
     }
     return beyondStale || period.electionsListed;
   }

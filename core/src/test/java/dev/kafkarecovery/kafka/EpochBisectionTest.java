@@ -37,4 +37,9 @@ final class EpochBisectionTest {
     check.answer(0, 15, 17, 2);
     assertThat(check.result()).isEqualTo(new EpochEnd(1, 12));
   }
+
+  @Test
+  void epoch_without_records_gives_way_to_the_one_that_ends_there() {
+    assertThat(checked(new EpochEnd(3, 12), 0, 2, 4)).isEqualTo(new EpochEnd(2, 12));
+  }
 }

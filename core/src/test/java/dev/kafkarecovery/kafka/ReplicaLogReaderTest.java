@@ -45,6 +45,7 @@ final class ReplicaLogReaderTest {
   private volatile int batchBytes = 100;
   private volatile Errors readError = Errors.NONE;
   private volatile long logStart;
+  private volatile int lastListedEpoch = Integer.MAX_VALUE;
   private volatile long logEnd = 20;
   private final AtomicInteger fetches = new AtomicInteger();
 
@@ -52,32 +53,43 @@ final class ReplicaLogReaderTest {
   @ValueSource(ints = {100, 300 * 1024})
   void the_batches_correct_the_end_of_an_epoch_whatever_their_size(int bytes) throws Exception {
     batchBytes = bytes;
-    assertThat(endsOfEpochOne().values())
+    assertThat(endsOf(1).values())
         .hasSize(PARTITIONS)
         .containsOnly(Optional.of(new EpochEnd(1, TRUE_END)));
   }
 
   @Test
+  void the_first_epoch_needs_no_batch_if_the_broker_lists_it() throws Exception {
+    readError = Errors.KAFKA_STORAGE_ERROR;
+    assertThat(endsOf(0)).isEmpty();
+
+    lastListedEpoch = 0;
+    assertThat(endsOf(0).values())
+        .hasSize(PARTITIONS)
+        .containsOnly(Optional.of(new EpochEnd(0, CLAIMED_END)));
+  }
+
+  @Test
   void an_end_whose_batch_cannot_be_read_is_unknown() throws Exception {
     readError = Errors.KAFKA_STORAGE_ERROR;
-    assertThat(endsOfEpochOne()).isEmpty();
+    assertThat(endsOf(1)).isEmpty();
   }
 
   @ParameterizedTest
   @EnumSource(names = {"OFFSET_OUT_OF_RANGE", "OFFSET_MOVED_TO_TIERED_STORAGE"})
   void an_end_before_the_local_log_stays_as_claimed(Errors error) throws Exception {
     readError = error;
-    assertThat(endsOfEpochOne().values())
+    assertThat(endsOf(1).values())
         .hasSize(PARTITIONS)
         .containsOnly(Optional.of(new EpochEnd(1, CLAIMED_END)));
   }
 
-  private Map<TopicPartition, Optional<EpochEnd>> endsOfEpochOne() throws Exception {
+  private Map<TopicPartition, Optional<EpochEnd>> endsOf(int epoch) throws Exception {
     Map<PartitionState, Integer> lookups = new HashMap<>();
     for (int index = 0; index < PARTITIONS; index++) {
       Partitions orders = Partitions.partition("orders", index).dead(2);
       lookups.put(
-          (index == 0 ? orders.alive(1, "3:20").leader(1).isr(1) : orders.isr(2)).build(), 1);
+          (index == 0 ? orders.alive(1, "3:20").leader(1).isr(1) : orders.isr(2)).build(), epoch);
     }
     try (FakePort port =
         new FakePort(new FakeBroker().on(ApiKeys.FETCH, FetchRequest.class, this::fetch))) {
@@ -106,7 +118,9 @@ final class ReplicaLogReaderTest {
         answers.partitions().add(answer);
         if (asked.lastFetchedEpoch() >= 0) {
           answer.setDivergingEpoch(
-              new EpochEndOffset().setEpoch(asked.lastFetchedEpoch()).setEndOffset(CLAIMED_END));
+              new EpochEndOffset()
+                  .setEpoch(Math.min(asked.lastFetchedEpoch(), lastListedEpoch))
+                  .setEndOffset(CLAIMED_END));
         } else if (readError != Errors.NONE) {
           answer.setErrorCode(readError.code());
         } else if (first || batchBytes <= asked.partitionMaxBytes()) {
