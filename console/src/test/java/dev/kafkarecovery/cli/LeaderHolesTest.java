@@ -312,9 +312,13 @@ final class LeaderHolesTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"4, 9000000000000, 14", "5, 9000000000000, 10", "4, 1000, 10"})
-  void a_lost_first_segment_is_put_back_unless_it_was_purged_or_has_expired(
-      long start, long retentionMs, int restored) {
+  @CsvSource({
+    "9000000000000, --with-possibly-resent, 14",
+    "9000000000000, --with-abandoned, 10",
+    "1000, --with-possibly-resent, 10"
+  })
+  void a_lost_first_segment_is_saved_unless_it_has_expired_and_restored_on_request(
+      long retentionMs, String decision, int restored) {
     TopicPartition id = new TopicPartition("pay", 0);
     withHole.clear();
     setRetention(9_000_000_000_000L);
@@ -331,11 +335,11 @@ final class LeaderHolesTest {
     FakeTopics leader = rig.cluster.topicClient();
     leader.create(id, rig.cluster.state(id).topicId(), 4);
     leader.put(id, RestoreRig.plain(0, 4, "a b c d e f"));
-    leader.logStart = start;
+    leader.logStart = 4;
     setRetention(retentionMs);
 
     assertThat(save("--verify-leaders").get("complete").asBoolean()).isTrue();
-    Rig.Run restore = rig.tools.verb("restore @saved --yes --new-timestamps");
+    Rig.Run restore = rig.tools.verb("restore @saved --yes --new-timestamps", decision);
     assertThat(leader.produced(id)).as(restore.out() + restore.err()).hasSize(restored);
   }
 

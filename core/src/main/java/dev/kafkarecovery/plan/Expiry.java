@@ -101,9 +101,10 @@ public record Expiry(Optional<TopicPolicy> retention, Instant now) {
 
   /**
    * Whether retention can have deleted from a live replica what a disk has before that log start.
+   * Records of unknown age count as new, so that they are saved.
    */
   public boolean mayExplain(Replica disk, Replica later) {
-    return !deletedEarly(deletedTimestamp(disk).orElse(now.toEpochMilli()), later);
+    return tooOld(disk) || !deletedEarly(deletedTimestamp(disk).orElse(now.toEpochMilli()), later);
   }
 
   /** Whether retention would have kept a record of this time, which a live replica has deleted. */

@@ -1,6 +1,5 @@
 package dev.kafkarecovery.salvage;
 
-import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.OffsetSet;
 
 /**
@@ -19,17 +18,4 @@ public record KnownRecords(
   public static final KnownRecords NONE =
       new KnownRecords(
           OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY);
-
-  /**
-   * Whether an offset lies in a hole that ends at this log start. Any other start was set by
-   * retention or a purge.
-   */
-  public boolean lostBefore(long logStart, long offset) {
-    for (EpochRange hole : holes.ranges()) {
-      if (hole.to() == logStart && hole.from() <= offset && offset < logStart) {
-        return true;
-      }
-    }
-    return false;
-  }
 }

@@ -36,7 +36,7 @@ public final class RestoreText {
           "The leader has the same key and value, or has deleted that part of its log.";
       case OPEN_TRANSACTION -> "They may have been aborted, and would become visible.";
       case POSSIBLY_DELETED ->
-          "The log was cleaned since the election, so a tombstone may be gone.";
+          "A part of the log was cleaned or deleted, so a tombstone may be gone.";
       default -> "";
     };
   }

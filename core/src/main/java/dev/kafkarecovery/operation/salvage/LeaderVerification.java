@@ -299,8 +299,8 @@ public record LeaderVerification(
   }
 
   /**
-   * Returns what a disk has before the leader's log start, if a flawed replica has passed that
-   * start on. Without the journal it looks like a purge.
+   * Returns what a disk has before the leader's log start, if a flawed replica may have passed that
+   * start on. A purge leaves the same log, so a restore asks about these records.
    */
   private List<Offsets> lostHead(PartitionState partition, int disk) {
     long start =

@@ -217,9 +217,7 @@ final class RecordClassifier implements AutoCloseable {
    * save does not know where the elected log ended, so the log and the journal come before it.
    */
   private boolean copyMayBeDeleted(Position position) {
-    if (source.known().lostBefore(log.logStart(), position.offset())) {
-      return false;
-    }
+
     if (!log.deletedSince()) {
       return log.overtook(position.offset());
     }

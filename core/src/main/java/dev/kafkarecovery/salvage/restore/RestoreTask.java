@@ -52,18 +52,6 @@ public record RestoreTask(
       List<StatusRange> restored,
       List<Divergence> elections,
       boolean dismissed) {
-    /**
-     * Whether all that was saved before this log start is one hole, and the save reaches its end.
-     */
-    boolean savedLostHead(long logStart) {
-      long from = Long.MAX_VALUE;
-      long to = 0;
-      for (SavedRange saved : salvage.ranges()) {
-        from = Math.min(from, saved.range().from());
-        to = Math.max(to, saved.range().to());
-      }
-      return known.lostBefore(logStart, from) && to >= logStart;
-    }
 
     public List<Path> directories() {
       return salvage.ranges().stream()

@@ -68,9 +68,6 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
   /** Records from this offset on may have been written after the election. */
   private final long elected;
 
-  /** Whether the log has lost its first segments, and their records and tombstones are saved. */
-  private final boolean headSaved;
-
   /** Records up to this leader epoch have survived the outage, wherever they lie. */
   private final int lastOldEpoch;
 
@@ -116,7 +113,7 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
                 source -> new Resends(source.salvage(), source.known().revived(), this::checkStop));
     logStart = client.call(topics -> topics.logStart(id));
     divergence = divergence();
-    headSaved = task.home().filter(source -> source.savedLostHead(logStart)).isPresent();
+
     elected =
         home.stream()
             .map(range -> range.saved)
@@ -218,9 +215,7 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
             .anyMatch(range -> nowMs - range.beforeElectionMs() >= rules.tombstoneRetentionMs());
 
     boolean cleaned =
-        rules.compacted()
-            && !home.isEmpty()
-            && ((deletedSince() && !headSaved) || (compactedSince && expired));
+        rules.compacted() && !home.isEmpty() && (deletedSince() || (compactedSince && expired));
     if (cleaned && !tombstonesMayBeGone) {
       tombstonesMayBeGone = true;
       // The cleaner removes a key's older records before its tombstone, so one that is left clears
