@@ -19,6 +19,7 @@ import dev.kafkarecovery.salvage.StatusRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -199,6 +200,10 @@ final class PartitionEvents {
         save.detail().flatMap(SavedContent.Detail::epochs).orElse(records.ranges())) {
       ends.put(range.epoch(), new EpochEnd(range.epoch(), range.to()));
     }
+    // No checksum covers a batch's epoch, and one above that of the last batch is damaged.
+    ends.values().stream()
+        .max(Comparator.comparingLong(EpochEnd::endOffset))
+        .ifPresent(last -> ends.tailMap(last.epoch(), /* inclusive= */ false).clear());
     OffsetSet covered =
         Offsets.setOf(
             save.detail()
