@@ -18,6 +18,7 @@ import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The leader has lost offsets 3 to 5, which only the disk of broker 3 still has. */
 final class LeaderHolesTest {
@@ -263,6 +265,45 @@ final class LeaderHolesTest {
     refused = false;
     withHole.clear();
     assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_flawed_leader_beside_an_intact_follower_is_to_be_replaced(boolean compacted) {
+    setCompacted(compacted);
+    keys = "abcdefghij";
+    addFollowerFrom(0);
+    assertThat(records("--verify-leaders")).isEqualTo(17);
+    assertThat(findings()).contains("REPLICAS_FLAWED");
+
+    withHole.add(2);
+    assertThat(findings()).contains("HOLES_UNSAVED");
+
+    assertThat(records("--verify-leaders")).isEqualTo(17);
+    assertThat(findings()).doesNotContain("REPLICAS_FLAWED", "HOLES_UNSAVED");
+  }
+
+  @Test
+  void the_command_that_saves_a_hole_asks_for_a_disk_if_none_is_read() throws IOException {
+    addFollowerFrom(0);
+    assertThat(records("--verify-leaders")).isEqualTo(17);
+    withHole.add(2);
+    assertThat(rig.tools.verb("check").out()).contains("--verify-leaders --bootstrap-server");
+
+    Files.move(folder.resolve("data"), folder.resolve("unmounted"));
+
+    assertThat(rig.tools.verb("check").out()).contains("--verify-leaders --log-dirs");
+  }
+
+  @Test
+  void the_disk_of_a_former_replica_can_fill_a_hole() {
+    addFollowerFrom(0);
+    assertThat(records("--verify-leaders")).isEqualTo(17);
+    rig.cluster.put(partition("pay", 0).alive(1, "0:10").leader(1).isr(1));
+
+    JsonNode check = rig.tools.verb("check --log-dirs 3=@data --output json").tree();
+
+    assertThat(check.at("/result/findings").findValuesAsText("kind")).contains("HOLES_UNSAVED");
   }
 
   private List<String> findings() {

@@ -1,9 +1,9 @@
 package dev.kafkarecovery.cluster;
 
 /**
- * A live replica that a full read has found to lack records which its leader had.
+ * A live replica that a full read has found to lack records which another had.
  *
- * @param leaderEpoch in which a leader had the records
+ * @param leaderEpoch in which a leader had the records; negative if only a follower had them
  * @param compacted whether the cleaner may remove them from every replica
  * @param to {@link Long#MAX_VALUE} if a corrupt batch is at {@code from}
  */
@@ -15,6 +15,15 @@ public record FlawedReplica(
     boolean compacted,
     long from,
     long to) {
+  /** Returns a flaw that was just found in a partition with a leader. */
+  public static FlawedReplica of(
+      PartitionState partition, int broker, boolean compacted, long from, long to) {
+    int intactIn =
+        partition.leader().orElseThrow() == broker ? ReplicaLog.NO_EPOCH : partition.leaderEpoch();
+    return new FlawedReplica(
+        partition.id(), partition.topicId(), broker, intactIn, compacted, from, to);
+  }
+
   /** Returns the same flaw on another replica, which has copied it. */
   public FlawedReplica on(int other) {
     return new FlawedReplica(id, topicId, other, leaderEpoch, compacted, from, to);

@@ -136,9 +136,8 @@ public record UnsavedCheck(
         new DoubtfulDisks(
                 context.map(RecoveryContext::sources).orElse(ElectionSources.NONE), unread)
             .all();
-    if (ledger.open().isEmpty()
-        && history.observations().hints().flawed().all().isEmpty()
-        && removed.values().stream().allMatch(List::isEmpty)) {
+    if (ledger.open().isEmpty() && removed.values().stream().allMatch(List::isEmpty)) {
+
       return UnsavedRecords.NONE.withUnread(unread.keySet(), doubted);
     }
     Set<LogTail> tails = new LinkedHashSet<>(ledger.open());

@@ -68,6 +68,11 @@ public final class HoleSearch {
     return time.get();
   }
 
+  /** Whether the range's leader has records where another replica has this hole. */
+  public boolean serves(TruncatedRange range, Offsets hole) throws InterruptedException {
+    return beginsBefore(leaderOf(range).read(hole.from()), hole.to());
+  }
+
   private ReadAhead.Reader leaderOf(TruncatedRange range) {
     return reader.reader(
         new TruncatedRange(

@@ -74,7 +74,7 @@ final class ElectionFindingText {
             FlawedReplicaCheck.REPLICAS_FLAWED,
             "partition",
             "with a flawed replica",
-            "`save --verify-leaders` has found a follower with a hole or a corrupt batch, and it still has that flaw.",
+            "`save --verify-leaders` has found a live replica with a hole or a corrupt batch, and it still has that flaw.",
             ElectionFindingText::flawed),
         new KindText<>(
             FlawedReplicaCheck.HOLES_UNSAVED,
@@ -217,8 +217,8 @@ final class ElectionFindingText {
 
   private static Description holes(Finding<FlawedReplica> finding, Findings all) {
     return new Description(
-        "consumers miss records",
-        "No in-sync replica has these records any more. Save them from a stopped broker's disk with --verify-leaders, and restore them. A start of that broker or a move of its replicas can remove the last copy.",
+        "consumers may miss records",
+        "No in-sync replica has these records any more. Unless retention, a purge or the cleaner has removed them, a flawed replica has passed its hole on. Save them from a stopped broker's disk with --verify-leaders, and restore them. A start of that broker or a move of its replicas can remove the last copy.",
         flaws(finding, all));
   }
 

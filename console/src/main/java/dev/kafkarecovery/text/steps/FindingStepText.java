@@ -19,6 +19,7 @@ import dev.kafkarecovery.text.findings.ReplacedKeysText;
 import dev.kafkarecovery.text.findings.ReplicaFindingText;
 import dev.kafkarecovery.text.findings.UnfinishedFindingText;
 import dev.kafkarecovery.text.nodes.VerdictText;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
@@ -186,14 +187,7 @@ public final class FindingStepText {
           new StepWords(
               "replace the flawed replicas",
               "Once you have done what check lists for those replicas");
-      case VERIFY_LEADERS ->
-          new StepWords(
-              "save the missing records",
-              "Before a start or a move, with the stopped brokers' disks in --log-dirs or behind --broker-shell",
-              all.offline()
-                  .unsaved()
-                  .directory()
-                  .map(folder -> VerdictText.collect(folder) + " --verify-leaders"));
+      case VERIFY_LEADERS -> verifyLeaders(all);
       case PROTECT_UPLOADS ->
           new StepWords(
               "keep them from leading",
@@ -355,6 +349,18 @@ public final class FindingStepText {
 
   private static Optional<String> quorumCommand(Findings all) {
     return Optional.of((usesZooKeeper(all) ? Verb.CHECK : Verb.QUORUM).command());
+  }
+
+  private static StepWords verifyLeaders(Findings all) {
+    List<Path> used = all.incident().salvage().directories();
+    Path folder = used.isEmpty() ? Path.of("salvage") : used.get(used.size() - 1);
+    String lead = "Before a start or a move";
+    String command = VerdictText.collect(folder) + " --verify-leaders";
+    if (all.offline().nodes().values().stream().noneMatch(node -> node.start().logsCompared())) {
+      lead += ", with DISKS set to the stopped brokers' log directories";
+      command += " --log-dirs \"${DISKS:?}\"";
+    }
+    return new StepWords("save the missing records", lead, Optional.of(command));
   }
 
   private static StepWords readDisks(Findings all) {

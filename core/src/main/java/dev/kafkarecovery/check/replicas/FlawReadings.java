@@ -11,6 +11,7 @@ import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.salvage.HoleSearch;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -48,7 +49,16 @@ final class FlawReadings {
     cluster = context.cluster();
     deadline = context.ticker().after(context.settings().checkTimeout());
     Map<Integer, Set<FlawedReplica>> byBroker = new HashMap<>();
-    for (FlawedReplica flaw : flaws) {
+    // The deadline may not reach all. Only another leader can have passed a flaw on.
+    List<FlawedReplica> ordered = new ArrayList<>(flaws);
+    ordered.sort(
+        Comparator.comparing(
+            flaw ->
+                health
+                    .partition(flaw.id())
+                    .filter(partition -> partition.leaderEpoch() != flaw.leaderEpoch())
+                    .isEmpty()));
+    for (FlawedReplica flaw : ordered) {
       // A replica outside the ISR may be a new one that has not copied those offsets yet.
       for (int broker : health.partition(flaw.id()).map(PartitionHealth::isr).orElse(List.of())) {
         byBroker.computeIfAbsent(broker, any -> new LinkedHashSet<>()).add(flaw.on(broker));

@@ -9,18 +9,21 @@ import dev.kafkarecovery.check.replicas.FlawReadings.Records;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.operation.RecoveryContext;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * Tests the flaws that a verification has found in followers again, with one fetch from each
- * replica, since a follower copies its leader's holes.
+ * Tests the flaws that a verification has found again, with one fetch from each replica, since a
+ * follower copies its leader's holes.
  */
 public record FlawedReplicaCheck(RecoveryContext context) {
   public static final FindingKind<FlawedReplica> REPLICAS_FLAWED =
@@ -33,7 +36,12 @@ public record FlawedReplicaCheck(RecoveryContext context) {
   public IncidentHistory run(IncidentHistory history, ClusterHealth health, FindingList found)
       throws InterruptedException {
     List<FlawedReplica> known = history.observations().hints().flawed().all();
+    if (known.isEmpty()) {
+      return history;
+    }
     FlawReadings readings = new FlawReadings(context, health, known);
+    Map<Integer, Set<TopicPartition>> disks = new HashMap<>(context.sources().onDisks());
+    disks.keySet().removeAll(health.liveBrokers());
     Set<FlawedReplica> onlyOnDisks = new LinkedHashSet<>();
     Set<FlawedReplica> replaceable = new LinkedHashSet<>();
     Set<IncidentEvent> news = new LinkedHashSet<>();
@@ -53,7 +61,7 @@ public record FlawedReplicaCheck(RecoveryContext context) {
       for (int broker : removed ? List.<Integer>of() : lacking) {
         if (!lacking.containsAll(partition.isr())) {
           replaceable.add(left.on(broker));
-        } else if (broker == partition.leader() && !partition.down().isEmpty()) {
+        } else if (broker == partition.leader() && mayBeOnDisk(partition, disks.values())) {
           onlyOnDisks.add(left.on(broker));
         }
         if (known.stream().noneMatch(left.on(broker)::samePlace)) {
@@ -79,6 +87,13 @@ public record FlawedReplicaCheck(RecoveryContext context) {
     found.add(HOLES_UNSAVED, List.copyOf(onlyOnDisks), FindingAction.VERIFY_LEADERS);
     found.add(REPLICAS_FLAWED, List.copyOf(replaceable), FindingAction.REPLACE_REPLICAS);
     return context.withEvents(history, List.copyOf(news), found::notJournalled);
+  }
+
+  /** Whether a replica is down, or a supplied disk has the log of a former one. */
+  private static boolean mayBeOnDisk(
+      PartitionHealth partition, Collection<Set<TopicPartition>> disks) {
+    return !partition.down().isEmpty()
+        || disks.stream().anyMatch(logs -> logs.contains(partition.id()));
   }
 
   private static List<Integer> lacking(

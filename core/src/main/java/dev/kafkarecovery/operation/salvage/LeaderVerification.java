@@ -24,6 +24,7 @@ import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.salvage.TruncatedRange;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -235,41 +236,8 @@ public record LeaderVerification(
         result.failed().putIfAbsent(partition.id(), String.valueOf(e.getMessage()));
       }
     }
-    List<IncidentEvent> news = new ArrayList<>();
-    int leader = partition.leader().orElseThrow();
-    for (int follower :
-        partition.brokers(replica -> replica.online() && replica.broker() != leader)) {
-      try {
-        // No restore fills a hole that only a follower has, since the leader serves the records.
-        List<EpochRange> own =
-            Offsets.setOf(holesOf(follower, partition, search, expiry, gaps))
-                .minus(Offsets.setOf(List.copyOf(holes)))
-                .ranges();
-        if (!own.isEmpty()) {
-          result
-              .failed()
-              .putIfAbsent(
-                  partition.id(),
-                  "broker %d lacks records from offset %d, and must not lead: replace that replica as a check describes, and repeat this"
-                      .formatted(follower, own.get(0).from()));
-        }
-        for (EpochRange hole : own.subList(Math.max(0, own.size() - GAPS_KEPT), own.size())) {
-          news.add(
-              new IncidentEvent.ReplicaFlawed(
-                  new FlawedReplica(
-                      partition.id(),
-                      partition.topicId(),
-                      follower,
-                      partition.leaderEpoch(),
-                      compacted,
-                      hole.from(),
-                      hole.to()),
-                  /* ended= */ false));
-        }
-      } catch (SalvageException e) {
-        result.failed().putIfAbsent(partition.id(), "a follower: " + e.getMessage());
-      }
-    }
+    List<FlawedReplica> flaws =
+        compareFollowers(partition, search, expiry, gaps, List.copyOf(holes), result);
     boolean complete = !result.failed().containsKey(partition.id());
     List<Offsets> sharedGaps =
         compacted || !complete
@@ -285,6 +253,7 @@ public record LeaderVerification(
             List.copyOf(holes),
             sharedGaps);
     result.add(log);
+    List<IncidentEvent> news = new ArrayList<>();
     if (!holes.isEmpty()) {
       news.add(
           new IncidentEvent.Read(
@@ -295,7 +264,64 @@ public record LeaderVerification(
     if (complete) {
       news.add(log);
     }
+    // The flaws come last, since a complete verification ends the earlier ones.
+    flaws.forEach(flaw -> news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false)));
     return news;
+  }
+
+  /**
+   * Returns the flaws that only some of the live replicas have. No restore mends those for every
+   * leader.
+   *
+   * @param holes those of the leader's gaps that cost records
+   */
+  private List<FlawedReplica> compareFollowers(
+      PartitionState partition,
+      HoleSearch search,
+      Expiry expiry,
+      List<Offsets> gaps,
+      List<Offsets> holes,
+      Result result)
+      throws InterruptedException {
+    Set<FlawedReplica> flaws = new LinkedHashSet<>();
+    int leader = partition.leader().orElseThrow();
+    for (int follower :
+        partition.brokers(replica -> replica.online() && replica.broker() != leader)) {
+      try {
+        List<EpochRange> own =
+            Offsets.setOf(holesOf(follower, partition, search, expiry, gaps))
+                .minus(Offsets.setOf(holes))
+                .ranges();
+        if (!own.isEmpty()) {
+          result
+              .failed()
+              .putIfAbsent(
+                  partition.id(),
+                  "broker %d lacks records from offset %d, and must not lead: replace that replica as a check describes, and repeat this"
+                      .formatted(follower, own.get(0).from()));
+        }
+        for (EpochRange hole : latest(own)) {
+          flaws.add(
+              FlawedReplica.of(partition, follower, compacted(expiry), hole.from(), hole.to()));
+        }
+        List<TruncatedRange> ranges = shared(partition, follower);
+        boolean canTakeOver =
+            own.isEmpty() && !ranges.isEmpty() && partition.isr().contains(follower);
+        for (Offsets hole : latest(holes)) {
+          if (canTakeOver && search.serves(span(ranges), hole)) {
+            flaws.add(
+                FlawedReplica.of(partition, leader, compacted(expiry), hole.from(), hole.to()));
+          }
+        }
+      } catch (SalvageException e) {
+        result.failed().putIfAbsent(partition.id(), "a follower: " + e.getMessage());
+      }
+    }
+    return List.copyOf(flaws);
+  }
+
+  private static <T> List<T> latest(List<T> holes) {
+    return holes.subList(Math.max(0, holes.size() - GAPS_KEPT), holes.size());
   }
 
   /**
