@@ -7,6 +7,9 @@ package dev.kafkarecovery.cluster;
  * @param detail what the other side or the network said; may be empty, holds no secret
  */
 public record MissingEvidence(Kind kind, String subject, String detail) {
+  /** The detail for the disk of a broker that serves. */
+  public static final String LIVE = "it is live and is queried directly";
+
   /** What is missing. */
   public enum Kind {
     /** A problem that a saved snapshot describes only in words. */

@@ -164,7 +164,7 @@ public final class ReplicaFindingText {
     String explanation =
         finding.step().action() == FindingAction.CONTINUE_MOVE ? MOVE_BEGUN : moveIfLost(all);
     return new Description(
-        "no copy on " + Words.brokers(all.health().downBrokers()),
+        "not replicated to " + Words.brokers(all.health().downBrokers()),
         explanation,
         lines(finding, all));
   }

@@ -121,7 +121,13 @@ public final class MissingEvidenceText {
                       .formatted(detail)
                   + " controllers back first.";
       case LOG_DIRS ->
-          "The disk of broker %s cannot be read in full now%s.".formatted(gap.subject(), detail);
+          "The disk of broker %s %s%s."
+              .formatted(
+                  gap.subject(),
+                  gap.detail().equals(MissingEvidence.LIVE)
+                      ? "is not read"
+                      : "cannot be read in full now",
+                  detail);
       case GUESSED_LOG_DIRS ->
           "The disk of broker %s was guessed or remembered%s. If the broker has moved to other log.dirs, more can be lost than is shown: name them with --log-dirs %s=DIR."
               .formatted(gap.subject(), detail, gap.subject());

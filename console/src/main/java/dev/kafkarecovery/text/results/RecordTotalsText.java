@@ -169,7 +169,10 @@ public record RecordTotalsText(RecordTotals net) {
               ? new Part(0, "perhaps", "more", "", Part.Kind.UNKNOWN)
               : new Part(0, "unknown", "how many lost", "", Part.Kind.UNKNOWN));
     }
-    if (!net.unknown() && !internal.unknown() && !net.suspectTopics().isEmpty()) {
+    if (!net.unknown()
+        && !internal.unknown()
+        && !offline.unknown()
+        && !net.suspectTopics().isEmpty()) {
       terms.add(new Part(0, "some", "not counted", "", Part.Kind.UNKNOWN));
     }
     return terms;

@@ -47,6 +47,9 @@ final class OffsetsReview {
                 own.get(0).cause() == Rewind.Cause.RESTORED
                     ? ApplicationFindingText.skip(group, own)
                     : cost(group, own)));
+    if (rewinds.get(0).distance() >= 0) {
+      remarks.add("A group may get records that it had read, now or from a later restore.");
+    }
     remarks.add("Their other commits stay. " + ASSIGNED);
     if (rewinds.get(0).distance() < 0) {
       if (rewinds.get(0).cause() == Rewind.Cause.CORRUPT) {
@@ -85,13 +88,16 @@ final class OffsetsReview {
   private static String cost(String group, List<Rewind> own) {
     long distance = own.stream().mapToLong(Rewind::distance).sum();
     long again = own.stream().mapToLong(Rewind::again).sum();
-    return "%s %s, and reads %s again; a later restore can repeat records."
+    return "%s %s%s."
         .formatted(
             group,
             distance < 0
                 ? "skips " + Words.count(-distance, "offset")
                 : "goes back " + Words.count(distance, "offset"),
-            again == 0 ? "no record" : "up to " + Words.count(again, "record"));
+            again == 0
+                ? ""
+                : ", and gets up to %s that it would pass over"
+                    .formatted(Words.count(again, "record")));
   }
 
   private static Optional<String> partitions(List<Rewind> rewinds, Predicate<Rewind> wanted) {

@@ -39,6 +39,11 @@ record RecordBar(RecordSum sum) {
     };
   }
 
+  /** A save can hold more records, which the present or the next leaders have. */
+  private static String label(RecordTotalsText.Part term) {
+    return term.brief() + (term.kind() == RecordTotalsText.Part.Kind.SAVED ? " and needed" : "");
+  }
+
   private List<RecordTotalsText.Part> counted() {
     return sum.terms().stream().filter(term -> term.count() > 0).toList();
   }
@@ -78,7 +83,7 @@ record RecordBar(RecordSum sum) {
     boolean hasBar = !counted().isEmpty();
     List<String> words = new ArrayList<>();
     for (RecordTotalsText.Part term : sum.terms()) {
-      words.add(" " + (hasBar ? mark(term.kind()) + " " : "") + term.brief() + " ");
+      words.add(" " + (hasBar ? mark(term.kind()) + " " : "") + label(term) + " ");
     }
     if (!sum.remark().isEmpty()) {
       words.add(" " + sum.remark() + " ");

@@ -26,6 +26,7 @@ public class TextScreen extends Screen {
   private final IntFunction<List<Line>> lines;
   private int first;
   private int last;
+  private int page = 1;
 
   /**
    * @param lines for a width; read again for each frame
@@ -85,8 +86,8 @@ public class TextScreen extends Screen {
     return List.of(
         Binding.of(Key.Kind.DOWN, "scroll", "down", () -> scroll(1)).or(Key.of('j')),
         Binding.move(Key.Kind.UP, () -> scroll(-1)).or(Key.of('k')),
-        Binding.move(Key.Kind.PAGE_DOWN, () -> scroll(10)).or(Key.of(' ')),
-        Binding.move(Key.Kind.PAGE_UP, () -> scroll(-10)),
+        Binding.move(Key.Kind.PAGE_DOWN, () -> scroll(page)).or(Key.of(' ')),
+        Binding.move(Key.Kind.PAGE_UP, () -> scroll(-page)),
         Binding.move(Key.Kind.HOME, () -> scroll(-first)),
         Binding.move(Key.Kind.END, () -> scroll(last)));
   }
@@ -110,6 +111,7 @@ public class TextScreen extends Screen {
     List<Line> all = lines.apply(canvas.width() - 4);
     int height = canvas.height() - 2;
     last = Math.max(0, all.size() - height);
+    page = Math.max(1, height - 1);
     first = Math.min(first, last);
     Canvas inside =
         frame(

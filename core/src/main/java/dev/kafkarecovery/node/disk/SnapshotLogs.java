@@ -43,7 +43,7 @@ record SnapshotLogs(
     for (DiskReader reader : readers) {
       if (live.contains(reader.broker()) && !failed.on(reader.broker())) {
         reader.markOutdated();
-        gaps.add(reader.missing("it is live and is queried directly"));
+        gaps.add(reader.missing(MissingEvidence.LIVE));
       } else {
         stopped.put(reader.broker(), reader);
         List<PartitionState> wanted = peers.contains(reader.broker()) ? offline : partitions;
