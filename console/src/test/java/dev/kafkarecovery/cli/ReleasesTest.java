@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -21,6 +22,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +67,12 @@ final class ReleasesTest {
       thread.setDaemon(true);
       thread.start();
     }
+  }
+
+  /** Beside the concurrent cases, loading the trust store would count against JMX's time limit. */
+  @BeforeAll
+  static void load_tls() throws GeneralSecurityException {
+    SSLContext.getDefault().createSSLEngine();
   }
 
   private static void answerClients() {
