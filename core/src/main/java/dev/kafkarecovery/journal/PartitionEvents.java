@@ -19,6 +19,7 @@ import dev.kafkarecovery.salvage.StatusRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
@@ -201,9 +202,10 @@ final class PartitionEvents {
       ends.put(range.epoch(), new EpochEnd(range.epoch(), range.to()));
     }
     // No checksum covers a batch's epoch, and one above that of the last batch is damaged.
-    ends.values().stream()
-        .max(Comparator.comparingLong(EpochEnd::endOffset))
-        .ifPresent(last -> ends.tailMap(last.epoch(), /* inclusive= */ false).clear());
+    if (!ends.isEmpty()) {
+      EpochEnd last = Collections.max(ends.values(), Comparator.comparingLong(EpochEnd::endOffset));
+      ends.keySet().removeIf(epoch -> epoch > last.epoch());
+    }
     OffsetSet covered =
         Offsets.setOf(
             save.detail()

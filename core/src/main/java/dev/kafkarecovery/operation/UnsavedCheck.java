@@ -136,8 +136,12 @@ public record UnsavedCheck(
         new DoubtfulDisks(
                 context.map(RecoveryContext::sources).orElse(ElectionSources.NONE), unread)
             .all();
-    if (ledger.open().isEmpty() && removed.values().stream().allMatch(List::isEmpty)) {
-
+    // The step for a flawed replica needs a salvage directory too.
+    boolean maySave =
+        !ledger.open().isEmpty()
+            || !removed.values().stream().allMatch(List::isEmpty)
+            || !history.observations().hints().flawed().all().isEmpty();
+    if (!maySave) {
       return UnsavedRecords.NONE.withUnread(unread.keySet(), doubted);
     }
     Set<LogTail> tails = new LinkedHashSet<>(ledger.open());

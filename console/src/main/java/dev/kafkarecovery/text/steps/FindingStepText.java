@@ -352,8 +352,7 @@ public final class FindingStepText {
   }
 
   private static StepWords verifyLeaders(Findings all) {
-    List<Path> used = all.incident().salvage().directories();
-    Path folder = used.isEmpty() ? Path.of("salvage") : used.get(used.size() - 1);
+    Path folder = all.offline().unsaved().directory().orElse(Path.of("salvage"));
     String lead = "Before a start or a move";
     String command = VerdictText.collect(folder) + " --verify-leaders";
     if (all.offline().nodes().values().stream().noneMatch(node -> node.start().logsCompared())) {

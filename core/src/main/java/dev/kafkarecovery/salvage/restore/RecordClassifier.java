@@ -217,7 +217,6 @@ final class RecordClassifier implements AutoCloseable {
    * save does not know where the elected log ended, so the log and the journal come before it.
    */
   private boolean copyMayBeDeleted(Position position) {
-
     if (!log.deletedSince()) {
       return log.overtook(position.offset());
     }

@@ -52,7 +52,6 @@ public record RestoreTask(
       List<StatusRange> restored,
       List<Divergence> elections,
       boolean dismissed) {
-
     public List<Path> directories() {
       return salvage.ranges().stream()
           .map(saved -> saved.home(salvage.directory()).toAbsolutePath())

@@ -113,7 +113,6 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
                 source -> new Resends(source.salvage(), source.known().revived(), this::checkStop));
     logStart = client.call(topics -> topics.logStart(id));
     divergence = divergence();
-
     elected =
         home.stream()
             .map(range -> range.saved)
