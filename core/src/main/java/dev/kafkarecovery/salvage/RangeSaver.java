@@ -61,20 +61,48 @@ final class RangeSaver {
   /**
    * Saves what is missing of a range.
    *
+   * @param earlier stands in for the broker where it has the same records
    * @return the offsets that the broker deleted before they could be read
    * @throws SalvageException if not all of it is saved. What is written stays for the next run
    */
-  List<Offsets> save(TruncatedRange range, ReplicaFiles files)
+  List<Offsets> save(TruncatedRange range, ReplicaFiles files, EarlierSaves earlier)
       throws IOException, InterruptedException {
     checkSameLog(range, files.last());
+    if (files.last().isEmpty()) {
+      reuse(range, earlier.of(range), files);
+    }
     List<Offsets> deleted = new ArrayList<>();
-    for (Offsets missing : files.missing(range)) {
+    List<Offsets> parts = files.missing(range);
+    if (parts.isEmpty()) {
+      // An interrupted run may not have forced the names of its files.
+      files.finish();
+    }
+    for (Offsets missing : parts) {
       try (ReadAhead chunks = new ReadAhead(offset -> readChunk(range, offset), missing.to())) {
         copy(range, missing, chunks, files, deleted);
       }
+      // One file must not span another that lies between two missing parts.
+      files.finish();
     }
-    files.finish();
     return deleted;
+  }
+
+  /** Copies each file whose last batch the broker still has. */
+  private void reuse(
+      TruncatedRange range, List<EarlierSaves.IntactFile> earlier, ReplicaFiles files)
+      throws IOException, InterruptedException {
+    for (EarlierSaves.IntactFile file : earlier) {
+      SavedRange.SavedFile saved = file.summary().file();
+      if (beginsWithEndOf(read(range, saved.lastOffset(), /* maxBytes= */ 1), file.summary())) {
+        checkSpace(saved.bytes());
+        file.copyTo(files, range);
+      }
+    }
+  }
+
+  private static boolean beginsWithEndOf(LogChunk chunk, BatchSummary file) {
+    RecordBatch batch = MemoryRecords.readableRecords(chunk.batches()).firstBatch();
+    return batch != null && file.endsWith(batch);
   }
 
   /**
@@ -97,8 +125,7 @@ final class RangeSaver {
     if (last.isPresent()) {
       long offset = last.get().file().lastOffset();
       LogChunk chunk = read(range, offset, /* maxBytes= */ 1);
-      RecordBatch batch = MemoryRecords.readableRecords(chunk.batches()).firstBatch();
-      if (chunk.startOffset() <= offset && (batch == null || !last.get().endsWith(batch))) {
+      if (chunk.startOffset() <= offset && !beginsWithEndOf(chunk, last.get())) {
         throw SalvageException.useNewDirectory(
             "its log no longer contains the records saved earlier");
       }
@@ -142,7 +169,7 @@ final class RangeSaver {
     }
   }
 
-  private void checkSpace(int bytes) {
+  private void checkSpace(long bytes) {
     long free = freeBytes.getAsLong();
     if (free - RESERVE_BYTES < bytes) {
       throw new SalvageException(

@@ -41,6 +41,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +60,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
 
   private final Queue<SavedContent> contents = new ConcurrentLinkedQueue<>();
   private volatile Consumer<SavedContent> listener = contents::add;
+  private volatile EarlierSaves earlier = new EarlierSaves(List::of);
   private final Map<TruncatedRange, SavedRange.Election> elections = new ConcurrentHashMap<>();
 
   /** Notes that were given already. */
@@ -203,6 +205,11 @@ public final class Salvager implements RecordSaver, AutoCloseable {
             SavedContent::span,
             Comparator.comparing(RecordSpan::partition).thenComparing(RecordSpan::broker)));
     return taken;
+  }
+
+  /** Copies from these other salvage directories what they hold already. */
+  public void reuse(Supplier<List<Path>> directories) {
+    earlier = new EarlierSaves(directories);
   }
 
   /** Reports each range as soon as it is saved, on any thread, instead of keeping it. */
@@ -396,7 +403,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
             : new ReplicaFiles(
                 path, range.topicId(), manifest().files(path), maxFileBytes, bytesWritten)) {
       UnfinishedSave.mark(directory, /* unfinished= */ true);
-      List<Offsets> deleted = saver.save(range, files);
+      List<Offsets> deleted = saver.save(range, files, earlier);
       String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
       SavedRange done =
           new SavedRange(

@@ -155,6 +155,55 @@ final class SalvagerTest {
         .isEqualTo(Optional.empty());
   }
 
+  private void continueInAnotherDirectory() throws IOException {
+    salvager.close();
+    Path earlier = Files.move(temp.resolve("saved"), temp.resolve("earlier"));
+    open();
+    salvager.reuse(() -> List.of(earlier, temp.resolve("gone")));
+    logs.reads.set(0);
+  }
+
+  @Test
+  void a_file_of_an_earlier_save_costs_one_read() throws Exception {
+    FakeLogs.Log log = logs.log(P, 2).fill(1, 400);
+    save(100);
+    int files = files().size();
+    continueInAnotherDirectory();
+
+    assertThat(save(115).failed()).isEmpty();
+
+    assertThat(savedBytes()).isEqualTo(log.bytesFrom(115));
+    assertThat(logs.reads).hasValue(files);
+  }
+
+  @Test
+  void what_an_earlier_save_lacks_or_has_damaged_comes_from_the_broker() throws Exception {
+    FakeLogs.Log log = logs.log(P, 2).fill(1, 400);
+    save(100);
+    flip(files().get(0), 3);
+    continueInAnotherDirectory();
+    log.fill(1, 450);
+
+    assertThat(save(50).failed()).isEmpty();
+
+    assertThat(savedBytes()).isEqualTo(log.bytesFrom(50));
+  }
+
+  @Test
+  void an_earlier_save_of_another_history_is_not_reused() throws Exception {
+    logs.log(P, 2).fill(1, 200);
+    save(100);
+    continueInAnotherDirectory();
+    FakeLogs other = new FakeLogs();
+    FakeLogs.Log log = other.log(P, 2).fill(9, 300);
+    salvager = new Salvager(temp.resolve("saved"), "cluster-1", other, 20_000, () -> free);
+    salvager.reuse(() -> List.of(temp.resolve("earlier")));
+
+    assertThat(salvager.save(List.of(other.election(P, 100, 2)), stop::get).failed()).isEmpty();
+
+    assertThat(savedBytes()).isEqualTo(log.bytesFrom(100));
+  }
+
   @Test
   void offsets_without_records_are_stepped_over() throws Exception {
     FakeLogs.Log log = logs.log(P, 2).fill(1, 20).skip(20).fill(1, 60).skip(7);
