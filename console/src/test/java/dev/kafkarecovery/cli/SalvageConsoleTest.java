@@ -162,7 +162,7 @@ final class SalvageConsoleTest {
   void the_sum_does_not_pass_for_safe_once_the_salvage_folder_is_gone() throws IOException {
     incident.lose(plain(0, 10, "a"));
     HeadlessConsole console = incident.rig.console();
-    assertThat(console.settled()).contains("1 saved and needed ─");
+    assertThat(console.settled()).contains("1 saved that leaders lack ─");
 
     Files.move(folder.resolve("saved"), folder.resolve("elsewhere"));
 

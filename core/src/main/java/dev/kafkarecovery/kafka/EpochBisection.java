@@ -10,13 +10,16 @@ import dev.kafkarecovery.cluster.EpochEnd;
 final class EpochBisection {
   private final EpochEnd claimed;
 
-  /** The records before this offset are of the epoch or older. Negative until the claim fell. */
+  /** The records before this offset are of the epoch or older. Negative before the first answer. */
   private long low = -1;
 
   /** The records from this offset on are newer. */
   private long high;
 
   private int epochBeforeLow;
+
+  /** Whether a newer batch was found before the claimed end. */
+  private boolean refuted;
 
   EpochBisection(EpochEnd claimed) {
     this.claimed = claimed;
@@ -31,17 +34,12 @@ final class EpochBisection {
 
   /** Takes the first batch that a fetch from {@link #next} gave. */
   void answer(long logStart, long baseOffset, long lastOffset, int epoch) {
-    boolean newer = epoch > claimed.epoch();
-    if (low < 0) {
+    long asked = next();
+    low = Math.max(low, logStart);
+    if (epoch > claimed.epoch()) {
       // After compaction, the batch can be one beyond the claimed end, which proves nothing.
-      boolean wrong = newer && baseOffset < high;
-      low = wrong ? logStart : high;
-      high = wrong ? Math.max(logStart, baseOffset) : high;
-      if (!newer && epoch >= 0) {
-        epochBeforeLow = epoch;
-      }
-    } else if (newer) {
-      high = Math.max(low, Math.min(next(), baseOffset));
+      refuted |= baseOffset < claimed.endOffset();
+      high = Math.max(low, Math.min(asked, baseOffset));
     } else {
       low = Math.min(high, lastOffset + 1);
       epochBeforeLow = epoch;
@@ -52,8 +50,17 @@ final class EpochBisection {
     return low >= high;
   }
 
-  /** If broken off, the earliest end that is possible, so that no loss is understated. */
+  /**
+   * If broken off after a refutation, the earliest end that is possible, so that no loss is
+   * understated.
+   */
   EpochEnd result() {
-    return low < 0 ? claimed : new EpochEnd(Math.max(0, epochBeforeLow), low);
+    if (refuted) {
+      return new EpochEnd(Math.max(0, epochBeforeLow), low);
+    }
+    // Only a batch at the claimed end shows that the epoch never had a record.
+    return low == claimed.endOffset() && epochBeforeLow >= 0
+        ? new EpochEnd(epochBeforeLow, low)
+        : claimed;
   }
 }

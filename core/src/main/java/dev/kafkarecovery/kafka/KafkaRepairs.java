@@ -128,7 +128,8 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
     new Leaders(brokers, health)
         .ask(
             epochs.keySet(),
-            (broker, led) -> new LeaderReader(broker, deadline).logs(led, epochs),
+            (broker, led) ->
+                new LeaderLogReader(broker, health.partitions(), deadline).logs(led, epochs),
             deadline)
         .forEach(reply -> reply.value().asOptional().ifPresent(logs::putAll));
     return logs;

@@ -1,7 +1,5 @@
 package dev.kafkarecovery.kafka;
 
-import dev.kafkarecovery.cluster.EpochEnd;
-import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionHealth.Service;
 import dev.kafkarecovery.cluster.SettingKey;
@@ -11,10 +9,8 @@ import dev.kafkarecovery.common.Deadline;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -27,17 +23,12 @@ import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
-import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
-import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
-import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopicCollection;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.ListOffsetsResponse;
-import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
-import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * the errors that matter here, has no epoch lookup, and fetches every key of a configuration.
  */
 final class LeaderReader {
-  private static final int PER_REQUEST = 5_000;
+  static final int PER_REQUEST = 5_000;
   private static final List<String> TOPIC_KEYS =
       List.of(
           SettingKey.MIN_ISR,
@@ -254,71 +245,6 @@ final class LeaderReader {
       }
     }
     return found;
-  }
-
-  Map<TopicPartition, LeaderLog> logs(
-      List<TopicPartition> ids, Map<TopicPartition, Set<Integer>> epochs)
-      throws BrokerException, InterruptedException {
-    Map<TopicPartition, LeaderLog> logs = new HashMap<>();
-    for (List<TopicPartition> chunk : Chunks.of(ids, PER_REQUEST)) {
-      var ends = offsets(chunk, RawRequests.DEBUGGING_REPLICA, ListOffsetsRequest.LATEST_TIMESTAMP);
-      // Only a leader answers this one.
-      var starts =
-          offsets(
-              chunk, ListOffsetsRequest.CONSUMER_REPLICA_ID, ListOffsetsRequest.EARLIEST_TIMESTAMP);
-      Map<TopicPartition, Iterator<Integer>> open = new HashMap<>();
-      for (TopicPartition id : chunk) {
-        var start = starts.get(id);
-        var end = ends.get(id);
-        if (start != null
-            && end != null
-            && start.errorCode() == Errors.NONE.code()
-            && end.errorCode() == Errors.NONE.code()) {
-          logs.put(id, new LeaderLog(start.offset(), end.offset(), new HashMap<>()));
-          open.put(id, epochs.getOrDefault(id, Set.of()).iterator());
-        }
-      }
-      // A request takes one epoch for each partition.
-      while (open.values().stream().anyMatch(Iterator::hasNext)) {
-        Map<TopicPartition, Integer> round = new HashMap<>();
-        open.values().removeIf(left -> !left.hasNext());
-        open.forEach((id, left) -> round.put(id, left.next()));
-        lookUp(round, logs);
-      }
-    }
-    return logs;
-  }
-
-  private void lookUp(Map<TopicPartition, Integer> epochs, Map<TopicPartition, LeaderLog> logs)
-      throws BrokerException, InterruptedException {
-    Map<String, OffsetForLeaderTopic> topics = new HashMap<>();
-    epochs.forEach(
-        (id, epoch) ->
-            topics
-                .computeIfAbsent(id.topic(), name -> new OffsetForLeaderTopic().setTopic(name))
-                .partitions()
-                .add(
-                    new OffsetForLeaderPartition()
-                        .setPartition(id.partition())
-                        .setLeaderEpoch(epoch)));
-    var request =
-        OffsetsForLeaderEpochRequest.Builder.forConsumer(
-            new OffsetForLeaderTopicCollection(topics.values().iterator()));
-    for (var topic :
-        broker.send(request, OffsetsForLeaderEpochResponse.class, deadline).data().topics()) {
-      for (var offset : topic.partitions()) {
-        TopicPartition id = new TopicPartition(topic.topic(), offset.partition());
-        LeaderLog log = logs.get(id);
-        if (offset.errorCode() != Errors.NONE.code()) {
-          logs.remove(id);
-        } else if (log != null && offset.endOffset() >= 0) {
-          log.epochs()
-              .put(
-                  Objects.requireNonNull(epochs.get(id)),
-                  new EpochEnd(offset.leaderEpoch(), offset.endOffset()));
-        }
-      }
-    }
   }
 
   Map<TopicPartition, ListOffsetsPartitionResponse> offsets(

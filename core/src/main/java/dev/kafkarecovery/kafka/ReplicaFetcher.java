@@ -48,7 +48,11 @@ final class ReplicaFetcher {
    *
    * @param epoch the last epoch that is claimed to be known; -1 for none
    */
-  record Position(PartitionState partition, long offset, int epoch) {}
+  record Position(TopicPartition id, String topicId, long offset, int epoch) {
+    Position(PartitionState partition, long offset, int epoch) {
+      this(partition.id(), partition.topicId(), offset, epoch);
+    }
+  }
 
   interface BatchReceiver {
     /**
@@ -78,7 +82,7 @@ final class ReplicaFetcher {
       Collection<Position> positions, int perRequest, BatchReceiver receiver)
       throws BrokerException, InterruptedException {
     Map<TopicPartition, Position> open = new LinkedHashMap<>();
-    positions.forEach(position -> open.put(position.partition().id(), position));
+    positions.forEach(position -> open.put(position.id(), position));
     int size = perRequest;
     while (!open.isEmpty()) {
       int before = open.size();
@@ -107,19 +111,17 @@ final class ReplicaFetcher {
       throws BrokerException, InterruptedException {
     Map<Uuid, String> names = new HashMap<>();
     for (Position position : positions) {
-      names.put(Uuid.fromString(position.partition().topicId()), position.partition().id().topic());
+      names.put(Uuid.fromString(position.topicId()), position.id().topic());
     }
     for (List<Position> chunk : Chunks.of(positions, perRequest)) {
       Map<String, FetchTopic> topics = new LinkedHashMap<>();
       for (Position position : chunk) {
         topics
-            .computeIfAbsent(
-                position.partition().id().topic(),
-                name -> topic(name, position.partition().topicId()))
+            .computeIfAbsent(position.id().topic(), name -> topic(name, position.topicId()))
             .partitions()
             .add(
                 new FetchPartition()
-                    .setPartition(position.partition().id().partition())
+                    .setPartition(position.id().partition())
                     .setFetchOffset(position.offset())
                     .setLastFetchedEpoch(position.epoch())
                     .setPartitionMaxBytes(MAX_PARTITION_BYTES));

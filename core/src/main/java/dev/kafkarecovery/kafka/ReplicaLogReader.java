@@ -70,9 +70,14 @@ final class ReplicaLogReader {
       }
     }
     if (refresh) {
-      takeUnchanged(open, logs);
+      takeUnchanged(partitions, open, logs);
     }
     readLastBatches(open, logs);
+    for (PartitionState partition : partitions) {
+      if (open.containsKey(partition.id())) {
+        earlier.remember(partition, Objects.requireNonNull(logs.get(partition.id())).asOptional());
+      }
+    }
     addRemoteRanges(
         logs.keySet().stream().filter(id -> tiered.test(id.topic())).toList(), ends, logs);
     findLastEpochs(partitions, logs);
@@ -154,13 +159,18 @@ final class ReplicaLogReader {
 
   /** Settles the logs that begin and end as before. Retention also works without a leader. */
   private void takeUnchanged(
-      Map<TopicPartition, Position> open, Map<TopicPartition, Observed<ReplicaLog>> logs)
+      Collection<PartitionState> partitions,
+      Map<TopicPartition, Position> open,
+      Map<TopicPartition, Observed<ReplicaLog>> logs)
       throws BrokerException, InterruptedException {
     Map<TopicPartition, ReplicaLog> sameEnd = new HashMap<>();
-    for (Position last : open.values()) {
-      earlier
-          .endingAt(last.partition(), last.offset() + 1)
-          .ifPresent(log -> sameEnd.put(last.partition().id(), log));
+    for (PartitionState partition : partitions) {
+      Position last = open.get(partition.id());
+      if (last != null) {
+        earlier
+            .endingAt(partition, last.offset() + 1)
+            .ifPresent(log -> sameEnd.put(last.id(), log));
+      }
     }
     Map<TopicPartition, Observed<Long>> starts =
         fetcher.offsets(
@@ -183,8 +193,7 @@ final class ReplicaLogReader {
             ReplicaFetcher.FETCHES_PER_REQUEST,
             (position, data, alone) -> {
               Optional<Observed<ReplicaLog>> log = log(position, data, alone);
-              earlier.remember(position.partition(), log.flatMap(Observed::asOptional));
-              log.ifPresent(found -> logs.put(position.partition().id(), found));
+              log.ifPresent(found -> logs.put(position.id(), found));
               return log.isPresent();
             });
     for (TopicPartition id : unanswered) {
@@ -209,7 +218,7 @@ final class ReplicaLogReader {
               new ReplicaLog(start, end, List.of(), committed, NO_TIMESTAMP).offloadedBefore(end)));
     }
     if (error != Errors.NONE) {
-      return Optional.of(ReadErrors.unknown(error, "READ", position.partition().id().topic()));
+      return Optional.of(ReadErrors.unknown(error, "READ", position.id().topic()));
     }
     RecordBatch last = null;
     try {
@@ -271,89 +280,29 @@ final class ReplicaLogReader {
   Map<TopicPartition, Optional<EpochEnd>> checkedEpochs(Map<PartitionState, Integer> lookups)
       throws BrokerException, InterruptedException {
     Map<TopicPartition, Optional<EpochEnd>> found = epochs(lookups);
-    Map<TopicPartition, EpochBisection> checks = new HashMap<>();
     Map<PartitionState, Integer> adjacent = new HashMap<>();
+    Map<TopicPartition, EpochClaim> claims = new HashMap<>();
     lookups.forEach(
         (partition, epoch) -> {
           EpochEnd end = found.getOrDefault(partition.id(), Optional.empty()).orElse(null);
           if (end != null && end.epoch() == epoch && end.endOffset() > 0) {
-            checks.put(partition.id(), new EpochBisection(end));
-            adjacent.put(partition, epoch > 0 ? epoch - 1 : 1);
+            EpochClaim claim = new EpochClaim(partition.id(), partition.topicId(), end);
+            claims.put(partition.id(), claim);
+            adjacent.put(partition, claim.adjacentEpoch());
           }
         });
-    epochs(adjacent)
-        .forEach(
-            (id, answer) -> {
-              EpochEnd claimed = Objects.requireNonNull(found.get(id)).orElseThrow();
-              if (answer.isPresent() && isListed(claimed, answer.get())) {
-                checks.remove(id);
-              }
-            });
-    Map<TopicPartition, EpochBisection> open = new HashMap<>(checks);
-    while (!open.isEmpty()) {
-      List<Position> positions = new ArrayList<>();
-      for (PartitionState partition : lookups.keySet()) {
-        EpochBisection check = open.get(partition.id());
-        if (check != null) {
-          positions.add(new Position(partition, check.next(), ReplicaFetcher.NO_EPOCH));
-        }
-      }
-      open.clear();
-      Set<TopicPartition> unanswered =
-          fetcher.fetchBatches(
-              positions,
-              ReplicaFetcher.MAX_RESPONSE_BYTES / ReplicaFetcher.MAX_PARTITION_BYTES,
-              (position, data, alone) -> {
-                TopicPartition id = position.partition().id();
-                EpochBisection check = Objects.requireNonNull(checks.get(id));
-                if (tellFirstBatch(data, check)) {
-                  if (!check.done()) {
-                    open.put(id, check);
-                  }
-                  return true;
-                }
-                return hasNoBatch(data, alone);
-              });
-      // The broker's claim could understate a loss.
-      checks.keySet().removeAll(unanswered);
-      found.keySet().removeAll(unanswered);
-    }
-    checks.forEach((id, check) -> found.put(id, Optional.of(check.result())));
+    Map<TopicPartition, Optional<EpochEnd>> answers = epochs(adjacent);
+    claims
+        .values()
+        .removeIf(
+            claim ->
+                answers
+                    .getOrDefault(claim.id(), Optional.empty())
+                    .filter(claim::confirmedBy)
+                    .isPresent());
+    found.keySet().removeAll(claims.keySet());
+    EpochClaim.check(claims.values(), fetcher)
+        .forEach((id, end) -> found.put(id, Optional.of(end)));
     return found;
-  }
-
-  /**
-   * Whether the answer for an adjacent epoch shows that the broker knows this one, so that no
-   * records need to be fetched.
-   */
-  private static boolean isListed(EpochEnd claimed, EpochEnd adjacent) {
-    return claimed.epoch() == 0
-        ? adjacent.equals(claimed)
-        : adjacent.endOffset() != claimed.endOffset();
-  }
-
-  private static boolean tellFirstBatch(PartitionData data, EpochBisection check) {
-    try {
-      for (RecordBatch batch : FetchResponse.recordsOrFail(data).batches()) {
-        check.answer(
-            Math.max(0, data.logStartOffset()),
-            batch.baseOffset(),
-            batch.lastOffset(),
-            batch.partitionLeaderEpoch());
-        return true;
-      }
-      return false;
-    } catch (KafkaException e) {
-      return false;
-    }
-  }
-
-  /** Whether the response shows that the local log has no batch at the fetched offset. */
-  private static boolean hasNoBatch(PartitionData data, boolean alone) {
-    return switch (Errors.forCode(data.errorCode())) {
-      case OFFSET_OUT_OF_RANGE, OFFSET_MOVED_TO_TIERED_STORAGE -> true;
-      case NONE -> alone && FetchResponse.recordsSize(data) == 0;
-      default -> false;
-    };
   }
 }

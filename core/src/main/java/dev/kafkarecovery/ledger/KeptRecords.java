@@ -149,7 +149,8 @@ final class KeptRecords {
     for (Map.Entry<Integer, EpochEnd> entry : answer.ends().entrySet()) {
       int asked = entry.getKey();
       EpochEnd end = entry.getValue();
-      boolean remembered = end.endOffset() > 0 && !answer.mayHaveForgotten(end);
+      boolean remembered =
+          end.endOffset() > 0 && !EpochEnd.mayBeForgotten(end.endOffset(), answer.start());
       if (remembered) {
         has = has.union(tree.history(end.epoch(), 0, end.endOffset()));
       }

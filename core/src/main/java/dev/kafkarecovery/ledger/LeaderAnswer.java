@@ -2,10 +2,8 @@ package dev.kafkarecovery.ledger;
 
 import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.TopicPartition;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -28,31 +26,8 @@ public record LeaderAnswer(
   /** Returns the known epochs of the leader's log, newest first. Its own has no end yet. */
   List<EpochEnd> epochs() {
     TreeMap<Integer, EpochEnd> epochs = new TreeMap<>();
-    for (EpochEnd end : ends.values()) {
-      if (!beginsEpochList(end.endOffset())) {
-        epochs.put(end.epoch(), end);
-      }
-    }
+    ends.values().forEach(end -> epochs.put(end.epoch(), end));
     epochs.put(leaderEpoch, new EpochEnd(leaderEpoch, Long.MAX_VALUE));
     return List.copyOf(epochs.descendingMap().values());
-  }
-
-  /** Whether an epoch may have ended earlier than this answer says, or never have had a record. */
-  boolean mayHaveForgotten(EpochEnd end) {
-    return EpochEnd.mayBeForgotten(end.endOffset(), start) || beginsEpochList(end.endOffset());
-  }
-
-  /**
-   * Whether the leader knows no epoch before this offset, as after the loss of its checkpoint.
-   * Kafka lists no closed epoch without records, so only then do two end together.
-   */
-  private boolean beginsEpochList(long offset) {
-    Set<Integer> ending = new HashSet<>();
-    for (EpochEnd end : ends.values()) {
-      if (end.endOffset() == offset && end.epoch() < leaderEpoch) {
-        ending.add(end.epoch());
-      }
-    }
-    return offset > start && ending.size() > 1;
   }
 }

@@ -38,7 +38,7 @@ public record ShortReturn(int epoch, OffsetSet dropped, boolean unread) {
    */
   private Optional<Divergence> divergence(LeaderAnswer answer) {
     EpochEnd inherited = answer.ends().get(epoch);
-    if (inherited == null || answer.mayHaveForgotten(inherited)) {
+    if (inherited == null || EpochEnd.mayBeForgotten(inherited.endOffset(), answer.start())) {
       return Optional.empty();
     }
     long first = inherited.endOffset();

@@ -85,7 +85,7 @@ record UnreadLogs(OfflinePeriod period, KeptRecords leaders) {
     for (LogReading log : period.logs()) {
       beyondStale &=
           period.inSync().contains(log.broker())
-              || (log.end() < inherited.endOffset() && !answer.mayHaveForgotten(inherited));
+              || Math.max(log.end(), answer.start()) < inherited.endOffset();
     }
     return beyondStale || period.electionsListed;
   }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.EpochEnd;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class EpochBisectionTest {
   /** Batches of three records from offset 6, one for each of these epochs. */
@@ -31,11 +33,21 @@ final class EpochBisectionTest {
     assertThat(checked(new EpochEnd(1, 14), 2, 2, 2)).isEqualTo(new EpochEnd(1, 6));
   }
 
-  @Test
-  void batch_beyond_a_compacted_end_proves_nothing() {
+  @ParameterizedTest
+  @CsvSource({"1, 12", "2, 6"})
+  void the_last_batch_before_a_compacted_end_decides(int itsEpoch, long end) {
     EpochBisection check = new EpochBisection(new EpochEnd(1, 12));
-    check.answer(0, 15, 17, 2);
-    assertThat(check.result()).isEqualTo(new EpochEnd(1, 12));
+    while (!check.done()) {
+      if (check.next() < 6) {
+        check.answer(0, 0, 5, 1);
+      } else if (check.next() < 9) {
+        check.answer(0, 6, 8, itsEpoch);
+      } else {
+        check.answer(0, 15, 17, 3);
+      }
+    }
+
+    assertThat(check.result()).isEqualTo(new EpochEnd(1, end));
   }
 
   @Test

@@ -3,7 +3,10 @@ package dev.kafkarecovery.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.LeaderLog;
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.fake.Partitions;
@@ -12,7 +15,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.compress.Compression;
@@ -22,14 +27,17 @@ import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -67,6 +75,65 @@ final class ReplicaLogReaderTest {
     assertThat(endsOf(0).values())
         .hasSize(PARTITIONS)
         .containsOnly(Optional.of(new EpochEnd(0, CLAIMED_END)));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, 9, true", "4, 0, false", "1, 9, false"})
+  void a_leader_has_its_batches_read_only_for_an_epoch_that_it_has_forgotten(
+      int leaderEpoch, int lastListed, boolean corrected) throws Exception {
+    lastListedEpoch = lastListed;
+    PartitionState led =
+        Partitions.partition("orders", 0).alive(1, "3:20").leader(1).isr(1).build();
+    PartitionHealth partition =
+        new PartitionHealth(
+            led.id(),
+            led.topicId(),
+            1,
+            leaderEpoch,
+            List.of(1),
+            List.of(1),
+            List.of(),
+            Reassignment.NONE,
+            OptionalInt.of(1),
+            /* capped= */ true,
+            PartitionHealth.Service.READABLE,
+            "");
+    FakeBroker kafka =
+        new FakeBroker()
+            .on(ApiKeys.FETCH, FetchRequest.class, this::fetch)
+            .on(ApiKeys.LIST_OFFSETS, ListOffsetsRequest.class, this::offsets)
+            .on(
+                ApiKeys.OFFSET_FOR_LEADER_EPOCH,
+                OffsetsForLeaderEpochRequest.class,
+                this::epochEnd);
+    try (FakePort port = new FakePort(kafka);
+        BrokerConnection broker = connect(port)) {
+      LeaderLog log =
+          new LeaderLogReader(
+                  broker, Map.of(led.id(), partition), Deadline.after(Duration.ofSeconds(60)))
+              .logs(List.of(led.id()), Map.of(led.id(), Set.of(1)))
+              .get(led.id());
+
+      assertThat(log.endOf(1).orElseThrow().endOffset())
+          .isEqualTo(corrected ? TRUE_END : CLAIMED_END);
+      assertThat(fetches.get() > 0).isEqualTo(corrected);
+    }
+  }
+
+  private OffsetForLeaderEpochResponseData epochEnd(OffsetsForLeaderEpochRequest request) {
+    int asked = request.data().topics().iterator().next().partitions().get(0).leaderEpoch();
+    var end =
+        new OffsetForLeaderEpochResponseData.EpochEndOffset()
+            .setLeaderEpoch(Math.min(asked, lastListedEpoch))
+            .setEndOffset(CLAIMED_END);
+    var response = new OffsetForLeaderEpochResponseData();
+    response
+        .topics()
+        .add(
+            new OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult()
+                .setTopic("orders")
+                .setPartitions(List.of(end)));
+    return response;
   }
 
   @Test

@@ -85,15 +85,6 @@ final class RecordLedgerTest {
   }
 
   @Test
-  void epochs_that_end_together_show_that_the_leader_has_forgotten_them() {
-    elect(pay().alive(1, "0:50").onDisk(3, "0:120").isr(3).build(), 1);
-    answer(4, 0, Map.of(0, new EpochEnd(0, 150), 1, new EpochEnd(1, 150)));
-
-    assertThat(ledger().dropped()).isEqualTo(OffsetSet.of(0, 50, 120));
-    assertThat(ledger().current()).isEqualTo(OffsetSet.of(0, 0, 120));
-  }
-
-  @Test
   void an_answer_at_the_log_start_proves_nothing() {
     elect(pay().alive(1, "0:100").onDisk(3, "0:150").isr(3).build(), 1);
     answer(5, 200, Map.of(0, new EpochEnd(0, 200)));

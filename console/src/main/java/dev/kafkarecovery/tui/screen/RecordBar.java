@@ -41,7 +41,8 @@ record RecordBar(RecordSum sum) {
 
   /** A save can hold more records, which the present or the next leaders have. */
   private static String label(RecordTotalsText.Part term) {
-    return term.brief() + (term.kind() == RecordTotalsText.Part.Kind.SAVED ? " and needed" : "");
+    return term.brief()
+        + (term.kind() == RecordTotalsText.Part.Kind.SAVED ? " that leaders lack" : "");
   }
 
   private List<RecordTotalsText.Part> counted() {
