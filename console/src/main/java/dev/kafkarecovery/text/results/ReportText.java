@@ -130,7 +130,7 @@ public record ReportText(IncidentReport report, String cluster) {
     return ids.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "Somebody may have elected a stale replica in %s, whose consumers may then skip records."
+            "What was read does not rule out an unclean election by somebody else in %s. After one, consumers can skip records."
                 .formatted(Words.partitions(ids)));
   }
 

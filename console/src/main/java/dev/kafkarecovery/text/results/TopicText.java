@@ -213,7 +213,7 @@ record TopicText(IncidentReport report) {
     List<String> lost = report.groups().lostCommits(topic.topic());
     if (!lost.isEmpty()) {
       facts.add(
-          "Groups that may have lost recent commits, and so may read records again: %s. One without any commit starts where auto.offset.reset says. A recent reset of their offsets may be undone."
+          "Groups that may have lost recent commits, and so may read records again, or may have read truncated ones: %s. One without any commit starts where auto.offset.reset says. A recent reset of their offsets may be undone."
               .formatted(Words.few(lost, named)));
     }
   }

@@ -551,7 +551,9 @@ public record AdviceStepText(Advice advice, Step step) {
           "if the logs of %s cannot be fixed, elect only %s"
               .formatted(brokers, Words.partitions(step.partitions()));
       case REPAIR -> "if %s cannot be repaired, elect %s".formatted(brokers, leaders);
-      case WAIT, WAIT_FOR_MORE -> "if you cannot wait, save and elect " + leaders + " now";
+      case WAIT, WAIT_FOR_MORE ->
+          "if you cannot wait, %select %s now"
+              .formatted(advice.unsaved().settled().isEmpty() ? "save and " : "", leaders);
       default -> "elect " + leaders;
     };
   }

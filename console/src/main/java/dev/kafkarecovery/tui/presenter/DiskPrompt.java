@@ -15,7 +15,7 @@ import java.util.Optional;
 /** Asks for log directories of stopped brokers, and reads them from then on. */
 public record DiskPrompt(ConsoleContext console, BrokerDisks disks, ResumePresenter resume) {
   private static final String HINT =
-      "The directories of its log.dirs, mounted here or as ID=DIR behind its shell, separated by commas. They are never modified. Records that exist only on this disk can then be counted and salvaged.";
+      "The directories of its log.dirs and metadata.log.dir, mounted here or as ID=DIR behind its shell, separated by commas. They are never modified. Records that exist only on this disk can then be counted and salvaged.";
 
   /** What came of the directories that were typed. */
   private record Added(List<String> accepted, List<String> refused, List<String> problems) {}

@@ -157,7 +157,7 @@ public final class RestorePresenter {
     String cost =
         finding.step().waits()
             ? "after " + FindingStepText.earlier(finding.step())
-            : "except any that were resent";
+            : "except resent or outdated ones";
     return List.of(operations.withFailure(row(StepRow.State.OPEN, title, cost, details, review)));
   }
 

@@ -49,7 +49,11 @@ public record RestoreProposal(
   public SortedSet<String> repeatingGroups() {
     SortedSet<String> names = new TreeSet<>();
     if (options.topic().isEmpty()) {
-      topics().forEach(topic -> names.addAll(groups.pastTruncation(topic)));
+      for (String topic : topics()) {
+        names.addAll(groups.pastTruncation(topic));
+        // A lost commit may have been past the truncation offset.
+        names.addAll(groups.lostCommits(topic));
+      }
       names.addAll(unchecked);
     }
     return names;
