@@ -16,6 +16,8 @@ import java.util.OptionalLong;
  * @param localStartOffset present if the records before this offset are only in tiered storage
  * @param sparse present if offsets may outnumber records, because of compaction or transaction
  *     markers
+ * @param epochsLost present if its broker misstates where an epoch ends, so that followers truncate
+ *     too little
  */
 public record ReplicaLog(
     long startOffset,
@@ -24,7 +26,8 @@ public record ReplicaLog(
     long highWatermark,
     OptionalLong lastTimestampMs,
     OptionalLong localStartOffset,
-    Optional<Boolean> sparse) {
+    Optional<Boolean> sparse,
+    Optional<Boolean> epochsLost) {
   /** The epoch of a log that knows none: nothing was written, or all records were deleted. */
   public static final int NO_EPOCH = -1;
 
@@ -50,6 +53,7 @@ public record ReplicaLog(
         highWatermark,
         lastTimestampMs,
         OptionalLong.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -103,7 +107,20 @@ public record ReplicaLog(
         highWatermark,
         lastTimestampMs,
         localStartOffset,
-        sparse);
+        sparse,
+        epochsLost);
+  }
+
+  public ReplicaLog withEpochsLost() {
+    return new ReplicaLog(
+        startOffset,
+        endOffset,
+        epochs,
+        highWatermark,
+        lastTimestampMs,
+        localStartOffset,
+        sparse,
+        Optional.of(true));
   }
 
   /** The same log without its records before this offset. */
@@ -115,7 +132,8 @@ public record ReplicaLog(
         Math.max(offset, highWatermark),
         lastTimestampMs,
         localStartOffset,
-        sparse);
+        sparse,
+        epochsLost);
   }
 
   /** The same log, whose records before this offset are only in tiered storage. */
@@ -128,7 +146,8 @@ public record ReplicaLog(
         highWatermark,
         lastTimestampMs,
         localStart > startOffset ? OptionalLong.of(localStart) : OptionalLong.empty(),
-        sparse);
+        sparse,
+        epochsLost);
   }
 
   /** True if it ends in message format v0 or v1, which has no leader epochs. */
@@ -151,7 +170,8 @@ public record ReplicaLog(
             highWatermark,
             lastTimestampMs,
             localStartOffset,
-            Optional.of(true))
+            Optional.of(true),
+            epochsLost)
         : this;
   }
 }

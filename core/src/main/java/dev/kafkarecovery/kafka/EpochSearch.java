@@ -10,7 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Finds the last leader epoch that each two logs of a partition have in common, by looking up
@@ -27,6 +29,7 @@ final class EpochSearch {
   private final PartitionState partition;
   private final List<Integer> brokers;
   private final Map<Lookup, Optional<EpochEnd>> answers = new HashMap<>();
+  private final Set<Integer> misstating = ConcurrentHashMap.newKeySet();
 
   /**
    * Of logs without records nothing is looked up: one that is elected forgets the epochs that it
@@ -49,6 +52,11 @@ final class EpochSearch {
 
   void answer(Lookup lookup, Optional<EpochEnd> found) {
     answers.put(lookup, found);
+  }
+
+  /** Notes, on any thread, that a broker's batches have contradicted its answer. */
+  void misstatedBy(int broker) {
+    misstating.add(broker);
   }
 
   /** What has to be looked up next, at most one epoch for each replica; nothing at the end. */
@@ -144,12 +152,11 @@ final class EpochSearch {
         partition.replicas().stream()
             .map(
                 replica ->
-                    replica.withLog(
-                        replica.log().map(log -> log.withEpochs(epochs(replica.broker(), log)))))
+                    replica.withLog(replica.log().map(log -> withAnswers(replica.broker(), log))))
             .toList());
   }
 
-  private List<EpochEnd> epochs(int broker, ReplicaLog log) {
+  private ReplicaLog withAnswers(int broker, ReplicaLog log) {
     List<EpochEnd> epochs = new ArrayList<>(log.epochs());
     answers.forEach(
         (lookup, found) -> {
@@ -158,6 +165,7 @@ final class EpochSearch {
           }
         });
     epochs.sort(Comparator.comparingInt(EpochEnd::epoch).reversed());
-    return epochs;
+    ReplicaLog known = log.withEpochs(epochs);
+    return misstating.contains(broker) ? known.withEpochsLost() : known;
   }
 }

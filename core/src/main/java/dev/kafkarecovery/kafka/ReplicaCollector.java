@@ -204,7 +204,10 @@ final class ReplicaCollector {
               id ->
                   broker ->
                       new ReplicaLogReader(broker, deadline)
-                          .checkedEpochs(byBroker.getOrDefault(id, Map.of())),
+                          .checkedEpochs(
+                              byBroker.getOrDefault(id, Map.of()),
+                              partition ->
+                                  Objects.requireNonNull(searches.get(partition)).misstatedBy(id)),
               deadline);
       for (var asked : byBroker.entrySet()) {
         int broker = asked.getKey();

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
@@ -276,8 +277,11 @@ final class ReplicaLogReader {
   /**
    * As {@link #epochs}, but the answers are checked against the batches wherever the broker may
    * know no epoch so old. Those whose batches cannot be read are missing.
+   *
+   * @param misstated takes each partition whose epoch ends earlier than the broker says
    */
-  Map<TopicPartition, Optional<EpochEnd>> checkedEpochs(Map<PartitionState, Integer> lookups)
+  Map<TopicPartition, Optional<EpochEnd>> checkedEpochs(
+      Map<PartitionState, Integer> lookups, Consumer<TopicPartition> misstated)
       throws BrokerException, InterruptedException {
     Map<TopicPartition, Optional<EpochEnd>> found = epochs(lookups);
     Map<PartitionState, Integer> adjacent = new HashMap<>();
@@ -302,7 +306,13 @@ final class ReplicaLogReader {
                     .isPresent());
     found.keySet().removeAll(claims.keySet());
     EpochClaim.check(claims.values(), fetcher)
-        .forEach((id, end) -> found.put(id, Optional.of(end)));
+        .forEach(
+            (id, end) -> {
+              found.put(id, Optional.of(end));
+              if (end.endOffset() < Objects.requireNonNull(claims.get(id)).end().endOffset()) {
+                misstated.accept(id);
+              }
+            });
     return found;
   }
 }

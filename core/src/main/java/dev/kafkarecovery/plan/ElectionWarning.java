@@ -38,6 +38,8 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
     /** The reorder removes an unregistered broker from the assignment. */
     REMOVES_UNREGISTERED,
     MAY_REMOVE_UNREGISTERED,
+    /** See {@link Truncation#missed}. */
+    LEADER_LOST_EPOCHS,
     /** The new leader was seen to go down lately. */
     LEADER_UNSTABLE,
     DISK_NEARLY_FULL,
@@ -129,11 +131,18 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
     }
     boolean offloaded = partition.offloaded();
     boolean legacy = false;
+    boolean missed = false;
+    ReplicaLog led = partition.log(leader).orElse(null);
     for (Replica replica : partition.replicas()) {
       legacy |= replica.log().asOptional().filter(ReplicaLog::legacyFormat).isPresent();
+      missed |=
+          led != null && replica.latestLog().filter(log -> Truncation.missed(led, log)).isPresent();
       if (offloaded && Truncation.offloaded(partition, leader, replica.broker()) > 0) {
         warn.accept(new ElectionWarning(Kind.OFFLOADED_NOT_SALVAGEABLE, replica.broker()));
       }
+    }
+    if (missed) {
+      warn.accept(new ElectionWarning(Kind.LEADER_LOST_EPOCHS, leader));
     }
     if (legacy) {
       warn.accept(new ElectionWarning(Kind.NO_LEADER_EPOCHS, -1));

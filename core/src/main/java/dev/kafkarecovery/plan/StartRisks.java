@@ -187,6 +187,12 @@ public final class StartRisks {
       // Kafka leaves such a folder as it is, and copies the leader's log.
       return;
     }
+    if (Truncation.missed(led, log)) {
+      details.putIfAbsent(
+          StartRisk.Kind.INCOMPLETE_FOLLOWER,
+          "a leader has lost its epochs, so Kafka would not truncate what differs");
+      add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, List.of());
+    }
     TopicPolicy topic = policies.get(partition.id().topic());
     boolean mayBeCompacted = topic == null ? led.sparse().isPresent() : topic.compacted();
     for (LogFlaw flaw : own.flaws()) {

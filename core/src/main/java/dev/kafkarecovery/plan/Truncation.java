@@ -72,4 +72,14 @@ public final class Truncation {
     long end = localStart.getAsLong();
     return Math.max(0, end - offset(partition, leader, follower).orElse(end));
   }
+
+  /**
+   * Whether a follower would keep records that its leader lacks, since Kafka believes the leader's
+   * epochs.
+   */
+  public static boolean missed(ReplicaLog leader, ReplicaLog follower) {
+    return leader.epochsLost().isPresent()
+        && divergence(leader, follower).orElse(0)
+            < Math.min(leader.endOffset(), follower.endOffset());
+  }
 }

@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The files that other runs have saved, so that their records need not cross a slow line again. */
 final class EarlierSaves {
+  static final EarlierSaves NONE = new EarlierSaves(List::of);
+
   /** A file that is as its manifest says. */
   record IntactFile(Path path, BatchSummary summary) {
     /** Copies the batches with records of a range. */

@@ -1,7 +1,9 @@
 package dev.kafkarecovery.salvage;
 
+import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
@@ -60,7 +62,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
 
   private final Queue<SavedContent> contents = new ConcurrentLinkedQueue<>();
   private volatile Consumer<SavedContent> listener = contents::add;
-  private volatile EarlierSaves earlier = new EarlierSaves(List::of);
+  private volatile EarlierSaves earlier = EarlierSaves.NONE;
   private final Map<TruncatedRange, SavedRange.Election> elections = new ConcurrentHashMap<>();
 
   /** Notes that were given already. */
@@ -77,6 +79,9 @@ public final class Salvager implements RecordSaver, AutoCloseable {
 
   /** The offset before which a range is only in tiered storage. */
   private final Map<TruncatedRange, Long> remote = new ConcurrentHashMap<>();
+
+  /** The offsets that are missing between a disk's segments, which a read passes over. */
+  private final Map<TruncatedRange, OffsetSet> gaps = new ConcurrentHashMap<>();
 
   private final Map<TruncatedRange, OptionalLong> estimatedBytes = new ConcurrentHashMap<>();
 
@@ -167,9 +172,9 @@ public final class Salvager implements RecordSaver, AutoCloseable {
       Consumer<String> notes)
       throws InterruptedException {
     election.ifPresent(known -> elections.put(range, known));
-    Queue<String> gaps = new ConcurrentLinkedQueue<>();
-    Map<TruncatedRange, String> unsaved = save(List.of(range), stop, gaps);
-    gaps.forEach(notes);
+    Queue<String> lines = new ConcurrentLinkedQueue<>();
+    Map<TruncatedRange, String> unsaved = save(List.of(range), stop, lines);
+    lines.forEach(notes);
     return Optional.ofNullable(unsaved.get(range));
   }
 
@@ -274,19 +279,11 @@ public final class Salvager implements RecordSaver, AutoCloseable {
                       : "Broker %d is unreachable, so its records cannot be salvaged. It will truncate them when it rejoins")
                   .formatted(broker));
         } else if (from.isPresent()) {
-          String topicId = partition.topicId();
-          ranges.add(
-              new TruncatedRange(id, topicId, broker, leader, from.getAsLong(), end, leaderEnd));
-          estimate(
-              ranges.get(ranges.size() - 1),
-              LogTail.of(partition, replica, from.getAsLong()).bytes());
-          if (partition.offline()) {
-            elections.put(
-                ranges.get(ranges.size() - 1), election(partition, broker, log.orElseThrow()));
-          }
-          log.orElseThrow()
-              .localStartOffset()
-              .ifPresent(offset -> remote.put(ranges.get(ranges.size() - 1), offset));
+          TruncatedRange range =
+              new TruncatedRange(
+                  id, partition.topicId(), broker, leader, from.getAsLong(), end, leaderEnd);
+          ranges.add(range);
+          describe(range, partition, replica);
         } else {
           String why =
               log.isPresent() ? "its truncation offset is unknown" : RangeSaver.text(replica.log());
@@ -299,6 +296,21 @@ public final class Salvager implements RecordSaver, AutoCloseable {
       }
     }
     return ranges;
+  }
+
+  /** Keeps what only the snapshot shows of a range. */
+  private void describe(TruncatedRange range, PartitionState partition, Replica replica) {
+    ReplicaLog log = replica.log().asOptional().orElseThrow();
+    estimate(range, LogTail.of(partition, replica, range.from()).bytes());
+    if (partition.offline()) {
+      elections.put(range, election(partition, replica.broker(), log));
+    }
+    log.localStartOffset().ifPresent(offset -> remote.put(range, offset));
+    for (LogFlaw flaw : replica.flaws()) {
+      if (flaw.kind() == LogFlaw.Kind.GAP) {
+        gaps.merge(range, OffsetSet.plain(flaw.from(), flaw.to()), OffsetSet::union);
+      }
+    }
   }
 
   private static void addFailure(
@@ -403,7 +415,13 @@ public final class Salvager implements RecordSaver, AutoCloseable {
             : new ReplicaFiles(
                 path, range.topicId(), manifest().files(path), maxFileBytes, bytesWritten)) {
       UnfinishedSave.mark(directory, /* unfinished= */ true);
-      List<Offsets> deleted = saver.save(range, files, earlier);
+      // Copied remote segments are accounted for in the directory that has them.
+      boolean offloaded = range.from() < remote.getOrDefault(wanted, 0L);
+      List<Offsets> deleted = saver.save(range, files, offloaded ? EarlierSaves.NONE : earlier);
+      OffsetSet passedOver =
+          gaps.getOrDefault(wanted, OffsetSet.EMPTY).from(range.from()).before(range.to());
+      deleted.addAll(Offsets.listOf(passedOver.minus(Offsets.setOf(deleted))));
+      deleted.sort(Comparator.comparingLong(Offsets::from));
       String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
       SavedRange done =
           new SavedRange(

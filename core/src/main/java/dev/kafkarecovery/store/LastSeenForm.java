@@ -73,7 +73,8 @@ record LastSeenForm(
               form.hw,
               form.lastWriteMs,
               form.localStart,
-              form.sparse),
+              form.sparse,
+              /* epochsLost= */ Optional.empty()),
           form.onDisk.orElse(false));
     }
   }

@@ -248,7 +248,8 @@ public final class Partitions {
         highWatermark,
         log.lastTimestampMs(),
         log.localStartOffset(),
-        log.sparse());
+        log.sparse(),
+        log.epochsLost());
   }
 
   /** The log that these epochs make. */

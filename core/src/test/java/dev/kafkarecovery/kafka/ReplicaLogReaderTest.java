@@ -12,6 +12,7 @@ import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.fake.Partitions;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,6 +54,7 @@ final class ReplicaLogReaderTest {
   private volatile int batchBytes = 100;
   private volatile Errors readError = Errors.NONE;
   private volatile long logStart;
+  private final Set<TopicPartition> misstated = new HashSet<>();
   private volatile int lastListedEpoch = Integer.MAX_VALUE;
   private volatile long logEnd = 20;
   private final AtomicInteger fetches = new AtomicInteger();
@@ -64,6 +66,7 @@ final class ReplicaLogReaderTest {
     assertThat(endsOf(1).values())
         .hasSize(PARTITIONS)
         .containsOnly(Optional.of(new EpochEnd(1, TRUE_END)));
+    assertThat(misstated).hasSize(PARTITIONS);
   }
 
   @Test
@@ -149,6 +152,7 @@ final class ReplicaLogReaderTest {
     assertThat(endsOf(1).values())
         .hasSize(PARTITIONS)
         .containsOnly(Optional.of(new EpochEnd(1, CLAIMED_END)));
+    assertThat(misstated).isEmpty();
   }
 
   private Map<TopicPartition, Optional<EpochEnd>> endsOf(int epoch) throws Exception {
@@ -162,7 +166,7 @@ final class ReplicaLogReaderTest {
         new FakePort(new FakeBroker().on(ApiKeys.FETCH, FetchRequest.class, this::fetch))) {
       try (BrokerConnection broker = connect(port)) {
         return new ReplicaLogReader(broker, Deadline.after(Duration.ofSeconds(60)))
-            .checkedEpochs(lookups);
+            .checkedEpochs(lookups, misstated::add);
       }
     }
   }

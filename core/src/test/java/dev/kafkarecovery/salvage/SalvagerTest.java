@@ -3,6 +3,7 @@ package dev.kafkarecovery.salvage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -202,6 +203,25 @@ final class SalvagerTest {
     assertThat(salvager.save(List.of(other.election(P, 100, 2)), stop::get).failed()).isEmpty();
 
     assertThat(savedBytes()).isEqualTo(log.bytesFrom(100));
+  }
+
+  @Test
+  void a_lost_segment_is_listed_as_missing() throws Exception {
+    logs.log(P, 2).fill(1, 30).skip(10).fill(1, 60);
+    LogFlaw gap = new LogFlaw(LogFlaw.Kind.GAP, 30, 40, "a segment is gone");
+    PartitionState partition =
+        logs.election(P, 20, 2)
+            .partition()
+            .mapReplicas(
+                replica ->
+                    replica
+                        .withStorage(Optional.of(new Replica.Storage("/data", 1)))
+                        .withFlaw(gap));
+
+    assertThat(salvager.save(List.of(FakeLogs.removal(partition)), stop::get).failed()).isEmpty();
+
+    assertThat(SalvageContents.read(temp.resolve("saved")).ranges().get(0).deleted())
+        .containsExactly(new SavedRange.Offsets(30, 40));
   }
 
   @Test

@@ -112,6 +112,8 @@ public final class WarningText {
                   "A reassignment removes broker %d from %s".formatted(broker, partitions);
               case LEADER_CORDONED ->
                   "Broker %d holds %s in a cordoned directory".formatted(broker, partitions);
+              case LEADER_LOST_EPOCHS ->
+                  "Replicas of %s will keep differing from broker %d".formatted(partitions, broker);
               case NO_LEADER_EPOCHS ->
                   "More may be lost in %s without leader epochs".formatted(partitions);
               case DISK_UNKNOWN -> "Free disk space is unknown for " + partitions;
@@ -168,6 +170,9 @@ public final class WarningText {
       case OFFLOADED_AT_RISK ->
           "More may be lost than shown in %s: broker %d has records only in tiered storage, and Kafka deletes remote segments that reach beyond its log."
               .formatted(partitions, broker);
+      case LEADER_LOST_EPOCHS ->
+          "Broker %d has lost leader epochs of %s, so its followers will not truncate what differs, and would lead without its records. After the election, reassign these partitions to it alone, and then add the replicas again."
+              .formatted(broker, partitions);
       case NO_LEADER_EPOCHS ->
           "Logs of %s are in message format v0 or v1, without leader epochs. They are compared by length; if they diverged, more is lost than shown."
               .formatted(partitions);

@@ -1,0 +1,52 @@
+package dev.kafkarecovery.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.fake.Snapshots;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Broker 1 says that every earlier epoch ends at its log end. */
+final class LostEpochsTest {
+  private static Partitions beside(String disk) {
+    return Partitions.partition("pay", 0)
+        .alive(1, "0:50 2:150")
+        .with(live -> live.withLog(live.log().map(ReplicaLog::withEpochsLost)))
+        .onDisk(3, disk);
+  }
+
+  private static ClusterSnapshot snapshot(PartitionState partition) {
+    return Snapshots.of("c", Instant.EPOCH, List.of(), 1, List.of(partition), List.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0:120, true", "0:50, false"})
+  void a_diverged_follower_has_to_copy_its_log_again(String disk, boolean diverged) {
+    StartVerdict verdict =
+        StartRisks.of(3, snapshot(beside(disk).leader(1).isr(1).build()), Map.of());
+
+    assertThat(verdict.has(StartRisk.Kind.INCOMPLETE_FOLLOWER)).isEqualTo(diverged);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0:120, 1", "0:50, 0"})
+  void its_election_warns_of_a_diverged_follower(String disk, int warnings) {
+    PartitionState offline = beside(disk).isr(3).build();
+    PlannedElection election =
+        new PlannedElection(offline.id(), 1, Optional.empty(), /* note= */ "");
+
+    assertThat(ElectionWarning.of(List.of(election), snapshot(offline)).keySet())
+        .filteredOn(warning -> warning.kind() == ElectionWarning.Kind.LEADER_LOST_EPOCHS)
+        .hasSize(warnings);
+  }
+}
