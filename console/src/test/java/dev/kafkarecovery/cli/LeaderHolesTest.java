@@ -296,6 +296,31 @@ final class LeaderHolesTest {
   }
 
   @Test
+  void a_verified_intact_leader_ends_the_hole_of_an_earlier_one() {
+    addFollowerFrom(0);
+    assertThat(records("--verify-leaders")).isEqualTo(17);
+    rig.cluster.put(partition("pay", 0).alive(2, "0:10").onDisk(3, "0:20").leader(2).isr(2));
+    assertThat(save("--verify-leaders").get("complete").asBoolean()).isTrue();
+
+    JsonNode net = rig.tools.verb("check --output json").tree().get("netResult");
+
+    assertThat(net.findValuesAsText("cause")).isEmpty();
+    assertThat(net.at("/counted/saved").asInt()).isEqualTo(10);
+  }
+
+  @Test
+  void a_corrupt_leader_does_not_hide_a_later_hole_of_its_follower() {
+    withHole.clear();
+    withHole.add(2);
+    corrupt = 1;
+    addFollowerFrom(0);
+
+    assertThat(save("--verify-leaders").get("complete").asBoolean()).isFalse();
+    assertThat(rig.tools.verb("check").out())
+        .contains("at offset 1", "offsets 3 to 5", "pay-0 IS INTACT");
+  }
+
+  @Test
   void the_disk_of_a_former_replica_can_fill_a_hole() {
     addFollowerFrom(0);
     assertThat(records("--verify-leaders")).isEqualTo(17);

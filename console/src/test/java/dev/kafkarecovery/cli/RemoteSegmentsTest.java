@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cli.TieredRig.Upload;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.salvage.RemoteMetadata;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.junit.jupiter.api.BeforeEach;
@@ -79,6 +81,26 @@ final class RemoteSegmentsTest {
     assertThat(incident.report())
         .contains("6 put back")
         .doesNotContain("remote storage", "remote segments");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void only_a_tiered_topic_is_warned_of_reads_across_its_truncation(boolean remote) {
+    tiered.offline("0:14", 12, plain(0, 12, "c d"));
+    incident
+        .rig
+        .cluster
+        .topicPolicies()
+        .put(
+            "pay",
+            new TopicPolicy(
+                /* compacted= */ false,
+                /* tiered= */ remote,
+                false,
+                OptionalLong.empty(),
+                OptionalLong.empty()));
+
+    assertThat(elect().err().contains("truncation offset of pay-0")).isEqualTo(remote);
   }
 
   @Test

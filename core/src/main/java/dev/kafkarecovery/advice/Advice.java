@@ -28,6 +28,7 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionCost;
 import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import java.nio.file.Path;
@@ -254,6 +255,10 @@ public final class Advice {
   /** Of electing leaders for the step's partitions now, after a salvage. */
   public ElectionCost cost(Step step) {
     return partitions.cost(step.groups(), evidence.salvage());
+  }
+
+  public boolean tiered(TopicPartition id) {
+    return RemoteRange.mayExist(id, evidence.policies(), /* clusterTiered= */ false);
   }
 
   public RecordsAtRisk atRisk() {

@@ -128,6 +128,13 @@ final class KeptRecords {
     }
   }
 
+  /** A full read has found every live replica to have what earlier leaders lacked. */
+  void endFlaws() {
+    missingInside = missingInside.minusOffsets(flaws());
+    flawed = flawed.minusOffsets(flaws());
+    flawsOfLeaders.clear();
+  }
+
   OffsetSet flaws() {
     return flawsOfLeaders.values().stream().reduce(OffsetSet.EMPTY, OffsetSet::union);
   }

@@ -124,8 +124,13 @@ public record PartitionReading(
     return new PartitionReading(id, topicId, leaderEpoch, leader, inSync, unread, marked);
   }
 
+  /** Present after a full read. An empty list ends the flaws of earlier leaders. */
+  public Optional<List<SavedRange.Offsets>> flawsOfLeader() {
+    return log(leader.orElse(-1)).flatMap(LogReading::flawed);
+  }
+
   public boolean leaderHasFlaws() {
-    return log(leader.orElse(-1)).flatMap(LogReading::flawed).isPresent();
+    return flawsOfLeader().filter(flaws -> !flaws.isEmpty()).isPresent();
   }
 
   public Optional<LogReading> log(int broker) {

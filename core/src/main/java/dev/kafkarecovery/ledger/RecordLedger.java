@@ -271,6 +271,9 @@ public final class RecordLedger {
     LogReading leader = reading.log(reading.leader().orElseThrow()).orElse(null);
     if (leader != null && reach(reading.leaderEpoch(), leader.broker())) {
       follow(List.of(leader.broker()));
+      if (reading.flawsOfLeader().filter(List::isEmpty).isPresent()) {
+        leaders.endFlaws();
+      }
       reading.stopped().forEach(this::takeLog);
       leaders.addGaps(leader);
       decide(() -> leaders.compare(reading, leader));

@@ -21,8 +21,11 @@ import dev.kafkarecovery.text.partitions.ExternalElectionText;
 import dev.kafkarecovery.text.partitions.HistoryText;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The words for findings about elections that others made, and about losses without one. */
@@ -222,10 +225,31 @@ final class ElectionFindingText {
         flaws(finding, all));
   }
 
+  /** Returns a warning about the partitions whose every in-sync replica has a flaw of its own. */
+  private static String withoutIntactReplica(Finding<FlawedReplica> finding, Findings all) {
+    Map<TopicPartition, Set<Integer>> flawed = new TreeMap<>();
+    for (FlawedReplica flaw : finding.evidence()) {
+      flawed.computeIfAbsent(flaw.id(), any -> new HashSet<>()).add(flaw.broker());
+    }
+    flawed
+        .entrySet()
+        .removeIf(
+            entry ->
+                !entry
+                    .getValue()
+                    .containsAll(all.health().partition(entry.getKey()).orElseThrow().isr()));
+    if (flawed.isEmpty()) {
+      return "";
+    }
+    return "NO IN-SYNC REPLICA OF %s IS INTACT, so removing one can lose records. First stop a follower, and save its disk with --verify-leaders. A replica that is stopped may be intact, so keep it assigned. "
+        .formatted(Words.partitions(flawed.keySet()));
+  }
+
   private static Description flawed(Finding<FlawedReplica> finding, Findings all) {
     return new Description(
         "records missing if it leads",
-        "Kafka counts these replicas as in sync, and never copies the missing records to them. Keep the stopped brokers' volumes. Copy each flawed replica's folder, and reassign the partition to its other live replicas with kafka-reassign-partitions.sh. Add a replica only afterwards, since a new replica copies its leader's holes. Until then the partition has fewer copies, and before Kafka 3.7 acks=all writes fail if they are fewer than the minimum ISR.",
+        withoutIntactReplica(finding, all)
+            + "Kafka counts these replicas as in sync, and never copies the missing records to them. Keep the stopped brokers' volumes. Copy each flawed replica's folder, and reassign the partition to its other live replicas with kafka-reassign-partitions.sh. Add a replica only afterwards, since a new replica copies its leader's holes. Until then the partition has fewer copies, and before Kafka 3.7 acks=all writes fail if they are fewer than the minimum ISR.",
         flaws(finding, all));
   }
 }

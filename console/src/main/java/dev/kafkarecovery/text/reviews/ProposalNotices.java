@@ -120,6 +120,7 @@ public final class ProposalNotices {
     }
     uncompared().ifPresent(notices::add);
     flawedLeaders().ifPresent(notices::add);
+    staleRemoteReads().ifPresent(notices::add);
     if (summary.total().older() > 0) {
       notices.add(beforeLogStart());
     }
@@ -130,6 +131,20 @@ public final class ProposalNotices {
       afterwards(proposal.clients().get(), notices);
     }
     return notices;
+  }
+
+  private Optional<Notice> staleRemoteReads() {
+    List<TopicPartition> ids =
+        ids(election -> !election.losesNothing() && advice.tiered(election.id()));
+    if (ids.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new Notice(
+            "Later reads from remote storage may skip records",
+            "An uploaded segment may reach across the truncation offset of %s. Once the new leader has deleted its local copy, Kafka can serve that segment's truncated records in place of new ones. Tell the owners: a consumer that reads across that offset must stop there and seek to it."
+                .formatted(Words.partitions(ids)),
+            ids));
   }
 
   private Optional<Notice> flawedLeaders() {

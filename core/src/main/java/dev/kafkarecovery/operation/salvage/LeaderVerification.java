@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
@@ -216,8 +217,10 @@ public record LeaderVerification(
     List<Offsets> gaps = new ArrayList<>();
     Set<Offsets> holes = new TreeSet<>(Comparator.comparingLong(Offsets::from));
     List<LogTail> unsaved = new ArrayList<>();
+    boolean mended = false;
     try {
       search.gaps(span(ranges), gaps);
+      mended = servesEarlierHoles(partition, search);
     } catch (SalvageException e) {
       result.failed().put(partition.id(), String.valueOf(e.getMessage()));
     }
@@ -254,11 +257,13 @@ public record LeaderVerification(
             sharedGaps);
     result.add(log);
     List<IncidentEvent> news = new ArrayList<>();
-    if (!holes.isEmpty()) {
+    if (!holes.isEmpty() || (mended && complete)) {
       news.add(
           new IncidentEvent.Read(
               PartitionReading.besideLeader(partition, context.sources())
                   .withLeaderLacking(log.holes())));
+    }
+    if (!holes.isEmpty()) {
       news.add(new IncidentEvent.Unsaved(unsaved, List.of()));
     }
     if (complete) {
@@ -267,6 +272,18 @@ public record LeaderVerification(
     // The flaws come last, since a complete verification ends the earlier ones.
     flaws.forEach(flaw -> news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false)));
     return news;
+  }
+
+  /** Whether earlier leaders had holes, and this one has records at each of them. */
+  private boolean servesEarlierHoles(PartitionState partition, HoleSearch search)
+      throws InterruptedException {
+    Set<Offsets> earlier = journalled.holesOfLeaders(partition.id());
+    for (Offsets hole : earlier) {
+      if (!search.serves(span(shared(partition)), hole)) {
+        return false;
+      }
+    }
+    return !earlier.isEmpty();
   }
 
   /**
@@ -284,20 +301,22 @@ public record LeaderVerification(
       Result result)
       throws InterruptedException {
     Set<FlawedReplica> flaws = new LinkedHashSet<>();
+    // The leader was not read beyond a corrupt batch, so that covers no flaw of a follower.
+    OffsetSet skippedByLeader =
+        Offsets.setOf(holes.stream().filter(hole -> hole.to() != Long.MAX_VALUE).toList());
     int leader = partition.leader().orElseThrow();
     for (int follower :
         partition.brokers(replica -> replica.online() && replica.broker() != leader)) {
       try {
-        List<EpochRange> own =
-            Offsets.setOf(holesOf(follower, partition, search, expiry, gaps))
-                .minus(Offsets.setOf(holes))
-                .ranges();
+        List<Offsets> lacked = holesOf(follower, partition, search, expiry, gaps);
+        lacked.removeAll(holes);
+        List<EpochRange> own = Offsets.setOf(lacked).minus(skippedByLeader).ranges();
         if (!own.isEmpty()) {
           result
               .failed()
               .putIfAbsent(
                   partition.id(),
-                  "broker %d lacks records from offset %d, and must not lead: replace that replica as a check describes, and repeat this"
+                  "broker %d lacks records from offset %d, and must not lead: do what a check says about that replica, and repeat this"
                       .formatted(follower, own.get(0).from()));
         }
         for (EpochRange hole : latest(own)) {
@@ -305,10 +324,9 @@ public record LeaderVerification(
               FlawedReplica.of(partition, follower, compacted(expiry), hole.from(), hole.to()));
         }
         List<TruncatedRange> ranges = shared(partition, follower);
-        boolean canTakeOver =
-            own.isEmpty() && !ranges.isEmpty() && partition.isr().contains(follower);
+        boolean inSync = !ranges.isEmpty() && partition.isr().contains(follower);
         for (Offsets hole : latest(holes)) {
-          if (canTakeOver && search.serves(span(ranges), hole)) {
+          if (inSync && search.serves(span(ranges), hole)) {
             flaws.add(
                 FlawedReplica.of(partition, leader, compacted(expiry), hole.from(), hole.to()));
           }
