@@ -154,11 +154,6 @@ public final class IncidentLog {
     parsed.keepDigest(journals(), history);
   }
 
-  /** Returns the directories in which the latest incident has saved records. */
-  public List<Path> salvageDirectories() {
-    return history().salvage().directories();
-  }
-
   /** The latest incident, by the journals alone. */
   public IncidentHistory history() {
     IncidentHistory history = parsed.history(journals());

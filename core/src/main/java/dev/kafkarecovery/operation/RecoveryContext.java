@@ -260,6 +260,12 @@ public final class RecoveryContext {
     }
   }
 
+  /** Gives a salvager what this run knows of the topics and of earlier saves. */
+  public void inform(Salvager salvager) {
+    salvager.usePolicies(cluster.topicPolicies());
+    salvager.reuse(() -> log.history().salvage().directories());
+  }
+
   /**
    * Makes the checks of {@link #begin} and of the salvage, and writes nothing.
    *

@@ -67,7 +67,9 @@ final class EarlierSaves {
       return intact;
     }
     for (SavedFile file : save.saved().files()) {
-      if (file.lastOffset() < range.from() || file.lastOffset() >= range.to()) {
+      // A file that skips offsets may be of a copy that lacked a segment.
+      boolean complete = file.records() == file.lastOffset() - file.firstOffset() + 1;
+      if (!complete || file.lastOffset() < range.from() || file.lastOffset() >= range.to()) {
         continue;
       }
       Path path = save.saved().directory(save.salvage()).resolve(file.name());

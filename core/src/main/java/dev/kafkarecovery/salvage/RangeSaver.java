@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Known;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Observed.Unknown;
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.common.Ticker;
@@ -12,6 +13,7 @@ import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,18 +63,20 @@ final class RangeSaver {
   /**
    * Saves what is missing of a range.
    *
+   * @param gaps the offsets that are missing between a disk's segments, which a read passes over
    * @param earlier stands in for the broker where it has the same records
    * @return the offsets that the broker deleted before they could be read
    * @throws SalvageException if not all of it is saved. What is written stays for the next run
    */
-  List<Offsets> save(TruncatedRange range, ReplicaFiles files, EarlierSaves earlier)
+  List<Offsets> save(TruncatedRange range, ReplicaFiles files, OffsetSet gaps, EarlierSaves earlier)
       throws IOException, InterruptedException {
     checkSameLog(range, files.last());
     if (files.last().isEmpty()) {
       reuse(range, earlier.of(range), files);
     }
-    List<Offsets> deleted = new ArrayList<>();
-    List<Offsets> parts = files.missing(range);
+    OffsetSet unsaved = Offsets.setOf(files.missing(range));
+    List<Offsets> deleted = new ArrayList<>(Offsets.listOf(unsaved.intersect(gaps)));
+    List<Offsets> parts = Offsets.listOf(unsaved.minus(gaps));
     if (parts.isEmpty()) {
       // An interrupted run may not have forced the names of its files.
       files.finish();
@@ -81,9 +85,10 @@ final class RangeSaver {
       try (ReadAhead chunks = new ReadAhead(offset -> readChunk(range, offset), missing.to())) {
         copy(range, missing, chunks, files, deleted);
       }
-      // One file must not span another that lies between two missing parts.
+      // A file must not span a gap or another file.
       files.finish();
     }
+    deleted.sort(Comparator.comparingLong(Offsets::from));
     return deleted;
   }
 

@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.plan.RecordSaver;
@@ -63,6 +64,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
   private final Queue<SavedContent> contents = new ConcurrentLinkedQueue<>();
   private volatile Consumer<SavedContent> listener = contents::add;
   private volatile EarlierSaves earlier = EarlierSaves.NONE;
+  private volatile Map<String, TopicPolicy> policies = Map.of();
   private final Map<TruncatedRange, SavedRange.Election> elections = new ConcurrentHashMap<>();
 
   /** Notes that were given already. */
@@ -80,7 +82,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
   /** The offset before which a range is only in tiered storage. */
   private final Map<TruncatedRange, Long> remote = new ConcurrentHashMap<>();
 
-  /** The offsets that are missing between a disk's segments, which a read passes over. */
+  /** The offsets that are missing between a disk's segments. */
   private final Map<TruncatedRange, OffsetSet> gaps = new ConcurrentHashMap<>();
 
   private final Map<TruncatedRange, OptionalLong> estimatedBytes = new ConcurrentHashMap<>();
@@ -217,6 +219,11 @@ public final class Salvager implements RecordSaver, AutoCloseable {
     earlier = new EarlierSaves(directories);
   }
 
+  /** Tells which topics are compacted. In any other, a gap between segments counts as lost. */
+  public void usePolicies(Map<String, TopicPolicy> byTopic) {
+    policies = byTopic;
+  }
+
   /** Reports each range as soon as it is saved, on any thread, instead of keeping it. */
   public void reportTo(Consumer<SavedContent> receiver) {
     listener = receiver;
@@ -306,11 +313,20 @@ public final class Salvager implements RecordSaver, AutoCloseable {
       elections.put(range, election(partition, replica.broker(), log));
     }
     log.localStartOffset().ifPresent(offset -> remote.put(range, offset));
-    for (LogFlaw flaw : replica.flaws()) {
+    // A follower copies the gaps of a compacted leader before its own cleaner has run.
+    TopicPolicy policy = policies.get(partition.id().topic());
+    noteGaps(range, policy != null && policy.compacted() ? List.of() : replica.flaws());
+  }
+
+  /** Takes the flaws of a range's log, so that its lost segments are listed as missing. */
+  public void noteGaps(TruncatedRange range, List<LogFlaw> flaws) {
+    List<Offsets> missing = new ArrayList<>();
+    for (LogFlaw flaw : flaws) {
       if (flaw.kind() == LogFlaw.Kind.GAP) {
-        gaps.merge(range, OffsetSet.plain(flaw.from(), flaw.to()), OffsetSet::union);
+        missing.add(new Offsets(flaw.from(), flaw.to()));
       }
     }
+    gaps.put(range, Offsets.setOf(missing));
   }
 
   private static void addFailure(
@@ -417,11 +433,12 @@ public final class Salvager implements RecordSaver, AutoCloseable {
       UnfinishedSave.mark(directory, /* unfinished= */ true);
       // Copied remote segments are accounted for in the directory that has them.
       boolean offloaded = range.from() < remote.getOrDefault(wanted, 0L);
-      List<Offsets> deleted = saver.save(range, files, offloaded ? EarlierSaves.NONE : earlier);
-      OffsetSet passedOver =
-          gaps.getOrDefault(wanted, OffsetSet.EMPTY).from(range.from()).before(range.to());
-      deleted.addAll(Offsets.listOf(passedOver.minus(Offsets.setOf(deleted))));
-      deleted.sort(Comparator.comparingLong(Offsets::from));
+      List<Offsets> deleted =
+          saver.save(
+              range,
+              files,
+              gaps.getOrDefault(wanted, OffsetSet.EMPTY),
+              offloaded ? EarlierSaves.NONE : earlier);
       String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
       SavedRange done =
           new SavedRange(

@@ -10,6 +10,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Replica.State;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecordSaver.Removal;
@@ -205,8 +206,7 @@ final class SalvagerTest {
     assertThat(savedBytes()).isEqualTo(log.bytesFrom(100));
   }
 
-  @Test
-  void a_lost_segment_is_listed_as_missing() throws Exception {
+  private List<SavedRange.Offsets> saveWithLostSegment() throws InterruptedException {
     logs.log(P, 2).fill(1, 30).skip(10).fill(1, 60);
     LogFlaw gap = new LogFlaw(LogFlaw.Kind.GAP, 30, 40, "a segment is gone");
     PartitionState partition =
@@ -220,8 +220,31 @@ final class SalvagerTest {
 
     assertThat(salvager.save(List.of(FakeLogs.removal(partition)), stop::get).failed()).isEmpty();
 
-    assertThat(SalvageContents.read(temp.resolve("saved")).ranges().get(0).deleted())
-        .containsExactly(new SavedRange.Offsets(30, 40));
+    return SalvageContents.read(temp.resolve("saved")).ranges().get(0).deleted();
+  }
+
+  @Test
+  void a_lost_segment_is_missing_until_an_intact_disk_fills_it() throws Exception {
+    assertThat(saveWithLostSegment()).containsExactly(new SavedRange.Offsets(30, 40));
+    reopen();
+    FakeLogs.Log intact = logs.replace(P, 2).fill(1, 60);
+
+    assertThat(save(20).failed()).isEmpty();
+    assertThat(savedBytes()).isEqualTo(intact.bytesFrom(20));
+  }
+
+  @Test
+  void a_gap_in_a_compacted_topic_is_neither_missing_nor_reused() throws Exception {
+    salvager.usePolicies(
+        Map.of(
+            P.topic(),
+            new TopicPolicy(true, false, false, OptionalLong.empty(), OptionalLong.empty())));
+    assertThat(saveWithLostSegment()).isEmpty();
+    continueInAnotherDirectory();
+    FakeLogs.Log intact = logs.replace(P, 2).fill(1, 60);
+
+    assertThat(save(20).failed()).isEmpty();
+    assertThat(savedBytes()).isEqualTo(intact.bytesFrom(20));
   }
 
   @Test
