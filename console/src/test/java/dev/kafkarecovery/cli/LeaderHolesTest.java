@@ -309,6 +309,19 @@ final class LeaderHolesTest {
   }
 
   @Test
+  void a_leader_that_has_only_a_part_of_a_hole_does_not_end_it() {
+    addFollowerFrom(0);
+    assertThat(records("--verify-leaders")).isEqualTo(17);
+    rig.cluster.put(partition("pay", 0).alive(2, "0:10").onDisk(3, "0:4").leader(2).isr(2));
+    rig.cluster.logs((id, broker, offset, bytes) -> read(broker, offset == 5 ? 6 : offset));
+    assertThat(save("--verify-leaders").get("complete").asBoolean()).isTrue();
+
+    JsonNode net = rig.tools.verb("check --output json").tree().get("netResult");
+
+    assertThat(net.findValuesAsText("cause")).contains("REPLICA_FLAWED");
+  }
+
+  @Test
   void a_corrupt_leader_does_not_hide_a_later_hole_of_its_follower() {
     withHole.clear();
     withHole.add(2);

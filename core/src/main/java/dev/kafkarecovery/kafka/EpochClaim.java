@@ -2,6 +2,7 @@ package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.kafka.ReplicaFetcher.Position;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -90,6 +91,7 @@ record EpochClaim(TopicPartition id, String topicId, EpochEnd end) {
       }
       return false;
     } catch (KafkaException e) {
+      DebugLog.failure("reading the batch at the end of an epoch", e);
       return false;
     }
   }

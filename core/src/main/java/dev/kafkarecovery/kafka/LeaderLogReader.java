@@ -12,6 +12,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
@@ -84,7 +85,10 @@ record LeaderLogReader(
           }
         });
     Map<TopicPartition, EpochEnd> answers = lookUp(adjacent, logs::remove);
-    claims.removeIf(claim -> !claim.refutedBy(answers.getOrDefault(claim.id(), claim.end())));
+    // Every check asks for the epoch of each commit, so only a refuted claim is worth records.
+
+    claims.removeIf(
+        claim -> Optional.ofNullable(answers.get(claim.id())).filter(claim::refutedBy).isEmpty());
     claims.forEach(claim -> ends.remove(claim.id()));
     ends.putAll(EpochClaim.check(claims, new ReplicaFetcher(broker, deadline)));
     epochs.forEach(

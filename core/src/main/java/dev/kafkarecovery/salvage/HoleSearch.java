@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -71,6 +72,18 @@ public final class HoleSearch {
   /** Whether the range's leader has records where another replica has this hole. */
   public boolean serves(TruncatedRange range, Offsets hole) throws InterruptedException {
     return beginsBefore(leaderOf(range).read(hole.from()), hole.to());
+  }
+
+  /** Whether that leader has every offset of a hole, or a corrupt batch intact. */
+  public boolean fills(TruncatedRange range, Offsets hole) throws InterruptedException {
+    long end = hole.to() == Long.MAX_VALUE ? hole.from() + 1 : hole.to();
+    AtomicBoolean skips = new AtomicBoolean();
+    // A walk passes over what retention has deleted.
+    return serves(range, hole)
+        && new LogWalk(leaderOf(range), gap -> skips.set(true), batch -> {})
+            .run(hole.from(), end)
+            .isEmpty()
+        && !skips.get();
   }
 
   private ReadAhead.Reader leaderOf(TruncatedRange range) {

@@ -241,7 +241,7 @@ final class ElectionFindingText {
     if (flawed.isEmpty()) {
       return "";
     }
-    return "NO IN-SYNC REPLICA OF %s IS INTACT, so removing one can lose records. First stop a follower, and save its disk with --verify-leaders. A replica that is stopped may be intact, so keep it assigned. "
+    return "NO IN-SYNC REPLICA OF %s IS INTACT, so removing one can lose records. First stop a follower, and save its disk with --verify-leaders. Go on only after that. "
         .formatted(Words.partitions(flawed.keySet()));
   }
 

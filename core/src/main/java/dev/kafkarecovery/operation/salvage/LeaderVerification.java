@@ -274,12 +274,12 @@ public record LeaderVerification(
     return news;
   }
 
-  /** Whether earlier leaders had holes, and this one has records at each of them. */
+  /** Whether earlier leaders had holes, and this one has all their records. */
   private boolean servesEarlierHoles(PartitionState partition, HoleSearch search)
       throws InterruptedException {
     Set<Offsets> earlier = journalled.holesOfLeaders(partition.id());
     for (Offsets hole : earlier) {
-      if (!search.serves(span(shared(partition)), hole)) {
+      if (!search.fills(span(shared(partition)), hole)) {
         return false;
       }
     }
