@@ -55,6 +55,18 @@ final class WholeLogsTest {
   }
 
   @Test
+  void a_lost_segment_is_listed_as_missing() throws IOException {
+    Path lost = faulty.roll().fill(0, 20).segment();
+    faulty.roll().fill(0, 30);
+    Files.delete(lost);
+
+    assertThat(save().err()).contains("faulty-0");
+    assertThat(saved())
+        .flatExtracting(SavedRange::deleted)
+        .containsExactly(new SavedRange.Offsets(10, 20));
+  }
+
+  @Test
   void damaged_batches_are_named() throws IOException {
     faulty.damage(Files.size(faulty.segment()) - 2);
     faulty.roll().fill(0, 20);

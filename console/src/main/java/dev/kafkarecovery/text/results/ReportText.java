@@ -202,7 +202,7 @@ public record ReportText(IncidentReport report, String cluster) {
         .allWritableAt()
         .map(
             at ->
-                "Reads and acks=all writes are possible again since %sZ%s."
+                "Writes with acks=all are possible again since %sZ%s."
                     .formatted(Words.time(at, report.begunAt()), foundLater()));
   }
 

@@ -69,6 +69,12 @@ final class OffsetsReview {
           "Uncertain commits may be valid. If so, their groups process up to %s twice."
               .formatted(Words.count(twice, "record")));
     }
+    partitions(uncertain, rewind -> rewind.commit().offset() > rewind.logEnd())
+        .ifPresent(
+            ids ->
+                warnings.add(
+                    "That does not hold for the commits beyond the log end of %s: if they are kept, their groups can skip records."
+                        .formatted(ids)));
     partitions(rewinds, Rewind::estimated)
         .ifPresent(
             ids ->

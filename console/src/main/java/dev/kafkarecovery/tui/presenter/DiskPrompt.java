@@ -66,20 +66,22 @@ public record DiskPrompt(ConsoleContext console, BrokerDisks disks, ResumePresen
             : List.of(typed.split(" *, *", -1))) {
       try {
         int broker = disks.add(Words.withHome(directory), clusterId);
-        added
-            .accepted()
-            .add(
-                "%s (broker %d%s)"
-                    .formatted(
-                        directory,
-                        broker,
-                        disks.brokers().contains(broker) ? "" : ", once its shell has read it"));
+        added.accepted().add("%s (broker %d%s)".formatted(directory, broker, remark(broker)));
       } catch (ClusterException | InvalidPathException | UncheckedIOException e) {
         added.refused().add(directory);
         added.problems().add(e.getMessage() + ".");
       }
     }
     return added;
+  }
+
+  private String remark(int broker) {
+    if (disks.brokers().contains(broker)) {
+      return "";
+    }
+    return disks.metadataSites().containsKey(broker)
+        ? ", only its metadata log"
+        : ", once its shell has read it";
   }
 
   private void added(Added added) {

@@ -17,6 +17,7 @@ import dev.kafkarecovery.tui.widget.Binding;
 import dev.kafkarecovery.tui.widget.Copying;
 import dev.kafkarecovery.tui.widget.HelpScreen;
 import dev.kafkarecovery.tui.widget.LineInput;
+import dev.kafkarecovery.tui.widget.PromptScreen;
 import dev.kafkarecovery.tui.widget.Screen;
 import dev.kafkarecovery.tui.widget.TextScreen;
 import java.util.ArrayList;
@@ -377,8 +378,9 @@ final class MainScreen extends Screen {
 
   @Override
   public void refresh() {
-    // The rows stand still under a dialog about them. The steps have to agree with the brokers.
-    if (changesDrawn != state.changes() && app.top() == this) {
+    // The rows stand still under a review of them. The steps have to agree with the brokers.
+    boolean mayMove = app.top() == this || app.top() instanceof PromptScreen;
+    if (changesDrawn != state.changes() && mayMove) {
       changesDrawn = state.changes();
       table.update();
     }

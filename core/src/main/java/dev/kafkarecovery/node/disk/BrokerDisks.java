@@ -493,10 +493,6 @@ public final class BrokerDisks {
     }
     DirectoryLogs disk =
         DirectoryLogs.openLocal(Path.of(named.directory()), named.broker(), caches);
-    if (disk.contents() == DirectoryLogs.Contents.METADATA) {
-      throw DirectoryLogs.refused(
-          disk.directory(), "it holds only the metadata log; specify one of the broker's log.dirs");
-    }
     membership.require(disk, clusterId);
     put(disk);
     return disk.broker();

@@ -1,15 +1,19 @@
 package dev.kafkarecovery.node.disk;
 
+import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -19,9 +23,13 @@ import java.util.function.Predicate;
  * @param savable the log in each folder that can be saved
  * @param refused why each of the rest cannot be saved
  * @param damaged folders that may hold more than can be read
+ * @param flaws finds those of a savable log, by reading the ends of its closed segments
  */
 public record WholeLogFolders(
-    Map<Path, LogTail> savable, Map<Path, String> refused, List<Path> damaged) {
+    Map<Path, LogTail> savable,
+    Map<Path, String> refused,
+    List<Path> damaged,
+    Function<LogTail, List<LogFlaw>> flaws) {
   public List<LogTail> logs() {
     return List.copyOf(savable.values());
   }
@@ -40,13 +48,16 @@ public record WholeLogFolders(
     Map<Path, LogTail> logs = new LinkedHashMap<>();
     Map<Path, String> refused = new TreeMap<>();
     List<Path> damaged = new ArrayList<>();
+    Map<LogTail, DiskLog> sources = new HashMap<>();
     for (List<LogFolder> folders : byPartition.values()) {
       for (LogFolder folder : folders) {
         boolean unfinishedCopy = folder.diskLog().orElseThrow().role() == DiskLog.Role.FUTURE;
         if (folder.topicId().isEmpty()) {
           refused.put(folder.path(), "it has no valid partition.metadata");
         } else if (folders.stream().noneMatch(other -> hides(other, folder))) {
-          logs.put(folder.path(), whole(folder, disk.node()));
+          LogTail log = whole(folder, disk.node());
+          logs.put(folder.path(), log);
+          sources.put(log, folder.diskLog().orElseThrow());
           if (folder.damaged()) {
             damaged.add(folder.path());
           }
@@ -56,7 +67,13 @@ public record WholeLogFolders(
       }
     }
     logs.values().removeIf(log -> log.from() >= log.to());
-    return new WholeLogFolders(logs, refused, damaged);
+    return new WholeLogFolders(
+        logs, refused, damaged, log -> flawsOf(Objects.requireNonNull(sources.get(log))));
+  }
+
+  private static List<LogFlaw> flawsOf(DiskLog log) {
+    log.folder().host().batch(List.copyOf(log.plain().uncheckedSegments()), Runnable::run);
+    return log.plain().flaws(/* mayBeTiered= */ true);
   }
 
   private static boolean hides(LogFolder other, LogFolder folder) {

@@ -102,6 +102,13 @@ public final class WholeLogs {
         journal.accept(
             clusterId,
             event(directory, sorted, refused, log -> Optional.of("its save did not finish")));
+        for (WholeLogFolders folders : sorted) {
+          for (LogTail log : folders.logs()) {
+            if (!stop.getAsBoolean()) {
+              salvager.noteGaps(rangeOf(log), folders.flaws().apply(log));
+            }
+          }
+        }
       }
       Result copied = copy(logs, salvager, write, stop);
       if (write) {
@@ -152,15 +159,7 @@ public final class WholeLogs {
       if (log.to() == Long.MAX_VALUE) {
         failed.put(log, "its end cannot be read");
       } else {
-        TruncatedRange range =
-            new TruncatedRange(
-                log.id(),
-                log.topicId(),
-                log.broker(),
-                log.broker(),
-                log.from(),
-                log.to(),
-                log.from());
+        TruncatedRange range = rangeOf(log);
         ranges.put(range, log);
         salvager.estimate(range, log.bytes());
       }
@@ -171,6 +170,11 @@ public final class WholeLogs {
         (range, log) ->
             Optional.ofNullable(unsaved.get(range)).ifPresent(why -> failed.put(log, why)));
     return new Result(logs, failed, List.of(), gaps.stream().sorted().toList());
+  }
+
+  private static TruncatedRange rangeOf(LogTail log) {
+    return new TruncatedRange(
+        log.id(), log.topicId(), log.broker(), log.broker(), log.from(), log.to(), log.from());
   }
 
   /**

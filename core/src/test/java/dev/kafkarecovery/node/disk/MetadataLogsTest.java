@@ -110,4 +110,14 @@ final class MetadataLogsTest {
     assertThatThrownBy(() -> rank(LocalDisks.open(directories)))
         .hasMessageContaining("belongs to cluster x");
   }
+
+  @Test
+  void a_directory_with_only_the_metadata_log_can_be_added_later() throws Exception {
+    log(3).fill(1, 10);
+    BrokerDisks disks = BrokerDisks.none();
+
+    assertThat(disks.add(directories.get(0), "c")).isEqualTo(3);
+    assertThat(disks.metadataSites()).containsOnlyKeys(3);
+    assertThat(disks.brokers()).isEmpty();
+  }
 }
