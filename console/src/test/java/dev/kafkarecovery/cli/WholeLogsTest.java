@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -58,7 +59,13 @@ final class WholeLogsTest {
   void a_lost_segment_is_listed_as_missing() throws IOException {
     Path lost = faulty.roll().fill(0, 20).segment();
     faulty.roll().fill(0, 30);
-    Files.delete(lost);
+    try (Stream<Path> files = Files.list(faulty.folder)) {
+      for (Path file : files.toList()) {
+        if (file.toString().startsWith(lost.toString().replace(".log", "."))) {
+          Files.delete(file);
+        }
+      }
+    }
 
     assertThat(save().err()).contains("faulty-0");
     assertThat(saved())

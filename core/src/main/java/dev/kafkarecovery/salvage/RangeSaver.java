@@ -74,22 +74,31 @@ final class RangeSaver {
     if (files.last().isEmpty()) {
       reuse(range, earlier.of(range), files);
     }
-    OffsetSet unsaved = Offsets.setOf(files.missing(range));
-    List<Offsets> deleted = new ArrayList<>(Offsets.listOf(unsaved.intersect(gaps)));
-    List<Offsets> parts = Offsets.listOf(unsaved.minus(gaps));
-    if (parts.isEmpty()) {
+    List<Offsets> deleted = new ArrayList<>();
+    if (files.missing(range).isEmpty()) {
       // An interrupted run may not have forced the names of its files.
       files.finish();
+      return deleted;
     }
-    for (Offsets missing : parts) {
-      try (ReadAhead chunks = new ReadAhead(offset -> readChunk(range, offset), missing.to())) {
-        copy(range, missing, chunks, files, deleted);
-      }
-      // A file must not span a gap or another file.
-      files.finish();
-    }
+    copyEach(range, Offsets.setOf(files.missing(range)).minus(gaps), files, deleted);
+    // A gap is known only from the ends of segments, so it is read too.
+    copyEach(range, Offsets.setOf(files.missing(range)).intersect(gaps), files, deleted);
+    OffsetSet lost = Offsets.setOf(files.missing(range)).intersect(gaps);
+    deleted.addAll(Offsets.listOf(lost.minus(Offsets.setOf(deleted))));
     deleted.sort(Comparator.comparingLong(Offsets::from));
     return deleted;
+  }
+
+  /** Gives each part its own files, since a file counts for every offset that it spans. */
+  private void copyEach(
+      TruncatedRange range, OffsetSet parts, ReplicaFiles files, List<Offsets> deleted)
+      throws IOException, InterruptedException {
+    for (Offsets part : Offsets.listOf(parts)) {
+      try (ReadAhead chunks = new ReadAhead(offset -> readChunk(range, offset), part.to())) {
+        copy(range, part, chunks, files, deleted);
+      }
+      files.finish();
+    }
   }
 
   /** Copies each file whose last batch the broker still has. */
