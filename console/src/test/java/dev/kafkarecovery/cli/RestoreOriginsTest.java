@@ -245,6 +245,19 @@ final class RestoreOriginsTest extends RestoreFixture {
   }
 
   @Test
+  void the_review_names_abandoned_records_that_count_as_lost() {
+    incident.elect(pay().alive(1, "0:10").dead(3).isr(3));
+    incident.holds(3, plain(0, 10, "a"));
+    incident.leaderGets(plain(2, 10, "x y"));
+    incident.elect(pay().alive(1, "0:10 2:12").alive(3, "0:11").dead(2).isr(2));
+
+    Rig.Run restore = incident.rig.tools.verb("restore @saved --yes");
+
+    assertThat(incident.restored()).isEqualTo("a");
+    assertThat(restore.out() + restore.err()).contains("records of pay-0");
+  }
+
+  @Test
   void a_transaction_that_was_cut_inside_the_saved_range_is_restored_whole() {
     MemoryRecords[] kept = {
       RestoreRig.transactional(0, 10, 7, "earlier"),

@@ -194,7 +194,7 @@ public final class OfflinePartitions {
 
   /**
    * Without a candidate, the next leader is known only for a recreation, or if the one awaited
-   * broker is starting.
+   * broker is starting. It does not matter where no replica lacks a record.
    */
   private RecordsAtRisk withoutCandidate(
       Decision decision, OfflineCase offlineCase, Optional<SalvageLedger> ledger) {
@@ -204,8 +204,15 @@ public final class OfflinePartitions {
     boolean allRead = decision.partition().replicas().stream().allMatch(Replica::onDisk);
     boolean oneStarts =
         offlineCase.step() == OfflineCase.Recommendation.WAIT && decision.brokers().size() == 1;
-    return oneStarts && allRead && !offlineCase.logFaulty()
-        ? ifLedBy(decision.partition(), decision.brokers().get(0), ledger)
+    if (!allRead || offlineCase.logFaulty() || decision.brokers().isEmpty()) {
+      return RecordsAtRisk.of(DataLoss.UNKNOWN);
+    }
+    PartitionState partition = decision.partition();
+    boolean anyMayLead =
+        partition.assignment().stream()
+            .allMatch(broker -> DataLoss.of(partition, broker, choices.lost()).none());
+    return oneStarts || anyMayLead
+        ? ifLedBy(partition, decision.brokers().get(0), ledger)
         : RecordsAtRisk.of(DataLoss.UNKNOWN);
   }
 

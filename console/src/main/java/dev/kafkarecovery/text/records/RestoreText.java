@@ -56,6 +56,16 @@ public final class RestoreText {
   static List<String> warnings(RestoreProposal proposal) {
     List<String> lines = new ArrayList<>(ApplicationText.harms(proposal));
     lines.addAll(traffic(proposal));
+    List<TopicPartition> abandoned =
+        proposal.partitions().stream()
+            .filter(PartitionReview::restoresAbandoned)
+            .map(review -> review.task().target())
+            .toList();
+    if (!abandoned.isEmpty()) {
+      lines.add(
+          "This includes records of %s that their save took for abandoned. The election that dropped them is known too, so they count as lost in this incident."
+              .formatted(Words.partitions(abandoned)));
+    }
     long renewed = proposal.partitions().stream().mapToLong(PartitionReview::renewed).sum();
     if (renewed > 0) {
       lines.add(

@@ -10,7 +10,6 @@ import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.StatusRange;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.partitions.BalanceText;
-import dev.kafkarecovery.text.partitions.ImpactText;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -145,7 +144,13 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
     }
     return topic
         .lostWrites(lossy.get(0))
-        .map(writes -> " written " + ImpactText.after(writes, day))
+        .map(
+            writes ->
+                " written after "
+                    + Words.time(writes.after(), day)
+                    + (writes.orEarlier()
+                        ? ", or from a lower offset and an earlier time if the logs diverged"
+                        : ""))
         .orElse("");
   }
 

@@ -186,13 +186,18 @@ public final class RepairText {
       table.row(
           Words.time(entry.at(), report.begunAt()),
           entry.by(),
-          result.what() instanceof RepairChange.Reset reset && reset.to() > reset.from()
-              ? "skip"
-              : word(result.action()),
+          repair(result),
           result.subject(),
           result.change(),
           word(result.status()) + (result.detail().isEmpty() ? "" : ": " + result.detail()));
     }
     return table;
+  }
+
+  /** A check journals the rewinds that have become needless or too late, which nobody has tried. */
+  private static String repair(RepairResult result) {
+    boolean skips = result.what() instanceof RepairChange.Reset reset && reset.to() > reset.from();
+    boolean untried = result.status() == RepairResult.Status.NOT_NEEDED || result.movedOn();
+    return (untried ? "no " : "") + (skips ? "skip" : word(result.action()));
   }
 }

@@ -34,7 +34,7 @@ final class UnknownLossText {
     String brokers = loss.brokers().isEmpty() ? "" : Words.brokers(loss.brokers());
     return switch (loss.cause()) {
       case DISK_NOT_READ ->
-          "what only %s had. Reading the disk before a start would settle that.".formatted(brokers);
+          "what only %s had. Reading the disk before a start could settle that.".formatted(brokers);
       case READ_TOO_LATE ->
           "what only %s had before an election, since no log was read before it could truncate. A copy of the disk from before the start would settle that."
               .formatted(brokers);

@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.RestoredCopy;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
+import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.StatusRange;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -84,6 +85,28 @@ public record PartitionReview(
   /** Whether there are records to restore, or keys of an interrupted restore to settle. */
   public boolean hasWork() {
     return records() > 0 || traffic.unsettledKeys().isPresent();
+  }
+
+  /** Whether it writes, without being asked to, records that their save took for abandoned. */
+  public boolean restoresAbandoned() {
+    if (sending.containsKey(RecordStatus.ABANDONED) || records() == 0) {
+      return false;
+    }
+    for (RestoreTask.Source source : task.sources()) {
+      for (SavedRange saved : source.salvage().ranges()) {
+        for (StatusRange range : statuses.getOrDefault(source.id(), List.of())) {
+          boolean inAbandonedPart =
+              range.broker() == saved.range().broker()
+                  && range.leaderEpoch() <= saved.lastEpoch().orElse(Integer.MAX_VALUE)
+                  && Math.max(range.fromOffset(), saved.abandonedFrom())
+                      < Math.min(range.toOffset(), saved.range().to());
+          if (inAbandonedPart && range.status() == RecordStatus.PENDING) {
+            return true;
+          }
+        }
+      }
+    }
+    return false;
   }
 
   public long records() {
