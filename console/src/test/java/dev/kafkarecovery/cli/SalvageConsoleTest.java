@@ -76,7 +76,7 @@ final class SalvageConsoleTest {
     console.press("^a");
     console.press("restore 2", "enter");
     assertThat(incident.restored()).isEqualTo("abandoned lost");
-    assertThat(console.settled()).containsPattern("1 doubtful record left out");
+    assertThat(console.settled()).containsPattern("1 doubtful record");
   }
 
   @Test

@@ -159,7 +159,7 @@ final class UnknownLossTest extends RestoreFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"'', 0:10, ''", "'', 0:12, 0", "' --lost-brokers 2,3', 0:10, 12"})
+  @CsvSource({"'', 0:10, 2", "'', 0:12, 0", "' --lost-brokers 2,3', 0:10, 12"})
   void at_risk_without_a_candidate(String options, String follower, String atRisk) {
     rig.cluster.put(
         pay().onDisk(2, follower).onDisk(3, "0:12").isr(3),

@@ -277,7 +277,7 @@ public final class ApplicationFindingText {
 
   private static Description repeats(Finding<Rewind> finding, Findings all) {
     return new Description(
-        "read records twice",
+        "duplicates",
         "These stopped groups had read the restored records before the election. Moving them skips no other record. Leave a group where it is if what it wrote from them was lost too.",
         finding.evidence().stream()
             .map(rewind -> rewind.planned().subject() + ": " + rewind.planned().change())

@@ -143,7 +143,7 @@ public final class RepairText {
     return lowered == 0
         ? Optional.empty()
         : Optional.of(
-            "raise the replication factor of %s when there are enough brokers."
+            "raise the replication factor of %s after adding brokers."
                 .formatted(Words.count(lowered, "partition")));
   }
 

@@ -180,13 +180,12 @@ public record ReportText(IncidentReport report, String cluster) {
     List<String> sentences = new ArrayList<>();
     if (lost > 0) {
       sentences.add(
-          "Besides, Kafka's internal topics lost %s%s, which cannot be put back."
+          "Kafka's internal topics lost %s for good%s."
               .formatted(
                   upTo + Words.count(lost, "record"),
-                  internal.unknown() ? " and perhaps more" : ""));
+                  internal.unknown() ? ", and perhaps more" : ""));
     } else if (internal.unknown()) {
-      sentences.add(
-          "Besides, Kafka's internal topics may have lost records, which cannot be put back.");
+      sentences.add("Kafka's internal topics may have lost records for good.");
     }
     if (internal.abandoned() > 0) {
       sentences.add(

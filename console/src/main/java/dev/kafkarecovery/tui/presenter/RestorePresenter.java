@@ -127,7 +127,7 @@ public final class RestorePresenter {
           : List.of(
               row(
                   StepRow.State.OPTIONAL,
-                  "Review %s left out".formatted(Words.count(leftOut, "doubtful record")),
+                  "Review " + Words.count(leftOut, "doubtful record"),
                   "",
                   List.of(
                       "The review compares these with their topics. Decide on any that stay doubtful with the topics' owners. Some may have been acknowledged, but restoring them could repeat records, or bring back ones that were dropped, deleted or never committed. They stay in the salvage directory."),

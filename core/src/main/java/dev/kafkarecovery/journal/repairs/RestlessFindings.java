@@ -21,7 +21,7 @@ public final class RestlessFindings {
   private RestlessFindings() {}
 
   /**
-   * Whether a later check may journal these changed findings instead. A new kind of finding cannot
+   * Whether a later check may journal these changed findings instead. A new set of kinds cannot
    * wait, and neither can a change from or to no findings.
    *
    * @param journalled oldest first
@@ -36,14 +36,15 @@ public final class RestlessFindings {
     boolean restless = burst.get(0).at().isAfter(check.at().minus(PAUSE.multipliedBy(2L * BURST)));
     boolean fresh = last.at().isAfter(lastEvent) && last.at().isAfter(check.at().minus(PAUSE));
     boolean allClear = last.findings().isEmpty() || check.findings().isEmpty();
-    return restless && fresh && !allClear && kinds(burst).containsAll(kinds(List.of(check)));
+    return restless
+        && fresh
+        && !allClear
+        && burst.stream().anyMatch(earlier -> kinds(earlier).equals(kinds(check)));
   }
 
-  private static Set<String> kinds(List<LastCheck> checks) {
+  private static Set<String> kinds(LastCheck check) {
     Set<String> kinds = new HashSet<>();
-    for (LastCheck check : checks) {
-      check.findings().forEach(finding -> kinds.add(finding.kind()));
-    }
+    check.findings().forEach(finding -> kinds.add(finding.kind()));
     return kinds;
   }
 }

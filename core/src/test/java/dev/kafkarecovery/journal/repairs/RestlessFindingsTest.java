@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.journal.repairs.RepairHistory.LastCheck;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -41,5 +42,13 @@ final class RestlessFindingsTest {
     assertThat(RestlessFindings.canWait(check(22, "OFFLINE"), burst, Instant.EPOCH)).isFalse();
     assertThat(RestlessFindings.canWait(check(22), burst, Instant.EPOCH)).isFalse();
     assertThat(RestlessFindings.canWait(same, burst, Instant.ofEpochSecond(21))).isFalse();
+  }
+
+  @Test
+  void the_end_of_a_lasting_kind_does_not_wait() {
+    List<LastCheck> burst = Collections.nCopies(10, check(20, "BELOW_MIN_ISR", "NOT_RESTORED"));
+
+    assertThat(RestlessFindings.canWait(check(22, "BELOW_MIN_ISR"), burst, Instant.EPOCH))
+        .isFalse();
   }
 }
