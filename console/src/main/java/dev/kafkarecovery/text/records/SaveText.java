@@ -79,6 +79,11 @@ public final class SaveText {
   /** What cannot be read or compared. */
   public static List<String> uncertainties(SaveProposal proposal) {
     List<String> lines = new ArrayList<>(MissingEvidenceText.sentences(proposal.snapshot()));
+    for (MissingEvidence gap : proposal.snapshot().gaps()) {
+      if (proposal.ofOtherLiveBroker(gap)) {
+        lines.remove(MissingEvidenceText.sentence(gap));
+      }
+    }
     for (SaveProposal.Unreadable log : proposal.unreadable()) {
       String why = log.replica().log().why().map(DecisionText::unknown).orElse("");
       lines.add("%s: broker %d: %s".formatted(log.id(), log.replica().broker(), why));

@@ -26,6 +26,8 @@ import java.util.Optional;
 
 /** The brokers that do not serve, the steps to take, and the offline partitions. */
 final class MainScreen extends Screen {
+  private static final String ELECT_A_TOPIC =
+      "To elect a topic now, select it with space, and press c.";
   private static final String TAKE_STEP =
       "review the current step, the one under the cursor, or the election of the selected partitions";
 
@@ -230,7 +232,7 @@ final class MainScreen extends Screen {
     } else if (step != null && StepKeys.opensTopics(state.advice(), step)) {
       table.showTopics();
       cursor.toPartitions();
-      app.say("To elect a topic now, select it with space, and press c.");
+      app.say(ELECT_A_TOPIC);
     } else {
       Optional<Key> key =
           item.step().flatMap(taken -> StepKeys.of(state.advice(), taken)).map(Key::of);
@@ -383,6 +385,9 @@ final class MainScreen extends Screen {
     if (changesDrawn != state.changes() && mayMove) {
       changesDrawn = state.changes();
       table.update();
+      if (!table.comparesWaiting()) {
+        app.withdraw(ELECT_A_TOPIC);
+      }
     }
     steps.update();
     cursor.update();

@@ -94,10 +94,16 @@ public record SaveProposal(
   /** Whether every log on the disks could be found, read and compared. */
   public boolean whole() {
     return !snapshot.has(MissingEvidence.Kind.TOPIC)
-        && !snapshot.has(MissingEvidence.Kind.LOG_DIRS)
+        && snapshot.gaps(MissingEvidence.Kind.LOG_DIRS).stream().allMatch(this::ofOtherLiveBroker)
         && unreadable.isEmpty()
         && unlisted.isEmpty()
         && undecided.isEmpty();
+  }
+
+  /** A console keeps the disk of a broker that has returned, and no save needs it. */
+  public boolean ofOtherLiveBroker(MissingEvidence gap) {
+    return gap.detail().equals(MissingEvidence.LIVE)
+        && !brokers.contains(Integer.valueOf(gap.subject()));
   }
 
   public Volume volume(int broker, DiskContents disk) {
