@@ -159,10 +159,10 @@ final class UnknownLossTest extends RestoreFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"'', 0:10, 2", "'', 0:12, 0", "' --lost-brokers 2,3', 0:10, 12"})
-  void at_risk_without_a_candidate(String options, String follower, String atRisk) {
+  @CsvSource({"'', ''", "' --lost-brokers 2,3', 12"})
+  void at_risk_without_a_candidate(String options, String atRisk) {
     rig.cluster.put(
-        pay().onDisk(2, follower).onDisk(3, "0:12").isr(3),
+        pay().onDisk(2, "0:10").onDisk(3, "0:12").isr(3),
         Partitions.partition("other", 0).alive(1, "0:1").leader(1).isr(1));
 
     sum("partitions" + options);

@@ -12,7 +12,6 @@ import dev.kafkarecovery.plan.ElectionCost;
 import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.plan.RecoveryPlanner;
-import dev.kafkarecovery.plan.ReplicaRanking;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -195,7 +194,7 @@ public final class OfflinePartitions {
 
   /**
    * Without a candidate, the next leader is known only for a recreation, or if the one awaited
-   * broker is starting. Otherwise the oldest log counts, as it does for a save.
+   * broker is starting.
    */
   private RecordsAtRisk withoutCandidate(
       Decision decision, OfflineCase offlineCase, Optional<SalvageLedger> ledger) {
@@ -205,12 +204,9 @@ public final class OfflinePartitions {
     boolean allRead = decision.partition().replicas().stream().allMatch(Replica::onDisk);
     boolean oneStarts =
         offlineCase.step() == OfflineCase.Recommendation.WAIT && decision.brokers().size() == 1;
-    if (!allRead || offlineCase.logFaulty()) {
-      return RecordsAtRisk.of(DataLoss.UNKNOWN);
-    }
-    List<Replica> ranked = ReplicaRanking.rank(decision.partition());
-    int leader = oneStarts ? decision.brokers().get(0) : ranked.get(ranked.size() - 1).broker();
-    return ifLedBy(decision.partition(), leader, ledger);
+    return oneStarts && allRead && !offlineCase.logFaulty()
+        ? ifLedBy(decision.partition(), decision.brokers().get(0), ledger)
+        : RecordsAtRisk.of(DataLoss.UNKNOWN);
   }
 
   private RecordsAtRisk ifLedBy(
