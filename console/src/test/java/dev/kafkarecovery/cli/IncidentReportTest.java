@@ -70,7 +70,9 @@ final class IncidentReportTest {
             rig.tools
                 .run(RepairCommand::new, "report", "--from-journals", "--output=markdown")
                 .out())
-        .contains("| 30 records | 100-129 |", "| unknown (broker 1) | from 110 | after ");
+        .contains(
+            "| 30 records | 100-129 |",
+            "| unknown (broker 1) | from 110, or lower if diverged | after ");
     assertThat(Instant.parse(topic.at("/saved/0/span/lastWrite").asText()).toEpochMilli())
         .isEqualTo(OperationRig.FIRST_WRITE_MS + 129_000);
     assertThat(rig.console().press("l"))

@@ -184,7 +184,7 @@ final class SalvageConsoleTest {
   }
 
   @Test
-  void the_records_of_a_starting_broker_can_be_saved_before_any_election() throws Exception {
+  void the_records_of_a_stale_starting_broker_are_left_to_their_election() throws Exception {
     incident.rig.tools.checkDisks();
     incident.holds(3, plain(0, 10, "a b c d e f g h i j"));
     Partitions offline = pay().alive(1, "0:10").onDisk(3, "0:20").dead(4).isr(4);
@@ -198,9 +198,11 @@ final class SalvageConsoleTest {
       HeadlessConsole console = incident.rig.console("--log-dirs", "@disk");
       console.awaitFirstReadings();
 
-      assertThat(console.currentStep().flatMap(Step::finding)).isPresent();
-      console.select("Save up to 10");
-      console.press("c", "y");
+      assertThat(console.currentStep().flatMap(Step::finding)).isEmpty();
+      assertThat(console.advice().unsaved().open()).hasSize(1);
+
+      console.press("a", "c", "elect 1", "enter");
+
       assertThat(console.advice().unsaved().open()).isEmpty();
     }
   }

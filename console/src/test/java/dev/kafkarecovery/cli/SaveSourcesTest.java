@@ -13,6 +13,8 @@ import dev.kafkarecovery.host.Shells;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.node.disk.DiskFolder;
+import dev.kafkarecovery.salvage.SalvageContents;
+import dev.kafkarecovery.salvage.SavedRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -78,6 +80,22 @@ final class SaveSourcesTest {
 
     assertThat(run.at("/result/contents/records").asInt()).isEqualTo(records);
     assertThat(run.get("steps")).isNotEmpty();
+  }
+
+  @Test
+  void a_save_of_differences_lists_a_lost_segment() throws IOException {
+    DiskFolder.Log log =
+        new DiskFolder(folder.resolve("peer"), 2, FakeCluster.ID).log(pay().build());
+    Path lost = log.fill(0, 30).roll().fill(0, 40).segment();
+    log.roll().fill(0, 50);
+    Files.delete(lost);
+    rig.variables.put("BARE", "");
+
+    JsonNode run = save("--differences", "--log-dirs=@peer");
+
+    assertThat(SalvageContents.read(folder.resolve(run.at("/result/directory").asText())).ranges())
+        .flatMap(SavedRange::deleted)
+        .containsExactly(new SavedRange.Offsets(30, 40));
   }
 
   @Test

@@ -105,6 +105,7 @@ final class ScenarioState {
       case "zookeeper" -> cluster.controllers(Controllers.ZOOKEEPER);
       case "silent" -> cluster.silence(Integer.parseInt(name));
       case "rebuilt" -> rebuilt(Integer.parseInt(name));
+      case "tiered" -> kafka.tieredTopics = Set.of(name);
       case "deleted-before-upload" -> deletedBeforeUpload(id(name), options);
       case "corrupt" -> corrupt(id(name), options);
       case "hole" -> hole(options);

@@ -36,7 +36,11 @@ public enum FindingCase {
       "REPLICAS_OUT_OF_SYNC",
       "REASSIGNMENTS_STALLED"),
 
-  TIERED_LEADER_FROZEN(TIERED, TieredFindings::leaderFrozen, "FOLLOWERS_DELETE_BEFORE_UPLOAD"),
+  TIERED_LEADER_FROZEN(
+      TIERED,
+      TieredFindings::leaderFrozen,
+      "FOLLOWERS_DELETE_BEFORE_UPLOAD",
+      "REMOTE_READS_MAY_SKIP"),
   COMMITS_OF_TRUNCATED_RECORDS(
       SHARED, GroupFindings::commitsOfTruncatedRecords, "GROUPS_WILL_SKIP", "GROUPS_MOVED_ON"),
   COMMIT_PAST_LOG_END(SHARED, GroupFindings::commitPastLogEnd, "GROUPS_UNCERTAIN"),

@@ -64,6 +64,9 @@ final class TieredFindings {
     }
     lab.resumeBroker(3);
     cluster.awaitIsr(TIERED, 2, 3);
+    checks
+        .await("REMOTE_READS_MAY_SKIP", "--metadata-log=" + lab.metadataLog(1))
+        .expect("REMOTE_READS_MAY_SKIP", TIERED);
 
     // An open transaction holds back uploads, but not local retention.
     try (var transaction = cluster.clients().begin("holds-uploads", Set.of(TIERED))) {

@@ -89,7 +89,7 @@ public final class Advisor {
     List<Step> steps = new ArrayList<>(ofNodes.preventHarm());
     if (evidence.cluster().isKnown()) {
       steps.addAll(ofNodes.save());
-      addFindings(evidence, partitions, steps);
+      addFindings(evidence, nodes.keySet(), partitions, steps);
       if (!evidence.controllerResponds()) {
         steps.removeIf(step -> step.stage().compareTo(Stage.UNSAVED_RECORDS) > 0);
       } else if (!rebuilding(evidence, choices.lost())) {
@@ -152,7 +152,10 @@ public final class Advisor {
   }
 
   private static void addFindings(
-      Evidence evidence, OfflinePartitions partitions, List<Step> steps) {
+      Evidence evidence,
+      Set<Integer> withVerdicts,
+      OfflinePartitions partitions,
+      List<Step> steps) {
     if (!evidence.controllerResponds()) {
       steps.add(Step.of(Stage.CONTROLLER, Action.RESTORE_CONTROLLER, List.of()));
     }
@@ -175,10 +178,11 @@ public final class Advisor {
       } else if (finding.step().action() == FindingAction.COLLECT) {
         boolean inVerdicts = steps.stream().anyMatch(step -> step.action() == Action.SAVE);
         ClusterHealth health = findings.orElseThrow().health();
-        boolean anyStopped =
+        boolean anyWithoutVerdict =
             evidence.unsaved().open().stream()
+                .filter(tail -> !withVerdicts.contains(tail.broker()))
                 .anyMatch(tail -> !health.hasLoaded(tail.broker(), tail.id()));
-        if (anyStopped && !inVerdicts) {
+        if (anyWithoutVerdict && !inVerdicts) {
           steps.add(Step.of(finding));
         }
       } else if (!finding.optional()) {

@@ -201,12 +201,33 @@ public final class OfflinePartitions {
     if (decision.allLost()) {
       return ifLedBy(decision.partition().withEmptyReplica(ANY_NEW_BROKER), ANY_NEW_BROKER, ledger);
     }
-    boolean allRead = decision.partition().replicas().stream().allMatch(Replica::onDisk);
-    boolean oneStarts =
-        offlineCase.step() == OfflineCase.Recommendation.WAIT && decision.brokers().size() == 1;
-    return oneStarts && allRead && !offlineCase.logFaulty()
+    return oneStarts(decision, offlineCase) && allOnDisk(decision)
         ? ifLedBy(decision.partition(), decision.brokers().get(0), ledger)
         : RecordsAtRisk.of(DataLoss.UNKNOWN);
+  }
+
+  /** Whether the risk of a partition is unknown although all its logs were read. */
+  public boolean anyWithoutNextLeader() {
+    for (OfflineGroup group : groups) {
+      if (group.first().leader().isEmpty()
+          && group.decisions().stream()
+              .anyMatch(
+                  one ->
+                      allOnDisk(one) && !one.allLost() && !oneStarts(one, group.offlineCase()))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean allOnDisk(Decision decision) {
+    return decision.partition().replicas().stream().allMatch(Replica::onDisk);
+  }
+
+  private static boolean oneStarts(Decision decision, OfflineCase offlineCase) {
+    return offlineCase.step() == OfflineCase.Recommendation.WAIT
+        && decision.brokers().size() == 1
+        && !offlineCase.logFaulty();
   }
 
   private RecordsAtRisk ifLedBy(

@@ -7,8 +7,12 @@ package dev.kafkarecovery.cluster;
  * @param detail what the other side or the network said; may be empty, holds no secret
  */
 public record MissingEvidence(Kind kind, String subject, String detail) {
-  /** The detail for the disk of a broker that serves. */
+  /** The detail for the disk of a broker that serves. Saved snapshots have no kind for that. */
   public static final String LIVE = "it is live and is queried directly";
+
+  public boolean isDiskOfLiveBroker() {
+    return kind == Kind.LOG_DIRS && detail.equals(LIVE);
+  }
 
   /** What is missing. */
   public enum Kind {

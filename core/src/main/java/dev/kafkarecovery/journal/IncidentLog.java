@@ -53,6 +53,9 @@ public final class IncidentLog {
 
   private volatile @Nullable FlawedReplicas flawed;
 
+  /** Names the report. Later evidence can move the beginning of an incident back. */
+  private Instant reportedBegin = Instant.MIN;
+
   public IncidentLog(JournalStore journals, String clusterId) {
     this.journals = journals;
     this.clusterId = clusterId;
@@ -259,7 +262,10 @@ public final class IncidentLog {
     Path journal =
         own.filter(Files::isRegularFile)
             .orElseGet(() -> Path.of(report.journals().get(report.journals().size() - 1)));
-    String name = "report-" + JournalFolder.stamp(report.begunAt());
+    if (report.begunAt().isAfter(reportedBegin)) {
+      reportedBegin = report.begunAt();
+    }
+    String name = "report-" + JournalFolder.stamp(reportedBegin);
     TextFile.write(journal.resolveSibling(name + ".json"), texts.get(0), /* overwrite= */ true);
     Path file = journal.resolveSibling(name + ".md");
     TextFile.write(file, texts.get(1), /* overwrite= */ true);

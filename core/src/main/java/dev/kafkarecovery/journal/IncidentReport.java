@@ -64,8 +64,9 @@ public record IncidentReport(
    * The first offset that may stand for another record after a change of leader.
    *
    * @param at when the new leader was first seen, if that is known
+   * @param current false if a clean election can explain all that was truncated
    */
-  public record Parting(int partition, long offset, Optional<Instant> at) {}
+  public record Parting(int partition, long offset, Optional<Instant> at, boolean current) {}
 
   /**
    * What the owners of a topic ask about.

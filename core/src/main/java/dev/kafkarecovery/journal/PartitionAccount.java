@@ -481,7 +481,7 @@ final class PartitionAccount {
                 .orElse(0L);
         // Where the known histories have parted, an unread one may leave them anywhere.
         from =
-            loss.abandoned() + loss.revived() > 0
+            loss.abandoned() + loss.revived() > 0 || (i > 0 && outage.external().isPresent())
                 ? OptionalLong.empty()
                 : OptionalLong.of(
                     Math.max(

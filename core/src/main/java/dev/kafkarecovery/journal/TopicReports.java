@@ -120,7 +120,10 @@ final class TopicReports {
       if ((found || ended) && !divergence.branches().isEmpty()) {
         partings.add(
             new IncidentReport.Parting(
-                id.partition(), divergence.lowest(), outage.flatMap(Outage::backOnlineAt)));
+                id.partition(),
+                divergence.lowest(),
+                outage.flatMap(Outage::backOnlineAt),
+                divergence.branches().stream().anyMatch(Divergence.Branch::current)));
       }
     }
     return partings;

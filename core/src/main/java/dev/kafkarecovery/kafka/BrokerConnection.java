@@ -50,6 +50,7 @@ final class BrokerConnection implements AutoCloseable {
   private final NetworkClient client;
   private final LastHeard heard;
   private final OfflineLogs offlineLogs = new OfflineLogs();
+  private final ForgottenEpochs forgottenEpochs = new ForgottenEpochs();
 
   /** The one of the host's addresses that is being tried or used. */
   private InetAddress[] current = {};
@@ -315,5 +316,9 @@ final class BrokerConnection implements AutoCloseable {
 
   OfflineLogs offlineLogs() {
     return offlineLogs;
+  }
+
+  ForgottenEpochs forgottenEpochs() {
+    return forgottenEpochs;
   }
 }

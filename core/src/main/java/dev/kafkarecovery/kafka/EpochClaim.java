@@ -33,8 +33,8 @@ record EpochClaim(TopicPartition id, String topicId, EpochEnd end) {
   }
 
   /**
-   * Whether that answer shows that it does not. Kafka lists no closed epoch without records, so no
-   * two of its list end together.
+   * Whether the answer for the adjacent epoch shows that the broker has forgotten this one. Kafka
+   * lists no closed epoch without records, so no two of its list end together.
    */
   boolean refutedBy(EpochEnd adjacent) {
     return adjacent.equals(new EpochEnd(adjacentEpoch(), end.endOffset()));

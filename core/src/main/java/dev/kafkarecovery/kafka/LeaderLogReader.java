@@ -86,11 +86,16 @@ record LeaderLogReader(
         });
     Map<TopicPartition, EpochEnd> answers = lookUp(adjacent, logs::remove);
     // Every check asks for the epoch of each commit, so only a refuted claim is worth records.
-
     claims.removeIf(
         claim -> Optional.ofNullable(answers.get(claim.id())).filter(claim::refutedBy).isEmpty());
     claims.forEach(claim -> ends.remove(claim.id()));
-    ends.putAll(EpochClaim.check(claims, new ReplicaFetcher(broker, deadline)));
+    ends.putAll(
+        broker
+            .forgottenEpochs()
+            .check(
+                claims,
+                id -> Objects.requireNonNull(partitions.get(id)).leaderEpoch(),
+                new ReplicaFetcher(broker, deadline)));
     epochs.forEach(
         (id, epoch) -> {
           EpochEnd end = ends.get(id);

@@ -124,9 +124,14 @@ public record PartitionReading(
     return new PartitionReading(id, topicId, leaderEpoch, leader, inSync, unread, marked);
   }
 
-  /** Present after a full read. An empty list ends the flaws of earlier leaders. */
+  /** Present after a full read of the leader. */
   public Optional<List<SavedRange.Offsets>> flawsOfLeader() {
     return log(leader.orElse(-1)).flatMap(LogReading::flawed);
+  }
+
+  /** Whether a full read has found the leader to serve all that earlier leaders lacked. */
+  boolean leaderIsMended() {
+    return flawsOfLeader().filter(List::isEmpty).isPresent();
   }
 
   public boolean leaderHasFlaws() {

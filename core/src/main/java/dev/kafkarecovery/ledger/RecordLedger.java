@@ -271,7 +271,7 @@ public final class RecordLedger {
     LogReading leader = reading.log(reading.leader().orElseThrow()).orElse(null);
     if (leader != null && reach(reading.leaderEpoch(), leader.broker())) {
       follow(List.of(leader.broker()));
-      if (reading.flawsOfLeader().filter(List::isEmpty).isPresent()) {
+      if (reading.leaderIsMended()) {
         leaders.endFlaws();
       }
       reading.stopped().forEach(this::takeLog);

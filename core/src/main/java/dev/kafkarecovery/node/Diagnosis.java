@@ -103,7 +103,7 @@ public record Diagnosis(
   Diagnosis withHiddenLock() {
     List<String> allNotes = new ArrayList<>(notes);
     allNotes.add(
-        "Make sure that its process has ended: its lock cannot be seen from here, and a stalled broker can take writes later.");
+        "Make sure that its process has ended: a lock held from another machine or container may not show here, and a stalled broker can take writes later.");
     return new Diagnosis(logged, faults, allNotes, verdict, remedy);
   }
 

@@ -261,7 +261,7 @@ public final class RecoveryContext {
   }
 
   /** Gives a salvager what this run knows of the topics and of earlier saves. */
-  public void inform(Salvager salvager) {
+  public void configure(Salvager salvager) {
     salvager.usePolicies(cluster.topicPolicies());
     salvager.reuse(() -> log.history().salvage().directories());
   }

@@ -38,7 +38,7 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
     /** The reorder removes an unregistered broker from the assignment. */
     REMOVES_UNREGISTERED,
     MAY_REMOVE_UNREGISTERED,
-    /** See {@link Truncation#missed}. */
+    /** See {@link Truncation#isSkipped}. */
     LEADER_LOST_EPOCHS,
     /** The new leader was seen to go down lately. */
     LEADER_UNSTABLE,
@@ -131,17 +131,18 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
     }
     boolean offloaded = partition.offloaded();
     boolean legacy = false;
-    boolean missed = false;
+    boolean truncationSkipped = false;
     ReplicaLog led = partition.log(leader).orElse(null);
     for (Replica replica : partition.replicas()) {
       legacy |= replica.log().asOptional().filter(ReplicaLog::legacyFormat).isPresent();
-      missed |=
-          led != null && replica.latestLog().filter(log -> Truncation.missed(led, log)).isPresent();
+      truncationSkipped |=
+          led != null
+              && replica.latestLog().filter(log -> Truncation.isSkipped(led, log)).isPresent();
       if (offloaded && Truncation.offloaded(partition, leader, replica.broker()) > 0) {
         warn.accept(new ElectionWarning(Kind.OFFLOADED_NOT_SALVAGEABLE, replica.broker()));
       }
     }
-    if (missed) {
+    if (truncationSkipped) {
       warn.accept(new ElectionWarning(Kind.LEADER_LOST_EPOCHS, leader));
     }
     if (legacy) {

@@ -334,6 +334,16 @@ public final class ExternalElections {
               earlier.map(ExternalElection::leaderEnd).orElse(OptionalLong.empty()));
       draft.notBefore = earlier.map(ExternalElection::notBefore).orElse(OptionalLong.empty());
     }
+    for (Tail tail : tails) {
+      // A later election went back to another log, whose end says nothing about the elected one.
+      boolean ofElectedLog =
+          tail.broker() == election.leader()
+              && tail.epoch() > election.epoch()
+              && tail.offsets() > 0;
+      if (ofElectedLog && tail.from() < draft.notBefore.orElse(draft.leaderEnd.orElse(0))) {
+        draft.notBefore = OptionalLong.of(tail.from());
+      }
+    }
     draft.holders.addAll(
         election.lastInSync().isEmpty() ? partition.replicas() : election.lastInSync());
     draft.holders.remove(election.leader());

@@ -187,7 +187,7 @@ public final class StartRisks {
       // Kafka leaves such a folder as it is, and copies the leader's log.
       return;
     }
-    if (Truncation.missed(led, log)) {
+    if (Truncation.isSkipped(led, log)) {
       details.putIfAbsent(
           StartRisk.Kind.INCOMPLETE_FOLLOWER,
           "a leader has lost its epochs, so Kafka would not truncate what differs");

@@ -77,7 +77,7 @@ public final class Truncation {
    * Whether a follower would keep records that its leader lacks, since Kafka believes the leader's
    * epochs.
    */
-  public static boolean missed(ReplicaLog leader, ReplicaLog follower) {
+  public static boolean isSkipped(ReplicaLog leader, ReplicaLog follower) {
     return leader.epochsLost().isPresent()
         && divergence(leader, follower).orElse(0)
             < Math.min(leader.endOffset(), follower.endOffset());

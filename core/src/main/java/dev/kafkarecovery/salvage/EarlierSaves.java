@@ -21,10 +21,21 @@ import org.jspecify.annotations.Nullable;
 final class EarlierSaves {
   static final EarlierSaves NONE = new EarlierSaves(List::of);
 
-  /** A file that is as its manifest says. */
-  record IntactFile(Path path, BatchSummary summary) {
+  /** A file that a manifest lists. */
+  record ListedFile(Path path, SavedFile listed) {
+    /** Reads the file, and returns whether it is as listed and ends with this batch. */
+    boolean isIntactUpTo(RecordBatch last) {
+      try {
+        BatchSummary summary = BatchSummary.of(path);
+        return summary.is(listed) && summary.endsWith(last);
+      } catch (IOException e) {
+        DebugLog.failure("reading a file of an earlier save", e);
+        return false;
+      }
+    }
+
     /** Copies the batches with records of a range. */
-    void copyTo(ReplicaFiles files, TruncatedRange range) throws IOException {
+    void copyTo(ReplicaFiles files, SavedRange.Offsets range) throws IOException {
       try (FileRecords batches = FileRecords.open(path.toFile(), /* mutable= */ false)) {
         for (RecordBatch batch : batches.batches()) {
           if (batch.lastOffset() >= range.from()) {
@@ -56,33 +67,22 @@ final class EarlierSaves {
     this.directories = directories;
   }
 
-  /**
-   * Reads the latest save of a range's replica, and returns its intact files that end within that
-   * range.
-   */
-  List<IntactFile> of(TruncatedRange range) {
+  /** Returns the files of the latest save of a range's replica that end within a part of it. */
+  List<ListedFile> of(TruncatedRange range, SavedRange.Offsets part) {
     Save save = byLog().get(new LogId(range));
-    List<IntactFile> intact = new ArrayList<>();
     if (save == null) {
-      return intact;
+      return List.of();
     }
+    List<ListedFile> files = new ArrayList<>();
     for (SavedFile file : save.saved().files()) {
       // A file that skips offsets may be of a copy that lacked a segment.
       boolean complete = file.records() == file.lastOffset() - file.firstOffset() + 1;
-      if (!complete || file.lastOffset() < range.from() || file.lastOffset() >= range.to()) {
-        continue;
-      }
-      Path path = save.saved().directory(save.salvage()).resolve(file.name());
-      try {
-        BatchSummary summary = BatchSummary.of(path);
-        if (summary.is(file)) {
-          intact.add(new IntactFile(path, summary));
-        }
-      } catch (IOException e) {
-        DebugLog.failure("reading a file of an earlier save", e);
+      if (complete && part.from() <= file.lastOffset() && file.lastOffset() < part.to()) {
+        files.add(
+            new ListedFile(save.saved().directory(save.salvage()).resolve(file.name()), file));
       }
     }
-    return intact;
+    return files;
   }
 
   private synchronized Map<LogId, Save> byLog() {

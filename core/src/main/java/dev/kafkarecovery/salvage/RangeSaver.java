@@ -71,8 +71,8 @@ final class RangeSaver {
   List<Offsets> save(TruncatedRange range, ReplicaFiles files, OffsetSet gaps, EarlierSaves earlier)
       throws IOException, InterruptedException {
     checkSameLog(range, files.last());
-    if (files.last().isEmpty()) {
-      reuse(range, earlier.of(range), files);
+    for (Offsets part : files.missing(range)) {
+      reuse(range, part, earlier, files);
     }
     List<Offsets> deleted = new ArrayList<>();
     if (files.missing(range).isEmpty()) {
@@ -102,14 +102,14 @@ final class RangeSaver {
   }
 
   /** Copies each file whose last batch the broker still has. */
-  private void reuse(
-      TruncatedRange range, List<EarlierSaves.IntactFile> earlier, ReplicaFiles files)
+  private void reuse(TruncatedRange range, Offsets part, EarlierSaves earlier, ReplicaFiles files)
       throws IOException, InterruptedException {
-    for (EarlierSaves.IntactFile file : earlier) {
-      SavedRange.SavedFile saved = file.summary().file();
-      if (beginsWithEndOf(read(range, saved.lastOffset(), /* maxBytes= */ 1), file.summary())) {
-        checkSpace(saved.bytes());
-        file.copyTo(files, range);
+    for (EarlierSaves.ListedFile file : earlier.of(range, part)) {
+      LogChunk chunk = read(range, file.listed().lastOffset(), /* maxBytes= */ 1);
+      RecordBatch last = MemoryRecords.readableRecords(chunk.batches()).firstBatch();
+      if (last != null && file.isIntactUpTo(last)) {
+        checkSpace(file.listed().bytes());
+        file.copyTo(files, part);
       }
     }
   }

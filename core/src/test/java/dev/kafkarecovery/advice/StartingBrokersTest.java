@@ -326,6 +326,35 @@ final class StartingBrokersTest {
   }
 
   @Test
+  void records_that_its_start_leaves_alone_get_no_save_from_a_check(@TempDir Path folder)
+      throws InterruptedException {
+    Partitions stale = partition("other", 0).alive(1, "0:10").onDisk(3, "0:15").dead(4).isr(4);
+    RepairRig rig = new RepairRig(folder);
+    rig.cluster.put(stale);
+    Collector collector = Advised.collector(rig.context());
+    collector.takeNodes(advise(LONG, stale).recovery());
+    collector.readAll(null, Collector.Scope.ONCE);
+
+    Advice advice = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(Set.of()));
+
+    assertThat(advice.unsaved().open()).hasSize(1);
+    assertThat(advice.steps()).map(Step::stage).doesNotContain(Stage.UNSAVED_RECORDS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, false", "4, true"})
+  void a_read_partition_is_uncounted_while_none_of_its_brokers_starts(
+      int broker, boolean uncounted) {
+    Advice advice =
+        advise(
+            LONG,
+            partition("read", 0).onDisk(broker, "0:15").isr(broker),
+            partition("unread", 0).dead(4).isr(4));
+
+    assertThat(advice.partitions().anyWithoutNextLeader()).isEqualTo(uncounted);
+  }
+
+  @Test
   void an_election_without_a_save_names_the_broker_that_it_would_stop() {
     Advice advice = advise(LONG, waiting("same", "0:10"), waiting("more", "0:15"));
 

@@ -497,4 +497,27 @@ final class ExternalElectionsTest {
 
     assertThat(found).map(ExternalElection::lostAtLeast).containsExactly(0L);
   }
+
+  @Test
+  void an_elected_log_that_was_replaced_again_shows_where_it_parted() {
+    Elected undone =
+        new Elected(
+            ID,
+            "topic",
+            0,
+            3,
+            List.of(2),
+            List.of(),
+            Optional.empty(),
+            Optional.empty(),
+            Source.METADATA_LOG);
+    Divergence ours = new Divergence(ID, "topic", 5, 100, List.of(Divergence.Branch.unread(100)));
+    List<ExternalElection> unread = find(List.of(ours), List.of(), found -> found.add(undone));
+
+    List<ExternalElection> read =
+        find(List.of(ours), unread, found -> found.add(disk(1, 60, 90, 90), STOPPED));
+
+    assertThat(read.get(0).divergence().orElseThrow().lowest()).isEqualTo(60);
+    assertThat(find(List.of(ours), read, found -> {})).isEqualTo(read);
+  }
 }

@@ -179,6 +179,24 @@ final class SalvagerTest {
   }
 
   @Test
+  void a_continued_save_reuses_an_earlier_one() throws Exception {
+    FakeLogs.Log log = logs.log(P, 2).fill(1, 400);
+    save(100);
+    int files = files().size();
+    continueInAnotherDirectory();
+    logs.replace(P, 2).fill(1, 150);
+    save(100);
+    logs.replace(P, 2).fill(1, 400);
+    logs.reads.set(0);
+
+    assertThat(save(100).failed()).isEmpty();
+
+    assertThat(savedBytes()).isEqualTo(log.bytesFrom(100));
+    // One more read compares the last batch that was saved here.
+    assertThat(logs.reads).hasValue(files + 1);
+  }
+
+  @Test
   void what_an_earlier_save_lacks_or_has_damaged_comes_from_the_broker() throws Exception {
     FakeLogs.Log log = logs.log(P, 2).fill(1, 400);
     save(100);

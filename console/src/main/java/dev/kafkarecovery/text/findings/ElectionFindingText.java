@@ -11,6 +11,7 @@ import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.StorageTraces.NewDisk;
 import dev.kafkarecovery.cluster.StorageTraces.Stray;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.plan.ExternalElection;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.text.Words;
@@ -19,6 +20,7 @@ import dev.kafkarecovery.text.findings.FindingTexts.KindText;
 import dev.kafkarecovery.text.nodes.PodText;
 import dev.kafkarecovery.text.partitions.ExternalElectionText;
 import dev.kafkarecovery.text.partitions.HistoryText;
+import dev.kafkarecovery.text.partitions.WarningText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -61,6 +63,12 @@ final class ElectionFindingText {
             "led from an empty log",
             "A partition of `__consumer_offsets` got a leader without any record, so any group that was stored there has lost all its commits.",
             ElectionFindingText::destroyed),
+        new KindText<>(
+            ElectionCheck.REMOTE_READS_MAY_SKIP,
+            "partition",
+            "may serve stale segments",
+            "An election may have truncated a [tiered partition](salvage.md#tiered-storage) within an uploaded segment.",
+            ElectionFindingText::remoteReads),
         new KindText<>(
             UnservedRecordsCheck.STRAY_LOGS,
             "partition",
@@ -175,6 +183,20 @@ final class ElectionFindingText {
         Words.byTopic(finding.evidence()));
   }
 
+  private static Description remoteReads(Finding<TopicPartition> finding, Findings all) {
+    List<String> lines = new ArrayList<>();
+    for (TopicPartition id : finding.evidence()) {
+      for (RepairHistory.Election election :
+          all.history().elections(all.health().partition(id).orElseThrow())) {
+        if (!election.divergence().branches().isEmpty()) {
+          lines.add("%s: offset %d".formatted(id, election.divergence().lowest()));
+        }
+      }
+    }
+    return new Description(
+        "later reads may skip", WarningText.staleRemoteReads(finding.evidence()), lines);
+  }
+
   private static Description strays(Finding<Stray> finding, Findings all) {
     List<String> lines = new ArrayList<>();
     for (Stray stray : finding.evidence()) {
@@ -241,7 +263,7 @@ final class ElectionFindingText {
     if (flawed.isEmpty()) {
       return "";
     }
-    return "NO IN-SYNC REPLICA OF %s IS INTACT, so removing one can lose records. First stop a follower, and save its disk with --verify-leaders. Go on only after that. "
+    return "NO IN-SYNC REPLICA OF %s IS INTACT, so removing one can lose records. First stop a follower, and save its disk with --verify-leaders. Choose a broker that the controller quorum can spare; its partitions reject acks=all writes while they are below the minimum ISR. Go on only after that save. "
         .formatted(Words.partitions(flawed.keySet()));
   }
 
@@ -249,7 +271,7 @@ final class ElectionFindingText {
     return new Description(
         "records missing if it leads",
         withoutIntactReplica(finding, all)
-            + "Kafka counts these replicas as in sync, and never copies the missing records to them. Keep the stopped brokers' volumes. Copy each flawed replica's folder, and reassign the partition to its other live replicas with kafka-reassign-partitions.sh. Add a replica only afterwards, since a new replica copies its leader's holes. Until then the partition has fewer copies, and before Kafka 3.7 acks=all writes fail if they are fewer than the minimum ISR.",
+            + "Kafka counts these replicas as in sync, and never copies the missing records to them. Keep the stopped brokers' volumes. Copy each flawed replica's folder, and reassign the partition to its other live replicas with kafka-reassign-partitions.sh. Add a replica only afterwards, since a new replica copies its leader's holes. Restore only afterwards too, or those records come twice. Until then the partition has fewer copies, and before Kafka 3.7 acks=all writes fail if they are fewer than the minimum ISR.",
         flaws(finding, all));
   }
 }

@@ -213,6 +213,9 @@ public final class GroupFindingText {
       case ACKNOWLEDGEMENTS_POSSIBLY_LOST -> "may have lost acknowledgements in " + commits.where();
       case NO_COMMIT_LEFT ->
           "has no commit left in some partitions: auto.offset.reset decides where it starts";
+      case PAST_SALVAGED_COMMITS ->
+          "is not behind the commits saved from %s, so this matters only if one of them was a reset of its offsets"
+              .formatted(commits.where());
       case BEHIND_SALVAGED_COMMITS ->
           "is %d offsets behind its salvaged commits".formatted(commits.offsets());
     };

@@ -124,9 +124,7 @@ public final class MissingEvidenceText {
           "The disk of broker %s %s%s."
               .formatted(
                   gap.subject(),
-                  gap.detail().equals(MissingEvidence.LIVE)
-                      ? "is not read"
-                      : "cannot be read in full now",
+                  gap.isDiskOfLiveBroker() ? "is not read" : "cannot be read in full now",
                   detail);
       case GUESSED_LOG_DIRS ->
           "The disk of broker %s was guessed or remembered%s. If the broker has moved to other log.dirs, more can be lost than is shown: name them with --log-dirs %s=DIR."

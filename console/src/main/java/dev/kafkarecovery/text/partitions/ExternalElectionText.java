@@ -81,6 +81,9 @@ public final class ExternalElectionText {
     if (tail.isEmpty()) {
       return amount + ", as a group's commit shows";
     }
+    if (tail.get().salvaged()) {
+      return amount + ", as the records saved from broker %d show".formatted(tail.get().broker());
+    }
     return amount
         + (tail.get().truncated()
                 ? ", and the server.log of broker %d shows their truncation"

@@ -171,7 +171,7 @@ public final class WarningText {
           "More may be lost than shown in %s: broker %d has records only in tiered storage, and Kafka deletes remote segments that reach beyond its log."
               .formatted(partitions, broker);
       case LEADER_LOST_EPOCHS ->
-          "Broker %d has lost leader epochs of %s, so its followers will not truncate what differs, and would lead without its records. After the election, reassign these partitions to it alone, and then add the replicas again."
+          "Broker %d has lost leader epochs of %s, so its followers will not truncate what differs, and would lead without its records. Save the other replicas first, including those that are down. Only then reassign these partitions to it alone, which deletes those replicas, and add them again."
               .formatted(broker, partitions);
       case NO_LEADER_EPOCHS ->
           "Logs of %s are in message format v0 or v1, without leader epochs. They are compared by length; if they diverged, more is lost than shown."
@@ -180,6 +180,11 @@ public final class WarningText {
           "Free disk space is unknown for the new %s of %s."
               .formatted(ids.size() == 1 ? "leader" : "leaders", partitions);
     };
+  }
+
+  public static String staleRemoteReads(List<TopicPartition> ids) {
+    return "An uploaded segment may reach across the truncation offset of %s. Once the new leader has deleted its local copy, Kafka can serve that segment's truncated records in place of new ones. Tell the owners: a consumer that reads across that offset must stop there and seek to it."
+        .formatted(Words.partitions(ids));
   }
 
   /** Names every range, because none can be copied once Kafka has deleted it. */

@@ -109,7 +109,7 @@ public record RestoreReview(RestoreProposal proposal) {
       return "Finish the interrupted restore";
     }
     return proposal.records() == 0
-        ? "Restore no records"
+        ? "Restore no records, and update the report"
         : "Restore " + Words.count(proposal.records(), "record");
   }
 
@@ -133,7 +133,7 @@ public record RestoreReview(RestoreProposal proposal) {
     if (proposal.records() == 0) {
       return other.isPresent()
           ? "Nothing is written."
-          : "Nothing is written. The records stay in the salvage directory.";
+          : "Nothing is written to Kafka. The records stay in the salvage directory.";
     }
     return other.isPresent()
         ? "Appends the records of %s to %s.".formatted(topics, other.get())

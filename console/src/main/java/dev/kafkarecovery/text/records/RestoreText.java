@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 
 /** What a restore is about to do, and what it did. */
 public final class RestoreText {
@@ -53,14 +54,18 @@ public final class RestoreText {
     };
   }
 
+  private static List<TopicPartition> targets(
+      RestoreProposal proposal, Predicate<PartitionReview> wanted) {
+    return proposal.partitions().stream()
+        .filter(wanted)
+        .map(review -> review.task().target())
+        .toList();
+  }
+
   static List<String> warnings(RestoreProposal proposal) {
     List<String> lines = new ArrayList<>(ApplicationText.harms(proposal));
     lines.addAll(traffic(proposal));
-    List<TopicPartition> abandoned =
-        proposal.partitions().stream()
-            .filter(PartitionReview::restoresAbandoned)
-            .map(review -> review.task().target())
-            .toList();
+    List<TopicPartition> abandoned = targets(proposal, PartitionReview::restoresAbandoned);
     if (!abandoned.isEmpty()) {
       lines.add(
           "This includes records of %s that their save took for abandoned. The election that dropped them is known too, so they count as lost in this incident."
@@ -97,11 +102,7 @@ public final class RestoreText {
           "The target has fewer partitions, so records go from %s."
               .formatted(Words.few(renumbered)));
     }
-    List<TopicPartition> undeleted =
-        proposal.partitions().stream()
-            .filter(PartitionReview::missedTombstones)
-            .map(partition -> partition.task().target())
-            .toList();
+    List<TopicPartition> undeleted = targets(proposal, PartitionReview::missedTombstones);
     if (!undeleted.isEmpty()) {
       lines.add(
           "%s: deleted keys may be back. The leader may have been behind for longer than delete.retention.ms, and the saved log may have lost tombstones to the cleaner. Compare the keys with their source, or with the old leader's disk before it starts."

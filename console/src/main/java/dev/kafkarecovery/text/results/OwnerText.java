@@ -123,7 +123,9 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
               .formatted(
                   parting.offset(),
                   parting.partition(),
-                  parting.at().map(at -> " (by " + time(at) + ")").orElse("")));
+                  parting.current()
+                      ? parting.at().map(at -> " (by " + time(at) + ")").orElse("")
+                      : " (only if an unclean election dropped the records there)"));
     }
     return Optional.of(
         "A consumer that stores its offsets outside Kafka must go back to the lowest of these that it had passed when that leader changed: %s.%s%s"
@@ -191,7 +193,7 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
     }
     if (net.anyLoss()) {
       advice.add(
-          "To do: if you store offsets outside Kafka, set them back to where the logs parted. New records reuse truncated offsets, and would be skipped.");
+          "To do: if you store offsets outside Kafka and had read truncated records, set them back to where the logs parted. New records reuse truncated offsets, and would be skipped.");
     }
     return advice;
   }

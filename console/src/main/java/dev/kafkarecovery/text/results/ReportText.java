@@ -189,7 +189,7 @@ public record ReportText(IncidentReport report, String cluster) {
     }
     if (internal.abandoned() > 0) {
       sentences.add(
-          "Replicas of internal topics had %s, which the leaders lacked before this incident."
+          "Replicas of internal topics had %s, which their last leaders already lacked."
               .formatted(upTo + Words.count(internal.abandoned(), "abandoned record")));
     }
     return Optional.of(String.join(" ", sentences));
@@ -309,7 +309,7 @@ public record ReportText(IncidentReport report, String cluster) {
             .sum();
     if (doubtful > 0) {
       left.add(
-          "Decide with their owners on %s left out."
+          "Review %s left out: a restore's review shows which ones producers have resent. Decide on the others with their owners."
               .formatted(Words.count(doubtful, "doubtful record")));
     }
     section(lines, "## Left to do", left, markdown);

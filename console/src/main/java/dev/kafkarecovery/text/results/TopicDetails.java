@@ -65,9 +65,13 @@ record TopicDetails(IncidentReport report) {
       if (losses.stream().anyMatch(loss -> loss.lost().isEmpty())) {
         amount = counted.none() ? "unknown" : amount + ", and more that could not be counted";
       }
+      Optional<String> gap =
+          counted.lost().orElse(0) > 0 && counted.abandoned() == 0
+              ? new RecordTotalsText(net).gap()
+              : Optional.empty();
       facts.add(
           "Counted when the leaders were elected, before any restore: %s.%s"
-              .formatted(amount, new RecordTotalsText(net).gap().map(gap -> " " + gap).orElse("")));
+              .formatted(amount, gap.map(why -> " " + why).orElse("")));
     }
     if (net.count(RecordTotals.Term.NOT_LOST) > 0) {
       facts.add(
@@ -110,12 +114,25 @@ record TopicDetails(IncidentReport report) {
           outage.backOnlineAt().map(this::time).orElse("-"),
           TopicText.outcome(topic.topic(), outage),
           impact.map(ImpactText::truncated).orElse("-"),
-          impact.map(ImpactText::offsets).orElse("-"),
+          impact.map(known -> offsets(topic, outage, known)).orElse("-"),
           impact
               .map(known -> ImpactText.written(known, topic.lostWrites(outage), report.begunAt()))
               .orElse("-"));
     }
     return table;
+  }
+
+  /** An impact has the offsets of the current history, as far as its logs were read. */
+  private static String offsets(Topic topic, Outage outage, Impact impact) {
+    if (impact.fromOffset().isEmpty()) {
+      return ImpactText.offsets(impact);
+    }
+    boolean mayBeLower =
+        !impact.loss().unreadBrokers().isEmpty()
+            && !topic.withOneHistory().contains(outage.partition());
+    return ImpactText.offsets(impact)
+        + (mayBeLower ? ", or lower if diverged" : "")
+        + (impact.loss().abandoned() > 0 ? "; without the abandoned ones" : "");
   }
 
   private TextTable salvage(Topic topic) {

@@ -167,7 +167,7 @@ record TopicText(IncidentReport report) {
         Math.max(abandoned, Math.min(counted.abandoned(), net.abandonedUnsaved() + net.leftOut()));
     if (most > 0) {
       facts.add(
-          "Among the truncated records: %s. An earlier election, or a broker that returned without them, had replaced that history. They may have been acknowledged."
+          "Among the truncated records: %s. An earlier election, or a broker that returned without them, had replaced that history. They may have been acknowledged, or resent since."
               .formatted(
                   (net.upperBound() || most > abandoned ? "up to " : "")
                       + Words.count(most, "abandoned record")));

@@ -142,8 +142,7 @@ public final class ProposalNotices {
     return Optional.of(
         new Notice(
             "Later reads from remote storage may skip records",
-            "An uploaded segment may reach across the truncation offset of %s. Once the new leader has deleted its local copy, Kafka can serve that segment's truncated records in place of new ones. Tell the owners: a consumer that reads across that offset must stop there and seek to it."
-                .formatted(Words.partitions(ids)),
+            WarningText.staleRemoteReads(ids),
             ids));
   }
 

@@ -326,8 +326,8 @@ public record AdviceStepText(Advice advice, Step step) {
       case SETTLE_VERDICT -> "check what the verdict on " + brokers + " leaves unknown";
       case CHECK_PROCESS ->
           suspected().isEmpty()
-              ? "find out why %s %s serve"
-                  .formatted(brokers, one("runs and does not", "run and do not"))
+              ? "wait for %s, or find out why %s not serve"
+                  .formatted(brokers, one("it does", "they do"))
               : "correct the cause in the log of " + brokers;
       case WAIT -> OfflineCaseText.waitFor(step.nodes(), advice.recovery()) + " for " + brokers;
       case AWAIT_ANSWER -> "wait a minute for " + brokers + " to answer";
@@ -551,9 +551,7 @@ public record AdviceStepText(Advice advice, Step step) {
           "if the logs of %s cannot be fixed, elect only %s"
               .formatted(brokers, Words.partitions(step.partitions()));
       case REPAIR -> "if %s cannot be repaired, elect %s".formatted(brokers, leaders);
-      case WAIT, WAIT_FOR_MORE ->
-          "if you cannot wait, %select %s now"
-              .formatted(advice.unsaved().settled().isEmpty() ? "save and " : "", leaders);
+      case WAIT, WAIT_FOR_MORE -> "if you cannot wait, save and elect %s now".formatted(leaders);
       default -> "elect " + leaders;
     };
   }

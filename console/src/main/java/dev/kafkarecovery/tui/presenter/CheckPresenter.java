@@ -5,8 +5,11 @@ import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.check.Finding;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.replicas.IsrGrowth;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.common.Ticker;
@@ -81,6 +84,7 @@ public final class CheckPresenter {
   private List<String> earlier = List.of();
   private boolean changed;
   private boolean checking;
+  private boolean askingMetadata;
 
   /** Of the last check. On a slow line, one can be {@link #OLD} before it ends. */
   private Instant endedAt = Instant.MIN;
@@ -115,7 +119,31 @@ public final class CheckPresenter {
                             took.compareTo(SLOW) < 0 ? Duration.ZERO : took.multipliedBy(REST))
                         .atMost(OLD.dividedBy(4));
               });
+    } else if (!checking && trouble.isEmpty() && notWritable() > 0) {
+      endRestIfIsrGrew();
     }
+  }
+
+  /** Followers often catch up within seconds, and the metadata alone shows that. */
+  private void endRestIfIsrGrew() {
+    if (askingMetadata) {
+      return;
+    }
+    askingMetadata = true;
+    ClusterHealth checked = findings().orElseThrow().health();
+    Cluster cluster = console.context().cluster();
+    console
+        .jobs()
+        .start(
+            () -> IsrGrowth.since(checked, cluster),
+            any -> {
+              askingMetadata = false;
+              if (any) {
+                rest = Deadline.after(Duration.ZERO);
+                refresh();
+              }
+            },
+            failure -> askingMetadata = false);
   }
 
   /** Whether brokers or leaders have come or gone since the last check, which succeeded. */
@@ -199,7 +227,7 @@ public final class CheckPresenter {
   }
 
   /** Returns the account of the records; {@link RecordSum#NONE} if there is nothing to count. */
-  public RecordSum sum(RecordsAtRisk offline) {
+  public RecordSum sum(RecordsAtRisk offline, boolean anyWithoutNextLeader) {
     boolean firstCheckRuns = last.isEmpty() && checking;
     if (!firstCheckRuns && result().isEmpty() && console.state().decisions().isEmpty()) {
       return RecordSum.NONE;
@@ -219,6 +247,8 @@ public final class CheckPresenter {
     String remark = terms.isEmpty() ? RecordTotalsText.NO_LOSS_SEEN : "";
     if (last.filter(Checked::salvageMissing).isPresent()) {
       remark = "A SALVAGE FOLDER IS MISSING";
+    } else if (anyWithoutNextLeader) {
+      remark = "not counted where the next leader is unknown";
     }
     return new RecordSum(terms, offline.unknown() || net.unknown() || internal.unknown(), remark);
   }

@@ -87,11 +87,7 @@ public record DiskPrompt(ConsoleContext console, BrokerDisks disks, ResumePresen
   private void added(Added added) {
     resume.record();
     if (!added.accepted().isEmpty()) {
-      console
-          .app()
-          .say(
-              "Added: %s. The counts follow once the logs are read."
-                  .formatted(String.join(", ", added.accepted())));
+      console.app().say("Added: %s.".formatted(String.join(", ", added.accepted())));
     }
     if (!added.refused().isEmpty()) {
       ask(String.join(",", added.refused()), String.join(" ", added.problems()));

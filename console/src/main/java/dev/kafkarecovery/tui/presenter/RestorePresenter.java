@@ -152,7 +152,7 @@ public final class RestorePresenter {
             .anyMatch(id -> console.state().decision(id).isPresent());
     String title =
         anyOffline
-            ? "Restore the saved records"
+            ? "Restore saved records, if the leaders lack any"
             : "Restore up to " + Words.count(finding.count(), "saved record");
     String cost =
         finding.step().waits()
@@ -297,7 +297,7 @@ public final class RestorePresenter {
             done ->
                 List.of(
                     total + done.acknowledged() + done.rewritten() == 0
-                        ? "Nothing was written."
+                        ? "Nothing was written to Kafka."
                         : RestoreText.result(done, total, done.complete())),
             done -> RestoreText.blockers(done.blockers(), RestoreReview::advice),
             () -> {

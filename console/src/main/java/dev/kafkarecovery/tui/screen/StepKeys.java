@@ -68,6 +68,9 @@ final class StepKeys {
     if (opensTopics(advice, step)) {
       return " If you cannot wait, c shows the cost for each topic.";
     }
+    if (step.action() == Action.START && advice.pod(step.nodes().get(0)).isEmpty()) {
+      return " Do that outside the console.";
+    }
     if (advice.needsReaders(step)) {
       return " R adds one.";
     }

@@ -80,6 +80,7 @@ final class StepList {
 
   private List<Item> advised = List.of();
   private RecordsAtRisk atRisk;
+  private boolean anyWithoutNextLeader;
 
   StepList(Session session) {
     this.session = session;
@@ -93,6 +94,7 @@ final class StepList {
       worded = advice;
       advised = word(advice);
       atRisk = advice.atRisk();
+      anyWithoutNextLeader = advice.partitions().anyWithoutNextLeader();
     }
     items.clear();
     for (String change : session.checks().earlier()) {
@@ -298,6 +300,6 @@ final class StepList {
   RecordSum sum() {
     boolean changing =
         session.operations().awaitsCheck() || session.operations().running(SaveOperation.class);
-    return changing ? RecordSum.COUNTING : session.checks().sum(atRisk);
+    return changing ? RecordSum.COUNTING : session.checks().sum(atRisk, anyWithoutNextLeader);
   }
 }

@@ -12,6 +12,7 @@ import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.Advised;
+import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.journal.RecordsAtRisk;
 import dev.kafkarecovery.text.results.RepairText;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -240,6 +242,26 @@ final class StepListTest {
 
     assertThat(console.session.state().advice().outline()).hasSizeGreaterThan(1);
     assertThat(new StepList(console.session).last()).isEqualTo(1);
+  }
+
+  @Test
+  void a_slow_check_is_repeated_as_soon_as_a_follower_has_caught_up() {
+    ConsoleRig console =
+        showing(partition("orders", 0).alive(1, "0:9").alive(2, "0:5").leader(1).isr(1));
+    FakeRepairs kafka = console.cluster.repairs();
+    kafka.settings.put(SettingKey.minIsr("orders"), "2");
+    kafka.step =
+        () -> {
+          kafka.step = () -> {};
+          Utils.sleep(1100);
+        };
+    console.refresh();
+    assertThat(console.session.checks().notWritable()).isEqualTo(1);
+
+    console.cluster.put(partition("orders", 0).alive(1, "0:9").alive(2, "0:9").leader(1).isr(1, 2));
+    console.refresh();
+
+    assertThat(console.session.checks().notWritable()).isZero();
   }
 
   @Test

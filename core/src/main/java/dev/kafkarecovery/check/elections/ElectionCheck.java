@@ -49,6 +49,9 @@ public final class ElectionCheck implements Check {
   public static final FindingKind<TopicPartition> COMMITS_DESTROYED =
       new FindingKind<>("COMMITS_DESTROYED", Severity.NOTICE, Stage.NOTICES, id -> id);
 
+  public static final FindingKind<TopicPartition> REMOTE_READS_MAY_SKIP =
+      new FindingKind<>("REMOTE_READS_MAY_SKIP", Severity.NOTICE, Stage.NOTICES, id -> id);
+
   /** A stopped broker that was in sync before somebody's election, and whose disk was not read. */
   public record OldLeader(int broker, List<TopicPartition> partitions) {}
 
@@ -74,6 +77,7 @@ public final class ElectionCheck implements Check {
     found.add(UNCLEAN_ELECTIONS, recorded, FindingAction.REPORT);
     found.add(COMMITTED_RECORDS_DROPPED, dropped, FindingAction.REPORT);
     found.add(COMMITS_DESTROYED, destroyed(evidence, since), FindingAction.SET_OFFSETS);
+    found.add(REMOTE_READS_MAY_SKIP, truncatedAndTiered(evidence), FindingAction.REPORT);
     List<Searched> metadataLogs =
         evidence.searched().stream()
             .filter(source -> source.source() == Source.METADATA_LOG)
@@ -257,5 +261,17 @@ public final class ElectionCheck implements Check {
       }
     }
     return ids;
+  }
+
+  private static List<TopicPartition> truncatedAndTiered(CheckInput evidence) {
+    Set<String> tiered = evidence.health().tieredTopics();
+    return evidence
+        .health()
+        .where(
+            partition ->
+                tiered.contains(partition.id().topic()) && evidence.history().diverged(partition))
+        .stream()
+        .map(PartitionHealth::id)
+        .toList();
   }
 }

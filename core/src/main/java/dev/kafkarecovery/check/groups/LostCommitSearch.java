@@ -82,9 +82,10 @@ final class LostCommitSearch {
           bySalvage(name, byName.get(name), commits.getValue(), coordinator.id())
               .ifPresent(lostCommits -> lost.put(name, lostCommits));
           if (history.diverged(coordinator)) {
-            // A saved commit below the present one may have been a reset.
+
             lost.putIfAbsent(
-                name, new LostCommits(name, State.POSSIBLY_LOST, coordinator.id().toString(), 0));
+                name,
+                new LostCommits(name, State.PAST_SALVAGED_COMMITS, coordinator.id().toString(), 0));
           }
         }
       }

@@ -15,6 +15,8 @@ public record LostCommits(String group, State state, String where, long offsets)
     ACKNOWLEDGEMENTS_POSSIBLY_LOST,
     /** In some partitions, all its commits are gone. */
     NO_COMMIT_LEFT,
-    BEHIND_SALVAGED_COMMITS
+    BEHIND_SALVAGED_COMMITS,
+    /** It has reached its salvaged commits, but one of them may have been a reset. */
+    PAST_SALVAGED_COMMITS
   }
 }

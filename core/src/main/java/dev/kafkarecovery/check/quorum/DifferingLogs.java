@@ -1,6 +1,9 @@
 package dev.kafkarecovery.check.quorum;
 
 import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentLog;
@@ -19,7 +22,9 @@ import dev.kafkarecovery.store.FileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -110,6 +115,7 @@ public record DifferingLogs(Function<String, IncidentLog> logs) {
       if (write) {
         SalvageTarget.remember(directory, logs.apply(found.clusterId()));
         journal(found);
+        noteGaps(found, salvager);
       }
       WholeLogs.Result result = WholeLogs.copy(found.tails(), salvager, write, stop);
       String place = directory.toAbsolutePath().toString();
@@ -119,6 +125,22 @@ public record DifferingLogs(Function<String, IncidentLog> logs) {
                   .map(content -> new IncidentEvent.Saved(content, place))
                   .toList());
       return result;
+    }
+  }
+
+  /**
+   * A lost segment can hide a transaction's marker from a restore, which internal topics never get.
+   */
+  private static void noteGaps(DiskDifferences found, Salvager salvager) {
+    Map<TopicPartition, PartitionState> partitions = new HashMap<>();
+    found.differing().forEach(partition -> partitions.put(partition.id(), partition));
+    for (LogTail tail : found.tails()) {
+      PartitionState partition = partitions.get(tail.id());
+      if (partition != null && !tail.id().internal()) {
+        partition
+            .replica(tail.broker())
+            .ifPresent(replica -> salvager.noteGaps(WholeLogs.rangeOf(tail), replica.flaws()));
+      }
     }
   }
 }

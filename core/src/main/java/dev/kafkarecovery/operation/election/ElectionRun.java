@@ -77,7 +77,7 @@ final class ElectionRun implements AutoCloseable {
                           target.folderPerRun() || target.bestEffort()
                               ? new Salvager(target.directory(), clusterId, logs)
                               : Salvager.open(target.directory(), clusterId, logs)));
-      salvager.ifPresent(context::inform);
+      salvager.ifPresent(context::configure);
       target
           .filter(named -> !named.folderPerRun())
           .ifPresent(named -> SalvageTarget.remember(named.directory(), context.log()));

@@ -125,7 +125,7 @@ public final class SaveOperation
     try (Salvager salvager =
         NotStartedException.guarding(() -> Salvager.open(directory, before.clusterId(), logs))) {
       SalvageTarget.remember(directory, context.log());
-      context.inform(salvager);
+      context.configure(salvager);
       // The outages tell which incident the records belong to.
       journal(context.log().sightings(before.partitions()));
       journal(context.log().lastSeen().takeReadings(before.partitions()));

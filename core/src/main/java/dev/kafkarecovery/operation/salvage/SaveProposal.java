@@ -102,8 +102,7 @@ public record SaveProposal(
 
   /** A console keeps the disk of a broker that has returned, and no save needs it. */
   public boolean ofOtherLiveBroker(MissingEvidence gap) {
-    return gap.detail().equals(MissingEvidence.LIVE)
-        && !brokers.contains(Integer.valueOf(gap.subject()));
+    return gap.isDiskOfLiveBroker() && !brokers.contains(Integer.valueOf(gap.subject()));
   }
 
   public Volume volume(int broker, DiskContents disk) {

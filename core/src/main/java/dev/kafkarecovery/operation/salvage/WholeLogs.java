@@ -172,7 +172,7 @@ public final class WholeLogs {
     return new Result(logs, failed, List.of(), gaps.stream().sorted().toList());
   }
 
-  private static TruncatedRange rangeOf(LogTail log) {
+  public static TruncatedRange rangeOf(LogTail log) {
     return new TruncatedRange(
         log.id(), log.topicId(), log.broker(), log.broker(), log.from(), log.to(), log.from());
   }
