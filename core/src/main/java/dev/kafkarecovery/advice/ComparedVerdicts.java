@@ -38,9 +38,11 @@ final class ComparedVerdicts {
       if (earlier != null && hasNewTails(node.start(), earlier.start())) {
         due = due.or(() -> Optional.of(ticker.after(LIMIT)));
         if (!due.orElseThrow().passed()) {
+          boolean earlierHolds =
+              node.start().running()
+                  && earlier.start().verdict().filter(StartVerdict::startable).isEmpty();
           shown.put(
-              node.broker(),
-              node.with(node.start().running() ? earlier.start() : undecided(node.start())));
+              node.broker(), node.with(earlierHolds ? earlier.start() : undecided(node.start())));
         }
       }
     }

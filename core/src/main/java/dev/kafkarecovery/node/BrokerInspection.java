@@ -362,8 +362,11 @@ final class BrokerInspection implements AutoCloseable {
 
   private BrokerRecovery withDisk(BrokerRecovery byLog, Optional<DiskCheck> checked) {
     List<StartFault> logged = byLog.start().faults();
-    // What was decided before the log changed is no longer known to hold.
-    Optional<Diagnosis> current = diagnosis.filter(diagnosis -> diagnosis.logged().equals(logged));
+    boolean locked = checked.filter(DiskCheck::running).isPresent();
+    // What was decided before the log changed, or a process took the lock, may no longer hold.
+    Optional<Diagnosis> current =
+        diagnosis.filter(
+            diagnosis -> diagnosis.logged().equals(logged) && !(locked && diagnosis.allowsStart()));
     boolean noDiskError =
         coverage.flatMap(log -> disk.map(DiskCheck::lastServed).filter(log::covers)).isPresent();
     Diagnosis known =
@@ -378,7 +381,6 @@ final class BrokerInspection implements AutoCloseable {
     if (byLog.timeLeft().isUnknown(Reason.NOT_REQUESTED) && !byLog.detail().isEmpty()) {
       notes.add("I%s.".formatted(byLog.detail().substring(1)));
     }
-    boolean locked = checked.filter(DiskCheck::running).isPresent();
     boolean diskChecked =
         known
             .verdict()

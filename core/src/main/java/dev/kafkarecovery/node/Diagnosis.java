@@ -99,6 +99,10 @@ public record Diagnosis(
         remedy.map(known -> known.withAfter(known.after().without(settled))));
   }
 
+  boolean allowsStart() {
+    return faults.isEmpty() && verdict.filter(StartVerdict::startable).isPresent();
+  }
+
   /** Adds that only the age of its files shows the node to be stopped. */
   Diagnosis withHiddenLock() {
     List<String> allNotes = new ArrayList<>(notes);

@@ -401,6 +401,23 @@ final class StartingBrokersTest {
   }
 
   @Test
+  void a_running_broker_is_not_given_the_verdict_that_let_it_start() {
+    ComparedVerdicts verdicts = new ComparedVerdicts();
+    verdicts.take(
+        Map.of(
+            3,
+            Advised.node(
+                3,
+                BrokerRecovery.State.UNKNOWN,
+                StartRisks.of(3, snapshot(waiting("pay", "0:10")), Map.of()))));
+    Partitions led = partition("pay", 0).alive(1, "0:10 2:20").killed(3, "0:15").leader(1).isr(1);
+
+    assertThat(
+            verdicts.shown(advise(LONG, led).recovery(), new FakeTicker()).get(3).start().running())
+        .isTrue();
+  }
+
+  @Test
   void an_election_that_gains_nothing_from_the_wait_comes_first_and_one_that_would_is_offered() {
     List<Step> steps =
         advise(
