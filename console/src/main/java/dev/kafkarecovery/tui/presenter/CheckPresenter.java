@@ -9,7 +9,7 @@ import dev.kafkarecovery.check.replicas.IsrGrowth;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.Cluster;
-import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.common.Ticker;
@@ -67,6 +67,7 @@ public final class CheckPresenter {
       List<FindingRow> steps,
       List<String> done,
       Optional<String> limit,
+      List<PartitionHealth> catchingUp,
       boolean salvageMissing,
       Optional<Result> result) {
     long count(FindingKind<?> kind) {
@@ -119,26 +120,27 @@ public final class CheckPresenter {
                             took.compareTo(SLOW) < 0 ? Duration.ZERO : took.multipliedBy(REST))
                         .atMost(OLD.dividedBy(4));
               });
-    } else if (!checking && trouble.isEmpty() && notWritable() > 0) {
+    } else if (!checking && trouble.isEmpty()) {
       endRestIfIsrGrew();
     }
   }
 
   /** Followers often catch up within seconds, and the metadata alone shows that. */
   private void endRestIfIsrGrew() {
-    if (askingMetadata) {
+    List<PartitionHealth> awaited = last.map(Checked::catchingUp).orElse(List.of());
+    if (askingMetadata || awaited.isEmpty()) {
       return;
     }
     askingMetadata = true;
-    ClusterHealth checked = findings().orElseThrow().health();
+
     Cluster cluster = console.context().cluster();
     console
         .jobs()
         .start(
-            () -> IsrGrowth.since(checked, cluster),
-            any -> {
+            () -> IsrGrowth.since(awaited, cluster),
+            grown -> {
               askingMetadata = false;
-              if (any) {
+              if (grown) {
                 rest = Deadline.after(Duration.ZERO);
                 refresh();
               }
@@ -206,6 +208,7 @@ public final class CheckPresenter {
         steps,
         report.map(ReportText::changes).orElse(List.of()),
         FindingText.limit(findings),
+        IsrGrowth.awaited(findings.health()),
         findings.evidence(UnfinishedCheck.NOT_RESTORED).stream()
             .anyMatch(saved -> saved.filesMissing() || !Files.isDirectory(saved.directory())),
         report.filter(known -> !known.topics().isEmpty()).map(CheckPresenter::resultOf));

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The way from the first step to "Done". */
 final class StepListTest {
@@ -244,24 +245,25 @@ final class StepListTest {
     assertThat(new StepList(console.session).last()).isEqualTo(1);
   }
 
-  @Test
-  void a_slow_check_is_repeated_as_soon_as_a_follower_has_caught_up() {
+  @ParameterizedTest
+  @ValueSource(strings = {"1", "2"})
+  void a_slow_check_is_repeated_as_soon_as_a_follower_has_caught_up(String minIsr) {
     ConsoleRig console =
         showing(partition("orders", 0).alive(1, "0:9").alive(2, "0:5").leader(1).isr(1));
     FakeRepairs kafka = console.cluster.repairs();
-    kafka.settings.put(SettingKey.minIsr("orders"), "2");
+    kafka.settings.put(SettingKey.minIsr("orders"), minIsr);
     kafka.step =
         () -> {
           kafka.step = () -> {};
           Utils.sleep(1100);
         };
     console.refresh();
-    assertThat(console.session.checks().notWritable()).isEqualTo(1);
+    assertThat(console.session.state().advice().steps()).hasSize(1);
 
     console.cluster.put(partition("orders", 0).alive(1, "0:9").alive(2, "0:9").leader(1).isr(1, 2));
     console.refresh();
 
-    assertThat(console.session.checks().notWritable()).isZero();
+    assertThat(console.session.state().advice().steps()).isEmpty();
   }
 
   @Test

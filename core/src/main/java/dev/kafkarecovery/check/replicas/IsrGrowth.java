@@ -17,18 +17,33 @@ public final class IsrGrowth {
 
   private IsrGrowth() {}
 
-  /** Whether any such partition has more in-sync replicas than at that check. Blocks. */
-  public static boolean since(ClusterHealth checked, Cluster cluster) throws InterruptedException {
-    List<PartitionHealth> below = checked.where(PartitionHealth::belowMinIsr);
+  public static List<PartitionHealth> awaited(ClusterHealth checked) {
+    return checked.where(
+        partition ->
+            !partition.offline()
+                && (!partition.outOfSync().isEmpty() || !partition.copying().isEmpty()));
+  }
+
+  /**
+   * Whether the ISR has grown in all these partitions, or in any that was below its minimum.
+   * Blocks.
+   */
+  public static boolean since(List<PartitionHealth> awaited, Cluster cluster)
+      throws InterruptedException {
     Set<String> topics = new HashSet<>();
-    below.forEach(partition -> topics.add(partition.id().topic()));
+    awaited.forEach(partition -> topics.add(partition.id().topic()));
     ClusterHealth now = cluster.repairs().assignments(topics, LIMIT);
-    for (PartitionHealth before : below) {
-      int inSync = now.partition(before.id()).map(partition -> partition.isr().size()).orElse(0);
-      if (inSync > before.isr().size()) {
+    boolean all = true;
+    for (PartitionHealth before : awaited) {
+      boolean grown =
+          now.partition(before.id())
+              .filter(partition -> !before.isr().containsAll(partition.isr()))
+              .isPresent();
+      if (grown && before.belowMinIsr()) {
         return true;
       }
+      all &= grown;
     }
-    return false;
+    return all;
   }
 }
