@@ -170,13 +170,13 @@ final class SalvageConsoleTest {
   }
 
   @Test
-  void a_save_is_not_offered_again_after_the_election_that_has_made_it() {
+  void a_save_is_offered_neither_beside_nor_after_the_election_that_makes_it() {
     incident.leaveRecordsOnDisk();
     incident.rig.cluster.put(Partitions.partition("other", 0).alive(1, "0:5").dead(4).isr(4));
     assertThat(incident.rig.recover().status()).isZero();
     incident.rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:12").isr(3));
     HeadlessConsole console = incident.rig.console("--log-dirs", "@disk", "--lost-brokers", "3");
-    assertThat(console.awaitFirstReadings()).contains("Save up to 2");
+    assertThat(console.awaitFirstReadings()).contains("2 at risk").doesNotContain("Save up to");
 
     assertThat(console.press("c", "elect 1", "enter"))
         .contains("1 elected", "keep the volume")

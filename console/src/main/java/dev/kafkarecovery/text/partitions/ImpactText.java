@@ -69,7 +69,7 @@ public final class ImpactText {
     return loss.revived() == 0
         ? Optional.empty()
         : Optional.of(
-            "Visible to consumers: %s that an earlier election had dropped."
+            "Visible to consumers: %s that an earlier election had dropped. Any that producers had resent were visible before too."
                 .formatted(LossText.records(loss, loss.revived(), "abandoned record")));
   }
 

@@ -61,7 +61,11 @@ public final class SavePresenter {
       String title,
       long offsets,
       long offlineLogs,
-      Optional<ReleasePresenter.Offer> offer) {}
+      Optional<ReleasePresenter.Offer> offer) {
+    boolean onlyOffline() {
+      return offlineLogs == proposal.unsaved().size();
+    }
+  }
 
   private record Note(SaveProposal.Volume volume, boolean saved) {}
 
@@ -262,12 +266,14 @@ public final class SavePresenter {
 
   /** Whether disks or remote segments may hold records that a restore should include. */
   public boolean open() {
+    return !segments.rows().isEmpty() || (!settledByVerdicts() && !diskRows().isEmpty());
+  }
+
+  /** A disk with a verdict needs a save only if a step says so: elections save the rest. */
+  private boolean settledByVerdicts() {
     Advice advice = console.state().advice();
-    // A disk with a verdict needs a save only if a step says so: the rest is of offline partitions.
-    boolean settled =
-        advice.nodesTo(Action.SAVE).isEmpty()
-            && withDisks.stream().allMatch(id -> advice.start(id).logsCompared());
-    return !segments.rows().isEmpty() || (!settled && !diskRows().isEmpty());
+    return advice.nodesTo(Action.SAVE).isEmpty()
+        && withDisks.stream().allMatch(id -> advice.start(id).logsCompared());
   }
 
   public List<StepRow> rows() {
@@ -290,7 +296,7 @@ public final class SavePresenter {
     Optional<Compared> known = current();
     if (known.isEmpty()) {
       boolean awaited = !operations.running() && anyStepAsksForSave();
-      String title = "Save records from " + Words.brokers(withDisks);
+      String title = "Find the records to save";
       return List.of(
           trouble.isEmpty()
               ? StepRow.of(
@@ -298,7 +304,9 @@ public final class SavePresenter {
                   awaited ? StepRow.State.RUNNING : StepRow.State.OPEN,
                   title,
                   "comparing ...",
-                  List.of("Their disks are being compared with the leaders."))
+                  List.of(
+                      "The logs of %s are being compared with the other replicas."
+                          .formatted(Words.brokers(withDisks))))
               : StepRow.of(KEY, StepRow.State.FAILED, title, "enter shows why", trouble));
     }
     Compared comparison = known.get();
@@ -307,6 +315,9 @@ public final class SavePresenter {
     }
     StepRow row = unsavedRow(comparison, () -> review(comparison));
     if (console.state().advice().steps().stream().noneMatch(row::takes)) {
+      if (settledByVerdicts() && comparison.onlyOffline()) {
+        return List.of();
+      }
       // A disk that gets no verdict can still be saved, as with the verb.
       return List.of(
           row.showing(StepRow.State.OPTIONAL, row.cost(), OptionalDouble.empty(), List.of()));
@@ -353,9 +364,7 @@ public final class SavePresenter {
     if (advised() || comparison.offlineLogs() == 0) {
       return "a start may truncate them";
     }
-    boolean onlyOffline = comparison.offlineLogs() == comparison.proposal().unsaved().size();
-
-    return (onlyOffline ? "an election" : "a start or an election")
+    return (comparison.onlyOffline() ? "an election" : "a start or an election")
         + " may truncate them"
         + (comparison.proposal().alone() == 0
             ? ""

@@ -137,7 +137,7 @@ final class LostBrokersScreen extends Screen {
       inside.put(
           16,
           i,
-          lost(broker) ? "✖ will not come back" : "may come back",
+          lost(broker) ? "✖ will not come back" : "not declared lost",
           lost(broker) ? Role.LOSS : Role.TEXT);
     }
     int y = height + 1;

@@ -8,20 +8,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/**
- * Tells from the metadata alone whether a check's partitions below the minimum ISR may have
- * recovered.
- */
+/** Tells from the metadata alone whether the followers that lagged at a check have caught up. */
 public final class IsrGrowth {
   private static final Duration LIMIT = Duration.ofSeconds(5);
 
   private IsrGrowth() {}
 
   public static List<PartitionHealth> awaited(ClusterHealth checked) {
-    return checked.where(
-        partition ->
-            !partition.offline()
-                && (!partition.outOfSync().isEmpty() || !partition.copying().isEmpty()));
+    return checked.where(partition -> !partition.offline() && !partition.copying().isEmpty());
   }
 
   /**
