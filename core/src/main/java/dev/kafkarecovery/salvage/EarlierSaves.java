@@ -76,8 +76,9 @@ final class EarlierSaves {
     List<ListedFile> files = new ArrayList<>();
     for (SavedFile file : save.saved().files()) {
       // A file that skips offsets may be of a copy that lacked a segment.
-      boolean complete = file.records() == file.lastOffset() - file.firstOffset() + 1;
-      if (complete && part.from() <= file.lastOffset() && file.lastOffset() < part.to()) {
+      if (!file.skipsOffsets()
+          && part.from() <= file.lastOffset()
+          && file.lastOffset() < part.to()) {
         files.add(
             new ListedFile(save.saved().directory(save.salvage()).resolve(file.name()), file));
       }

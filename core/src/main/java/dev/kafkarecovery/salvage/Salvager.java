@@ -219,7 +219,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
     earlier = new EarlierSaves(directories);
   }
 
-  /** Tells which topics are compacted. In any other, a gap between segments counts as lost. */
+  /** Tells which topics are compacted. In any other, every gap between segments counts as lost. */
   public void usePolicies(Map<String, TopicPolicy> byTopic) {
     policies = byTopic;
   }
@@ -313,9 +313,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
       elections.put(range, election(partition, replica.broker(), log));
     }
     log.localStartOffset().ifPresent(offset -> remote.put(range, offset));
-    // A follower copies the gaps of a compacted leader before its own cleaner has run.
-    TopicPolicy policy = policies.get(partition.id().topic());
-    noteGaps(range, policy != null && policy.compacted() ? List.of() : replica.flaws());
+    noteGaps(range, replica.flaws());
   }
 
   /** Takes the flaws of a range's log, so that its lost segments are listed as missing. */
@@ -327,6 +325,20 @@ public final class Salvager implements RecordSaver, AutoCloseable {
       }
     }
     gaps.put(range, Offsets.setOf(missing));
+  }
+
+  /**
+   * A follower copies the gaps of a compacted leader before its own cleaner has run. Such a log
+   * skips offsets within its segments too.
+   */
+  private boolean madeByCleaner(TruncatedRange range, Offsets missing, ReplicaFiles files) {
+    TopicPolicy policy = policies.get(range.partition().topic());
+    boolean betweenSegments =
+        Offsets.setOf(List.of(missing)).minus(gaps.getOrDefault(range, OffsetSet.EMPTY)).isEmpty();
+    return betweenSegments
+        && (policy == null || policy.compacted())
+        && files.of(range).stream()
+            .anyMatch(file -> file.firstOffset() >= missing.to() && file.skipsOffsets());
   }
 
   private static void addFailure(
@@ -439,6 +451,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
               files,
               gaps.getOrDefault(wanted, OffsetSet.EMPTY),
               offloaded ? EarlierSaves.NONE : earlier);
+      deleted.removeIf(gone -> madeByCleaner(wanted, gone, files));
       String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
       SavedRange done =
           new SavedRange(

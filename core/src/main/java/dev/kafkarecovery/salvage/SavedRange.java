@@ -71,6 +71,10 @@ public record SavedRange(
    */
   public record SavedFile(
       long bytes, long records, long firstOffset, long lastOffset, String crc32c) {
+    boolean skipsOffsets() {
+      return records < lastOffset - firstOffset + 1;
+    }
+
     /** Its name, by Kafka's rule for segment files. */
     public String name() {
       return String.format(Locale.ROOT, "%020d.log", firstOffset);

@@ -39,6 +39,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class SalvagerTest {
   private static final TopicPartition P = new TopicPartition("payments", 3);
@@ -224,8 +226,8 @@ final class SalvagerTest {
     assertThat(savedBytes()).isEqualTo(log.bytesFrom(100));
   }
 
-  private List<SavedRange.Offsets> saveWithLostSegment() throws InterruptedException {
-    logs.log(P, 2).fill(1, 30).skip(10).fill(1, 60);
+  private List<SavedRange.Offsets> saveWithLostSegment(int cleaned) throws InterruptedException {
+    logs.log(P, 2).fill(1, 30).skip(10).fill(1, 50).skip(cleaned).fill(1, 60);
     LogFlaw gap = new LogFlaw(LogFlaw.Kind.GAP, 30, 40, "a segment is gone");
     PartitionState partition =
         logs.election(P, 20, 2)
@@ -243,7 +245,7 @@ final class SalvagerTest {
 
   @Test
   void a_lost_segment_is_missing_until_an_intact_disk_fills_it() throws Exception {
-    assertThat(saveWithLostSegment()).containsExactly(new SavedRange.Offsets(30, 40));
+    assertThat(saveWithLostSegment(0)).containsExactly(new SavedRange.Offsets(30, 40));
     reopen();
     FakeLogs.Log intact = logs.replace(P, 2).fill(1, 60);
 
@@ -251,13 +253,15 @@ final class SalvagerTest {
     assertThat(savedBytes()).isEqualTo(intact.bytesFrom(20));
   }
 
-  @Test
-  void a_gap_in_a_compacted_topic_is_neither_missing_nor_reused() throws Exception {
+  @ParameterizedTest
+  @CsvSource({"0, 1", "5, 0"})
+  void a_gap_in_a_compacted_topic_is_missing_unless_later_records_were_cleaned(
+      int cleaned, int missing) throws Exception {
     salvager.usePolicies(
         Map.of(
             P.topic(),
             new TopicPolicy(true, false, false, OptionalLong.empty(), OptionalLong.empty())));
-    assertThat(saveWithLostSegment()).isEmpty();
+    assertThat(saveWithLostSegment(cleaned)).hasSize(missing);
     continueInAnotherDirectory();
     FakeLogs.Log intact = logs.replace(P, 2).fill(1, 60);
 
