@@ -10,6 +10,7 @@ import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ErrorLog;
@@ -49,6 +50,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -99,6 +101,7 @@ public final class Collector {
   private volatile Observed<JournalState> journals = notRead();
 
   private final ComparedVerdicts compared = new ComparedVerdicts();
+  private final Map<Integer, BrokerStart> withoutDisk = new ConcurrentHashMap<>();
 
   private volatile Observed<Findings> findings = notRead();
   private volatile Map<Integer, StartVerdict> restarts = Map.of();
@@ -125,7 +128,7 @@ public final class Collector {
     Map<Integer, BrokerRecovery> latest =
         context == null ? nodes : compared.shown(nodes, context().cluster().ticker());
     Observed<Findings> found = findings;
-    SourceList sources = new SourceList(disks, named);
+    SourceList sources = new SourceList(disks, named, withoutDisk);
     cluster.asOptional().ifPresent(sources::addCluster);
     found.asOptional().ifPresent(sources::addSearches);
     for (Broker node : stoppedNodes()) {

@@ -4,6 +4,7 @@ import dev.kafkarecovery.advice.SourceReading.Kind;
 import dev.kafkarecovery.advice.SourceReading.State;
 import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.MissingEvidence;
@@ -13,6 +14,7 @@ import dev.kafkarecovery.node.log.ServerLogSources;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +25,14 @@ final class SourceList {
   private final Set<Integer> namedSingly = new HashSet<>();
   private final List<SourceReading> readings = new ArrayList<>();
 
-  SourceList(BrokerDisks disks, NamedSources named) {
+  private final Map<Integer, BrokerStart> withoutDisk;
+
+  /**
+   * @param withoutDisk keeps, between lists, the last reading of each node whose disk was not named
+   *     yet
+   */
+  SourceList(BrokerDisks disks, NamedSources named, Map<Integer, BrokerStart> withoutDisk) {
+    this.withoutDisk = withoutDisk;
     this.disks = disks;
     logs = named.logs().get();
     namedSingly.addAll(logs.named());
@@ -69,7 +78,9 @@ final class SourceList {
    */
   void addNode(int node, @Nullable BrokerRecovery reading, boolean awaited) {
     if (disks.hasSource(node)) {
-      if (reading == null || reading.start().pending()) {
+      if (reading == null
+          || reading.start().pending()
+          || reading.start().equals(withoutDisk.get(node))) {
         add(Kind.DISK, node, awaited && reading != null ? State.FAILED : State.SKIPPED, "");
       } else {
         boolean read =
@@ -80,6 +91,8 @@ final class SourceList {
                 .isPresent();
         add(Kind.DISK, node, read ? State.READ : State.FAILED, "");
       }
+    } else if (reading != null) {
+      withoutDisk.put(node, reading.start());
     }
     if (reading != null && reading.sourceFailed() && !reading.silent()) {
       add(Kind.PROGRESS, node, State.FAILED, reading.detail());

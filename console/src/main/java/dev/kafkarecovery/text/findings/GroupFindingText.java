@@ -86,9 +86,9 @@ public final class GroupFindingText {
         (mayGoBack ? "may skip " : "will skip ") + Words.count(distance(rewinds), "offset"),
         "These commits belong to truncated records, so new records at those offsets would be skipped. Rewind before the consumers restart."
             + (mayGoBack
-                ? " A running consumer that tracks leader epochs goes back by itself, and its next commit ends this step."
-                : "")
-            + stopFirst(rewinds)
+                ? " A running consumer that tracks leader epochs goes back by itself, and its next commit ends this step. Stop those that stay listed: %s."
+                    .formatted(String.join(", ", active(rewinds)))
+                : stopFirst(rewinds))
             + hiddenCommits(all),
         rewinds.stream().map(GroupFindingText::divergence).toList());
   }

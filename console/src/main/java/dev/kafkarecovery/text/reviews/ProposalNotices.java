@@ -345,7 +345,7 @@ public final class ProposalNotices {
     deletedEarlier().ifPresent(notices::add);
     Optional<String> abandoned = summary.abandoned();
     if (abandoned.isPresent()) {
-      String headline = Words.capital(summary.abandonedRecords()) + " truncated too";
+      String headline = Words.capital(summary.abandonedRecords()) + " truncated";
       List<TopicPartition> ids = ids(election -> election.loss().abandoned() > 0);
       notices.add(new Notice(headline, abandoned.get(), ids));
     }

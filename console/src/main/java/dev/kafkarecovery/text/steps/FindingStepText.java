@@ -224,7 +224,7 @@ public final class FindingStepText {
       case REWIND -> new StepWords(label(step, "rewind offsets", "rewind offsets"), next(step));
       case STOP_AND_REWIND ->
           new StepWords(
-              "stop them, then rewind",
+              "stop groups, then rewind",
               "Once you have stopped "
                   + Words.few(GroupFindingText.active(all.evidence(GroupCheck.WILL_SKIP))));
       case REWIND_OR_KEEP ->

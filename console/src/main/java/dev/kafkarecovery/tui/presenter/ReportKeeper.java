@@ -31,6 +31,7 @@ public final class ReportKeeper {
 
   private List<String> brief = List.of();
   private List<FindingKind<?>> found = List.of();
+  private Optional<CheckPresenter.Result> counted = Optional.empty();
   private Optional<Instant> silentSince = Optional.empty();
 
   /** Not journalled until a partition is seen offline: it may have been the network. */
@@ -51,12 +52,13 @@ public final class ReportKeeper {
             checked(
                 checks.steps().stream()
                     .<FindingKind<?>>map(CheckPresenter.FindingRow::kind)
-                    .toList()));
+                    .toList(),
+                checks.result()));
   }
 
   /** The report quotes the last check, which can change without an operation. */
-  private void checked(List<FindingKind<?>> kinds) {
-    if (!kinds.equals(found)) {
+  private void checked(List<FindingKind<?>> kinds, Optional<CheckPresenter.Result> result) {
+    if (!kinds.equals(found) || !result.equals(counted)) {
       RecoveryContext context = console.context();
       String name = console.connection().name();
       console
@@ -69,6 +71,7 @@ public final class ReportKeeper {
               done -> {});
     }
     found = kinds;
+    counted = result;
   }
 
   /** The report as of the last change. */
