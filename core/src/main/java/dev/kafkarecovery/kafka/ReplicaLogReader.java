@@ -35,12 +35,14 @@ final class ReplicaLogReader {
 
   private static final OptionalLong NO_TIMESTAMP = OptionalLong.empty();
 
+  private final int brokerId;
   private final ReplicaFetcher fetcher;
   private final OfflineLogs earlier;
 
   ReplicaLogReader(BrokerConnection broker, Deadline deadline) {
     fetcher = new ReplicaFetcher(broker, deadline);
     earlier = broker.offlineLogs();
+    brokerId = broker.node().id();
   }
 
   /**
@@ -313,6 +315,41 @@ final class ReplicaLogReader {
                 misstated.accept(id);
               }
             });
+    withoutCheckpoint(lookups, found)
+        .forEach(
+            (id, end) -> {
+              found.put(id, Optional.of(end));
+              misstated.accept(id);
+            });
     return found;
+  }
+
+  /**
+   * Returns the ends that the batches show where the broker lists no epoch. Once it leads, it will
+   * claim that they all end at its log end.
+   */
+  private Map<TopicPartition, EpochEnd> withoutCheckpoint(
+      Map<PartitionState, Integer> lookups, Map<TopicPartition, Optional<EpochEnd>> answers)
+      throws BrokerException, InterruptedException {
+    List<EpochClaim> claims = new ArrayList<>();
+    lookups.forEach(
+        (partition, epoch) -> {
+          Optional<EpochEnd> answer = answers.get(partition.id());
+          if (answer != null && answer.isEmpty()) {
+            partition
+                .log(brokerId)
+                .ifPresent(
+                    log ->
+                        claims.add(
+                            new EpochClaim(
+                                partition.id(),
+                                partition.topicId(),
+                                new EpochEnd(epoch, log.endOffset()))));
+          }
+        });
+    Map<TopicPartition, EpochEnd> ends = EpochClaim.check(claims, fetcher);
+    // A claim stands only if the records were deleted meanwhile, and then it shows nothing.
+    claims.forEach(claim -> ends.remove(claim.id(), claim.end()));
+    return ends;
   }
 }

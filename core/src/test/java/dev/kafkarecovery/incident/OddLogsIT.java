@@ -45,6 +45,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Odd logs, and brokers and controllers that are killed or frozen in the middle. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -64,6 +66,8 @@ final class OddLogsIT {
   private static final TopicPartition RESTRICTED = new TopicPartition("restricted", 0);
 
   private static final TopicPartition FORGETFUL = new TopicPartition("forgetful", 0);
+  private static final TopicPartition NO_EPOCHS = new TopicPartition("no-epochs", 0);
+
   private Lab lab;
   private KafkaCluster cluster;
 
@@ -87,7 +91,8 @@ final class OddLogsIT {
               FROZEN,
               HANDED_OVER,
               RESTRICTED,
-              FORGETFUL);
+              FORGETFUL,
+              NO_EPOCHS);
       lab.admin()
           .createTopics(
               topics.stream()
@@ -95,7 +100,8 @@ final class OddLogsIT {
                   .toList())
           .all()
           .get();
-      for (TopicPartition id : List.of(PLAIN, EMPTIED, MOVING, WAITING, FROZEN, FORGETFUL)) {
+      for (TopicPartition id :
+          List.of(PLAIN, EMPTIED, MOVING, WAITING, FROZEN, FORGETFUL, NO_EPOCHS)) {
         LabCluster.write(lab, id, 10, 10);
       }
       LabCluster.write(lab, LARGE, 1, 900_000);
@@ -109,21 +115,24 @@ final class OddLogsIT {
           .all()
           .get();
       LabCluster.write(lab, HANDED_OVER, 7, 10);
-      // A new order raises the leader epoch.
-      lab.admin()
-          .alterPartitionReassignments(
-              Map.of(
-                  new org.apache.kafka.common.TopicPartition("forgetful", 0),
-                  Optional.of(new NewPartitionReassignment(List.of(3, 2, 1)))))
-          .all()
-          .get();
-      for (int i = 0;
-          i < 100 && lab.replicaLog(1, "forgetful", 0).orElseThrow().lastWrittenEpoch() == 0;
-          i++) {
-        LabCluster.write(lab, FORGETFUL, 1, 10);
+      for (TopicPartition id : List.of(FORGETFUL, NO_EPOCHS)) {
+        // A new order raises the leader epoch.
+        lab.admin()
+            .alterPartitionReassignments(
+                Map.of(
+                    new org.apache.kafka.common.TopicPartition(id.topic(), 0),
+                    Optional.of(new NewPartitionReassignment(List.of(3, 2, 1)))))
+            .all()
+            .get();
+        for (int i = 0;
+            i < 100 && lab.replicaLog(1, id.topic(), 0).orElseThrow().lastWrittenEpoch() == 0;
+            i++) {
+          LabCluster.write(lab, id, 1, 10);
+        }
+        LabCluster.write(lab, id, 5, 10);
       }
-      LabCluster.write(lab, FORGETFUL, 5, 10);
       lab.stopBroker(1);
+      Files.delete(lab.logDirs(1).get(0).resolve("no-epochs-0/leader-epoch-checkpoint"));
       // As after a crash that brought deleted records back.
       var log = lab.replicaLog(1, "forgetful", 0).orElseThrow();
       Files.writeString(
@@ -195,16 +204,17 @@ final class OddLogsIT {
     assertThat(DataLoss.of(partition, 1, Set.of()).lost()).hasValue(10);
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {"forgetful", "no-epochs"})
   @Order(1)
-  void epoch_that_a_broker_forgot_ends_where_its_batches_end() throws Exception {
+  void epoch_that_a_broker_forgot_ends_where_its_batches_end(String topic) throws Exception {
     long end =
-        lab.replicaBatches(1, "forgetful", 0).stream()
+        lab.replicaBatches(1, topic, 0).stream()
             .filter(batch -> batch.leaderEpoch() == 0)
             .mapToLong(batch -> batch.lastOffset() + 1)
             .max()
             .orElseThrow();
-    assertThat(look(FORGETFUL).log(1).orElseThrow().epochs())
+    assertThat(look(new TopicPartition(topic, 0)).log(1).orElseThrow().epochs())
         .last()
         .isEqualTo(new EpochEnd(0, end));
   }

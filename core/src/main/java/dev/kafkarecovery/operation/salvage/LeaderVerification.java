@@ -29,6 +29,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -307,6 +308,15 @@ public record LeaderVerification(
     int leader = partition.leader().orElseThrow();
     for (int follower :
         partition.brokers(replica -> replica.online() && replica.broker() != leader)) {
+      keptOtherRecords(partition, follower)
+          .ifPresent(
+              from ->
+                  result
+                      .failed()
+                      .putIfAbsent(
+                          partition.id(),
+                          "broker %d has other records than its leader from offset %d, and must not lead: copy its folder, reassign the partition without it, add it again, and repeat this"
+                              .formatted(follower, from)));
       try {
         List<Offsets> lacked = holesOf(follower, partition, search, expiry, gaps);
         lacked.removeAll(holes);
@@ -336,6 +346,25 @@ public record LeaderVerification(
       }
     }
     return List.copyOf(flaws);
+  }
+
+  /**
+   * Returns where a follower parts from a disk that its leader agrees with. A leader that has lost
+   * its epochs does not make it truncate, and their later epochs hide that.
+   */
+  private OptionalLong keptOtherRecords(PartitionState partition, int follower) {
+    ReplicaLog own = partition.log(follower).orElse(null);
+    ReplicaLog led = partition.log(partition.leader().orElseThrow()).orElseThrow();
+    if (own == null || led.epochsLost().isEmpty()) {
+      return OptionalLong.empty();
+    }
+    for (TruncatedRange range : shared(partition)) {
+      OptionalLong parts = Truncation.divergence(own, partition.log(range.broker()).orElseThrow());
+      if (parts.orElse(Long.MAX_VALUE) < Math.min(range.to(), own.endOffset())) {
+        return parts;
+      }
+    }
+    return OptionalLong.empty();
   }
 
   private static <T> List<T> latest(List<T> holes) {
