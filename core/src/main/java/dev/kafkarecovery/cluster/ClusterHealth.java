@@ -20,8 +20,9 @@ import java.util.stream.Collectors;
  * @param reassignmentsKnown false if reassignments in flight could not be listed
  * @param silent live brokers that did not answer
  * @param unknown what else could not be read, and why
- * @param tieredTopics those that their leaders show to be uploading to remote storage. A topic
- *     whose configuration cannot be read is missing, and has no minimum ISR either
+ * @param tieredTopics those that their leaders show to use remote storage. A topic whose
+ *     configuration cannot be read is missing, and has no minimum ISR either
+ * @param uploadingTopics those of them whose remote storage is not read-only
  */
 public record ClusterHealth(
     ClusterSnapshot cluster,
@@ -29,7 +30,8 @@ public record ClusterHealth(
     boolean reassignmentsKnown,
     Set<Integer> silent,
     List<String> unknown,
-    Set<String> tieredTopics) {
+    Set<String> tieredTopics,
+    Set<String> uploadingTopics) {
   /** How the names of {@link #probes} begin. */
   public static final String PROBE = "kafka-recovery-console.check-";
 

@@ -134,6 +134,7 @@ record HealthReader(
             .map(Broker::id)
             .collect(Collectors.toSet()),
         unknown,
+        Set.of(),
         Set.of());
   }
 
@@ -178,6 +179,7 @@ record HealthReader(
     Deadline deadline = Deadline.after(timeLimit);
     Map<TopicPartition, PartitionHealth> partitions = new LinkedHashMap<>(health.partitions());
     Set<String> tiered = new TreeSet<>();
+    Set<String> uploading = new TreeSet<>();
     Set<Integer> silent = new TreeSet<>(health.silent());
     List<String> unknown = new ArrayList<>(health.unknown());
     var answers =
@@ -194,6 +196,7 @@ record HealthReader(
             .partitions()
             .forEach(partition -> partitions.put(partition.id(), partition));
         tiered.addAll(described.value().tieredTopics());
+        uploading.addAll(described.value().uploadingTopics());
       } else if (answer.getValue() instanceof Observed.Unknown<?> why) {
         silent.add(answer.getKey());
         unknown.add("Broker %d did not respond (%s).".formatted(answer.getKey(), why.detail()));
@@ -217,6 +220,7 @@ record HealthReader(
         health.reassignmentsKnown(),
         silent,
         unknown,
-        tiered);
+        tiered,
+        uploading);
   }
 }

@@ -49,8 +49,9 @@ final class LeaderReader {
   /** The pauses add up to 1.5 s. After an error, a follower backs off for 1 s by default. */
   private static final long LONGEST_PAUSE_MS = 800;
 
-  /** The partitions that the broker leads, and which of their topics upload to remote storage. */
-  record Described(List<PartitionHealth> partitions, Set<String> tieredTopics) {}
+  /** The partitions that the broker leads, and which of their topics use remote storage. */
+  record Described(
+      List<PartitionHealth> partitions, Set<String> tieredTopics, Set<String> uploadingTopics) {}
 
   private final BrokerConnection broker;
   private final Deadline deadline;
@@ -107,7 +108,10 @@ final class LeaderReader {
                 partition.minIsr(),
                 capped,
                 watched.getOrDefault(partition.id(), partition.service())));
-    return new Described(described, uploading(configs));
+    Set<String> tiered = topicsWith(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, configs);
+    Set<String> uploading = new HashSet<>(tiered);
+    uploading.removeAll(topicsWith(TopicConfig.REMOTE_LOG_COPY_DISABLE_CONFIG, configs));
+    return new Described(described, tiered, uploading);
   }
 
   /** Empty for an error that concerns only this user. */
@@ -200,12 +204,10 @@ final class LeaderReader {
     return found;
   }
 
-  private static Set<String> uploading(Map<String, Map<String, String>> configs) {
+  private static Set<String> topicsWith(String flag, Map<String, Map<String, String>> configs) {
     Set<String> topics = new HashSet<>();
     for (var topic : configs.entrySet()) {
-      Map<String, String> config = topic.getValue();
-      if (Boolean.parseBoolean(config.get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG))
-          && !Boolean.parseBoolean(config.get(TopicConfig.REMOTE_LOG_COPY_DISABLE_CONFIG))) {
+      if (Boolean.parseBoolean(topic.getValue().get(flag))) {
         topics.add(topic.getKey());
       }
     }

@@ -37,13 +37,14 @@ record TieredReplicaReader(Leaders leaders, Duration timeLimit) {
 
   TieredReplicas read() throws InterruptedException {
     ClusterHealth health = leaders.health();
-    if (health.tieredTopics().isEmpty()) {
+    if (health.uploadingTopics().isEmpty()) {
       return TieredReplicas.NONE;
     }
     List<PartitionHealth> tiered =
         health.where(
             partition ->
-                partition.leader() >= 0 && health.tieredTopics().contains(partition.id().topic()));
+                partition.leader() >= 0
+                    && health.uploadingTopics().contains(partition.id().topic()));
     Map<TopicPartition, TieredReplicas> results = judge(tiered);
     List<PartitionHealth> suspects =
         tiered.stream()

@@ -240,6 +240,7 @@ public final class FakeRepairs implements ClusterRepairs {
         /* reassignmentsKnown= */ true,
         Set.copyOf(silent),
         List.of(),
+        tieredTopics,
         tieredTopics);
   }
 

@@ -76,6 +76,7 @@ final class CoordinatorReadsTest {
         /* reassignmentsKnown= */ true,
         Set.of(),
         List.of(),
+        Set.of(),
         Set.of());
   }
 

@@ -183,7 +183,7 @@ public final class WarningText {
   }
 
   public static String staleRemoteReads(List<TopicPartition> ids) {
-    return "An uploaded segment may reach across the truncation offset of %s. Once the new leader has deleted its local copy, Kafka can serve that segment's truncated records in place of new ones. Tell the owners: a consumer that reads across that offset must stop there and seek to it."
+    return "An uploaded segment may reach across the truncation offset of %s. Once the new leader has deleted its local copy, Kafka can serve that segment's truncated records in place of new ones. A consumer that reads across that offset must stop there and seek to it."
         .formatted(Words.partitions(ids));
   }
 

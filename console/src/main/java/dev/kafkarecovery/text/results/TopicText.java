@@ -3,6 +3,7 @@ package dev.kafkarecovery.text.results;
 import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.UnreadSource;
 import dev.kafkarecovery.check.brokers.BrokerCheck;
+import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -24,6 +25,7 @@ import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.findings.FindingTexts;
 import dev.kafkarecovery.text.partitions.ExternalElectionText;
 import dev.kafkarecovery.text.partitions.ImpactText;
+import dev.kafkarecovery.text.partitions.WarningText;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -61,6 +63,7 @@ record TopicText(IncidentReport report) {
     }
     owners.missingOffsets(named).ifPresent(facts::add);
     owners.offsetsOutsideKafka(named).ifPresent(facts::add);
+    remoteReads(topic).ifPresent(facts::add);
     facts.addAll(owners.outage(writes.of(topic), named));
     Set<Outage> latest = new HashSet<>(topic.latest());
 
@@ -76,6 +79,22 @@ record TopicText(IncidentReport report) {
     byPartitions(topic, named, outage -> openTransactions(topic, outage), facts);
     byPartitions(topic, named, TopicText::choice, facts);
     return facts;
+  }
+
+  /** Returns the warning for a truncated topic that a check has found to be tiered. */
+  private Optional<String> remoteReads(Topic topic) {
+    List<TopicPartition> ids =
+        topic.partings().stream()
+            .map(parting -> new TopicPartition(topic.topic(), parting.partition()))
+            .distinct()
+            .toList();
+    boolean tiered =
+        report.checks().stream()
+            .flatMap(check -> check.findings().stream())
+            .filter(found -> found.kind().equals(ElectionCheck.REMOTE_READS_MAY_SKIP.code()))
+            .anyMatch(
+                found -> ids.stream().anyMatch(id -> found.subjects().contains(id.toString())));
+    return tiered ? Optional.of(WarningText.staleRemoteReads(ids)) : Optional.empty();
   }
 
   private String external(ExternalElection election, boolean anyLater) {

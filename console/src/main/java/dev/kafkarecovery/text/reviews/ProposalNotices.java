@@ -142,7 +142,7 @@ public final class ProposalNotices {
     return Optional.of(
         new Notice(
             "Later reads from remote storage may skip records",
-            WarningText.staleRemoteReads(ids),
+            WarningText.staleRemoteReads(ids) + " Tell the owners.",
             ids));
   }
 
