@@ -99,6 +99,22 @@ final class SaveSourcesTest {
   }
 
   @Test
+  void a_disk_is_saved_again_only_if_it_has_a_segment_that_was_missing() throws IOException {
+    DiskFolder.Log log =
+        new DiskFolder(folder.resolve("peer"), 2, FakeCluster.ID).log(pay().build());
+    Path lost = log.fill(0, 30).roll().fill(0, 40).segment();
+    log.roll().fill(0, 50);
+    Path aside = Files.move(lost, folder.resolve("aside"));
+    rig.variables.put("BARE", "");
+    assertThat(save("--differences", "--log-dirs=@peer").at("/result/problems")).hasSize(1);
+    assertThat(save("--differences", "--log-dirs=@peer").at("/result/problems")).isEmpty();
+
+    Files.move(aside, lost);
+
+    assertThat(save("--differences", "--log-dirs=@peer").at("/result/contents/records").asInt()).isEqualTo(30);
+  }
+
+  @Test
   void a_copy_beside_the_configured_directory_releases_no_volume() throws IOException {
     assertThat(volume()).isEqualTo("RELEASABLE");
     configureAnotherDirectory();

@@ -20,6 +20,7 @@ import java.util.Set;
  * @param epoch that of its last record, if it is known
  * @param bytes an estimate of its size
  * @param olderEpochs the known ones that end within it, newest first
+ * @param mayLackSegments present if its log has a gap between segments, or they were not all read
  */
 public record LogTail(
     TopicPartition id,
@@ -29,11 +30,20 @@ public record LogTail(
     long to,
     OptionalInt epoch,
     OptionalLong bytes,
-    Optional<List<EpochEnd>> olderEpochs) {
+    Optional<List<EpochEnd>> olderEpochs,
+    Optional<Boolean> mayLackSegments) {
 
   public LogTail(TopicPartition id, String topicId, int broker, long from, long to) {
     this(
-        id, topicId, broker, from, to, OptionalInt.empty(), OptionalLong.empty(), Optional.empty());
+        id,
+        topicId,
+        broker,
+        from,
+        to,
+        OptionalInt.empty(),
+        OptionalLong.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /** Of a replica whose log is known. */
@@ -48,6 +58,10 @@ public record LogTail(
             .orElse(OptionalLong.empty());
     List<EpochEnd> older =
         log.epochs().stream().skip(1).filter(end -> end.endOffset() > from).toList();
+    boolean mayLackSegments =
+        replica.flaws().stream()
+            .anyMatch(
+                flaw -> flaw.kind() == LogFlaw.Kind.GAP || flaw.kind() == LogFlaw.Kind.UNREAD);
     return new LogTail(
         partition.id(),
         partition.topicId(),
@@ -56,12 +70,18 @@ public record LogTail(
         log.endOffset(),
         OptionalInt.of(log.lastEpoch()),
         bytes,
-        older.isEmpty() ? Optional.empty() : Optional.of(older));
+        older.isEmpty() ? Optional.empty() : Optional.of(older),
+        mayLackSegments ? Optional.of(true) : Optional.empty());
   }
 
   /** Only the log and the offsets, by which tails from different sources are compared. */
   public LogTail range() {
     return new LogTail(id, topicId, broker, from, to);
+  }
+
+  /** Whether its log was read, and had no gap between its segments. */
+  public boolean hasAllSegments() {
+    return epoch.isPresent() && mayLackSegments.isEmpty();
   }
 
   /** After a truncation, other records can come to have the same offsets. */
@@ -96,7 +116,16 @@ public record LogTail(
 
   /** Returns this tail without the records before an offset. */
   public LogTail startingAt(long offset) {
-    return new LogTail(id, topicId, broker, Math.max(from, offset), to, epoch, bytes, olderEpochs);
+    return new LogTail(
+        id,
+        topicId,
+        broker,
+        Math.max(from, offset),
+        to,
+        epoch,
+        bytes,
+        olderEpochs,
+        mayLackSegments);
   }
 
   /** Whether the partition's leader has these records. */

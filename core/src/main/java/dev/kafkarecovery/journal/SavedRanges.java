@@ -67,7 +67,9 @@ public final class SavedRanges {
     for (SavedRange saved : of(tail.id())) {
       TruncatedRange range = saved.range();
       boolean sameLog = range.broker() == tail.broker() && range.topicId().equals(tail.topicId());
+      boolean fillsGap = saved.lacksSegments().isPresent() && tail.hasAllSegments();
       if (sameLog
+          && !fillsGap
           && range.from() <= tail.from()
           && range.to() == tail.to()
           && tail.mayEndIn(saved.lastEpoch())) {

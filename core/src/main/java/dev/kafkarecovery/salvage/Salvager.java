@@ -333,12 +333,14 @@ public final class Salvager implements RecordSaver, AutoCloseable {
    */
   private boolean madeByCleaner(TruncatedRange range, Offsets missing, ReplicaFiles files) {
     TopicPolicy policy = policies.get(range.partition().topic());
-    boolean betweenSegments =
-        Offsets.setOf(List.of(missing)).minus(gaps.getOrDefault(range, OffsetSet.EMPTY)).isEmpty();
-    return betweenSegments
+    return betweenSegments(range, missing)
         && (policy == null || policy.compacted())
         && files.of(range).stream()
             .anyMatch(file -> file.firstOffset() >= missing.to() && file.skipsOffsets());
+  }
+
+  private boolean betweenSegments(TruncatedRange range, Offsets missing) {
+    return missing.asSet().minus(gaps.getOrDefault(range, OffsetSet.EMPTY)).isEmpty();
   }
 
   private static void addFailure(
@@ -461,7 +463,10 @@ public final class Salvager implements RecordSaver, AutoCloseable {
               files.of(range),
               truncatingElection(wanted),
               Optional.empty(),
-              files.epochBefore(range.to()));
+              files.epochBefore(range.to()),
+              deleted.stream().anyMatch(gone -> betweenSegments(wanted, gone))
+                  ? Optional.of(true)
+                  : Optional.empty());
       TransactionHeads.save(directory, done, saver.reader(range));
       manifest().add(done);
       listener.accept(SavedContent.read(directory, done));

@@ -20,6 +20,7 @@ import java.util.OptionalInt;
  * @param election what was known at the election; empty if the partition already had a leader
  * @param folder where its manifest is, if not in the directory that was asked for
  * @param lastEpoch the leader epoch of its last record, if that is known
+ * @param lacksSegments present if the disk lacked segments, which another copy of it may have
  */
 public record SavedRange(
     TruncatedRange range,
@@ -28,7 +29,8 @@ public record SavedRange(
     List<SavedFile> files,
     Optional<Election> election,
     Optional<String> folder,
-    OptionalInt lastEpoch) {
+    OptionalInt lastEpoch,
+    Optional<Boolean> lacksSegments) {
   /**
    * The election that truncates a range.
    *
@@ -128,6 +130,7 @@ public record SavedRange(
   }
 
   SavedRange in(Optional<String> other) {
-    return new SavedRange(range, savedAt, deleted, files, election, other, lastEpoch);
+    return new SavedRange(
+        range, savedAt, deleted, files, election, other, lastEpoch, lacksSegments);
   }
 }

@@ -76,7 +76,8 @@ public final class RemoteComparison {
                       range.files(),
                       range.election(),
                       Optional.of(directory.toString()),
-                      range.lastEpoch()));
+                      range.lastEpoch(),
+                      range.lacksSegments()));
         }
       }
     } catch (SalvageException e) {
