@@ -42,6 +42,7 @@ final class LeaderHolesTest {
   private final Set<Integer> withHole = new HashSet<>(Set.of(1));
   private long corrupt = -1;
   private boolean refused;
+  private boolean followerDiffers;
 
   /** The key of each of the first offsets. A capital is a tombstone. */
   private String keys = "";
@@ -94,8 +95,9 @@ final class LeaderHolesTest {
       return Observed.known(new LogChunk(ByteBuffer.allocate(0), start, 30));
     }
     long first = withHole.contains(broker) && offset >= 3 ? Math.max(6, offset) : offset;
+    int epoch = followerDiffers && broker == 2 && first == 7 ? 1 : 0;
     ByteBuffer batch =
-        MemoryRecords.withRecords(first, Compression.NONE, 0, record(first)).buffer();
+        MemoryRecords.withRecords(first, Compression.NONE, epoch, record(first)).buffer();
     if (broker == 1 && first == corrupt) {
       batch.put(batch.limit() - 2, (byte) 7);
     }
@@ -224,6 +226,17 @@ final class LeaderHolesTest {
     withHole.addAll(leaderToo ? Set.of(1, 2) : Set.of(2));
     addFollowerFrom(0);
     assertThat(save("--verify-leaders").at("/volumes/0/state").asText()).isEqualTo(volume);
+  }
+
+  @Test
+  void a_follower_with_a_batch_of_another_epoch_keeps_the_volume() {
+    withHole.clear();
+    addFollowerFrom(0);
+    followerDiffers = true;
+    assertThat(save("--verify-leaders").at("/volumes/0/state").asText()).isNotEqualTo("RELEASABLE");
+
+    followerDiffers = false;
+    assertThat(save("--verify-leaders").at("/volumes/0/state").asText()).isEqualTo("RELEASABLE");
   }
 
   @Test

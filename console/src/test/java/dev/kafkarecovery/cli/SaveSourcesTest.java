@@ -111,7 +111,8 @@ final class SaveSourcesTest {
 
     Files.move(aside, lost);
 
-    assertThat(save("--differences", "--log-dirs=@peer").at("/result/contents/records").asInt()).isEqualTo(30);
+    assertThat(save("--differences", "--log-dirs=@peer").at("/result/contents/records").asInt())
+        .isEqualTo(30);
   }
 
   @Test

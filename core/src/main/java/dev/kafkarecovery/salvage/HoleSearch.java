@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage;
 
+import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
@@ -45,9 +46,11 @@ public final class HoleSearch {
    * Reads a range from its leader, and adds each run of offsets that the log skips. A corrupt batch
    * ends the search, and counts as a run without an end.
    *
+   * @return the offsets of each leader epoch, by the batches
    * @throws SalvageException if the log cannot be read, or the search was stopped
    */
-  public void gaps(TruncatedRange range, List<Offsets> found) throws InterruptedException {
+  public List<EpochRange> gaps(TruncatedRange range, List<Offsets> found)
+      throws InterruptedException {
     Consumer<Offsets> add =
         gap -> {
           if (found.size() == MOST_GAPS) {
@@ -55,9 +58,11 @@ public final class HoleSearch {
           }
           found.add(gap);
         };
-    new LogWalk(leaderOf(range), add, batch -> {})
+    List<EpochRange> epochs = new ArrayList<>();
+    new LogWalk(leaderOf(range), add, batch -> SavedBatches.extend(epochs, batch))
         .run(range.from(), range.to())
         .ifPresent(corrupt -> found.add(new Offsets(corrupt, Long.MAX_VALUE)));
+    return epochs;
   }
 
   /** Returns the time of the batch at an offset of the range's leader; -1 if it has none there. */

@@ -29,7 +29,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -219,8 +218,9 @@ public record LeaderVerification(
     Set<Offsets> holes = new TreeSet<>(Comparator.comparingLong(Offsets::from));
     List<LogTail> unsaved = new ArrayList<>();
     boolean mended = false;
+    List<EpochRange> epochs = List.of();
     try {
-      search.gaps(span(ranges), gaps);
+      epochs = search.gaps(span(ranges), gaps);
       mended = servesEarlierHoles(partition, search);
     } catch (SalvageException e) {
       result.failed().put(partition.id(), String.valueOf(e.getMessage()));
@@ -241,7 +241,7 @@ public record LeaderVerification(
       }
     }
     List<FlawedReplica> flaws =
-        compareFollowers(partition, search, expiry, gaps, List.copyOf(holes), result);
+        compareFollowers(partition, search, expiry, gaps, epochs, List.copyOf(holes), result);
     boolean complete = !result.failed().containsKey(partition.id());
     List<Offsets> sharedGaps =
         compacted || !complete
@@ -298,6 +298,7 @@ public record LeaderVerification(
       HoleSearch search,
       Expiry expiry,
       List<Offsets> gaps,
+      List<EpochRange> epochs,
       List<Offsets> holes,
       Result result)
       throws InterruptedException {
@@ -308,17 +309,9 @@ public record LeaderVerification(
     int leader = partition.leader().orElseThrow();
     for (int follower :
         partition.brokers(replica -> replica.online() && replica.broker() != leader)) {
-      keptOtherRecords(partition, follower)
-          .ifPresent(
-              from ->
-                  result
-                      .failed()
-                      .putIfAbsent(
-                          partition.id(),
-                          "broker %d has other records than its leader from offset %d, and must not lead: copy its folder, reassign the partition without it, add it again, and repeat this"
-                              .formatted(follower, from)));
+
       try {
-        List<Offsets> lacked = holesOf(follower, partition, search, expiry, gaps);
+        List<Offsets> lacked = holesOf(follower, partition, search, expiry, gaps, epochs);
         lacked.removeAll(holes);
         List<EpochRange> own = Offsets.setOf(lacked).minus(skippedByLeader).ranges();
         if (!own.isEmpty()) {
@@ -349,22 +342,20 @@ public record LeaderVerification(
   }
 
   /**
-   * Returns where a follower parts from a disk that its leader agrees with. A leader that has lost
-   * its epochs does not make it truncate, and their later epochs hide that.
+   * A leader that has lost its epochs does not make a diverged follower truncate, and only their
+   * batches show that afterwards.
    */
-  private OptionalLong keptOtherRecords(PartitionState partition, int follower) {
-    ReplicaLog own = partition.log(follower).orElse(null);
-    ReplicaLog led = partition.log(partition.leader().orElseThrow()).orElseThrow();
-    if (own == null || led.epochsLost().isEmpty()) {
-      return OptionalLong.empty();
-    }
-    for (TruncatedRange range : shared(partition)) {
-      OptionalLong parts = Truncation.divergence(own, partition.log(range.broker()).orElseThrow());
-      if (parts.orElse(Long.MAX_VALUE) < Math.min(range.to(), own.endOffset())) {
-        return parts;
+  private static void requireSameEpochs(int follower, List<EpochRange> own, List<EpochRange> led) {
+    for (EpochRange mine : own) {
+      for (EpochRange theirs : led) {
+        long from = Math.max(mine.from(), theirs.from());
+        if (mine.epoch() != theirs.epoch() && from < Math.min(mine.to(), theirs.to())) {
+          throw new SalvageException(
+              "broker %d and the leader have different records from offset %d. Copy both folders, reassign the partition to the replica that the unclean election chose, add the others again, and repeat this"
+                  .formatted(follower, from));
+        }
       }
     }
-    return OptionalLong.empty();
   }
 
   private static <T> List<T> latest(List<T> holes) {
@@ -401,7 +392,8 @@ public record LeaderVerification(
       PartitionState partition,
       HoleSearch search,
       Expiry expiry,
-      List<Offsets> gapsOfLeader)
+      List<Offsets> gapsOfLeader,
+      List<EpochRange> epochsOfLeader)
       throws InterruptedException {
     if (partition.log(follower).isEmpty()) {
       throw new SalvageException("broker %d has not answered".formatted(follower));
@@ -423,8 +415,18 @@ public record LeaderVerification(
 
     List<TruncatedRange> ranges = shared(partition, follower);
     List<Offsets> gaps = new ArrayList<>();
-    if (!ranges.isEmpty()) {
-      search.gaps(span(ranges), gaps);
+    ReplicaLog own = partition.log(follower).orElseThrow();
+    // The range goes on where this follower parts from the disks and its leader does not.
+    long from = ranges.isEmpty() ? Math.max(led.from(), localStart(own)) : span(ranges).from();
+    long to =
+        Math.max(
+            ranges.isEmpty() ? 0 : span(ranges).to(),
+            partition.isr().contains(follower) ? Math.min(led.to(), own.endOffset()) : 0);
+    if (from < to) {
+      TruncatedRange read =
+          new TruncatedRange(
+              partition.id(), partition.topicId(), follower, follower, from, to, own.endOffset());
+      requireSameEpochs(follower, search.gaps(read, gaps), epochsOfLeader);
     }
     if (!gaps.equals(gapsOfLeader)) {
       for (TruncatedRange range : ranges) {
