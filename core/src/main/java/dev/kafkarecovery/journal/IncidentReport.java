@@ -65,8 +65,10 @@ public record IncidentReport(
    *
    * @param at when the new leader was first seen, if that is known
    * @param current false if a clean election can explain all that was truncated
+   * @param orLower whether a later election may have replaced the elected log before it was read
    */
-  public record Parting(int partition, long offset, Optional<Instant> at, boolean current) {}
+  public record Parting(
+      int partition, long offset, Optional<Instant> at, boolean current, boolean orLower) {}
 
   /**
    * What the owners of a topic ask about.

@@ -103,7 +103,8 @@ final class TopicReports {
    */
   private static List<IncidentReport.Parting> partings(TopicPartition id, IncidentHistory history) {
     List<IncidentReport.Parting> partings = new ArrayList<>(1);
-    for (RepairHistory.Election election : history.repairs().withUnproven(id)) {
+    List<RepairHistory.Election> elections = history.repairs().withUnproven(id);
+    for (RepairHistory.Election election : elections) {
       Divergence divergence = election.divergence();
       Optional<Outage> outage =
           history.salvage().summaries(id).stream()
@@ -123,9 +124,18 @@ final class TopicReports {
                 id.partition(),
                 divergence.lowest(),
                 outage.flatMap(Outage::backOnlineAt),
-                divergence.branches().stream().anyMatch(Divergence.Branch::current)));
+                divergence.branches().stream().anyMatch(Divergence.Branch::current),
+                found && divergence.lowest() > 0 && mayBeUndone(divergence, elections)));
       }
     }
     return partings;
+  }
+
+  /** Whether a later election chose a log without any record of this one's leader. */
+  private static boolean mayBeUndone(Divergence earlier, List<RepairHistory.Election> all) {
+    return all.stream()
+        .map(RepairHistory.Election::divergence)
+        .anyMatch(
+            later -> later.epoch() > earlier.epoch() && later.leaderEnd() <= earlier.leaderEnd());
   }
 }

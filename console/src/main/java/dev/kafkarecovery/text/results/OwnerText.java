@@ -117,7 +117,11 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
       return Optional.empty();
     }
     List<String> places = new ArrayList<>();
+    Set<String> uncertain = new LinkedHashSet<>();
     for (IncidentReport.Parting parting : topic.partings()) {
+      if (parting.orLower()) {
+        uncertain.add(topic.topic() + "-" + parting.partition());
+      }
       places.add(
           "offset %d in partition %d%s"
               .formatted(
@@ -128,10 +132,14 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
                       : " (only if an unclean election dropped the records there)"));
     }
     return Optional.of(
-        "A consumer that stores its offsets outside Kafka must go back to the lowest of these that it had passed when that leader changed: %s.%s%s"
+        "A consumer that stores its offsets outside Kafka must go back to the lowest of these that it had passed when that leader changed: %s.%s%s%s"
             .formatted(
                 Words.few(places, named),
                 places.size() > named ? " The report for this --topic has all." : "",
+                uncertain.isEmpty()
+                    ? ""
+                    : " In %s, the offset of an earlier election may be too high, since a later one replaced that log. A consumer that read between them is sure to miss nothing only from the log start."
+                        .formatted(Words.few(uncertain, named)),
                 net.unknown()
                     ? " If there was an earlier unclean election, a log that was not read may have parted before that."
                     : ""));
