@@ -178,11 +178,15 @@ public final class Advisor {
       } else if (finding.step().action() == FindingAction.COLLECT) {
         boolean inVerdicts = steps.stream().anyMatch(step -> step.action() == Action.SAVE);
         ClusterHealth health = findings.orElseThrow().health();
-        boolean anyWithoutVerdict =
+        // The election of an offline partition saves what no verdict asks for.
+        boolean anyStopped =
             evidence.unsaved().open().stream()
-                .filter(tail -> !withVerdicts.contains(tail.broker()))
+                .filter(
+                    tail ->
+                        !withVerdicts.contains(tail.broker())
+                            || !partitions.decisions().containsKey(tail.id()))
                 .anyMatch(tail -> !health.hasLoaded(tail.broker(), tail.id()));
-        if (anyWithoutVerdict && !inVerdicts) {
+        if (anyStopped && !inVerdicts) {
           steps.add(Step.of(finding));
         }
       } else if (!finding.optional()) {

@@ -480,8 +480,9 @@ final class PartitionAccount {
                 .map(EpochRange::to)
                 .orElse(0L);
         // Where the known histories have parted, an unread one may leave them anywhere.
+        boolean electedAgainByOthers = i > 0 && outage.external().isPresent();
         from =
-            loss.abandoned() + loss.revived() > 0 || (i > 0 && outage.external().isPresent())
+            loss.abandoned() + loss.revived() > 0 || electedAgainByOthers
                 ? OptionalLong.empty()
                 : OptionalLong.of(
                     Math.max(

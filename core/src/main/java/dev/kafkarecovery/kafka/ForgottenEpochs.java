@@ -8,11 +8,11 @@ import java.util.Map;
 import java.util.function.ToIntFunction;
 
 /**
- * Where the batches of one leader show the epochs to end that it has forgotten. It belongs to one
+ * Where the batches of one broker show the epochs to end that it has forgotten. It belongs to one
  * connection, so a restart of the broker ends it.
  */
 final class ForgottenEpochs {
-  /** A leader only appends while its epoch lasts. */
+  /** Within one leader epoch, the records before a claimed end stay the same. */
   private record Key(EpochClaim claim, int leaderEpoch) {}
 
   private final Map<Key, EpochEnd> ends = new HashMap<>();

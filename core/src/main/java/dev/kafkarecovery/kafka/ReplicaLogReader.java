@@ -36,6 +36,7 @@ final class ReplicaLogReader {
   private static final OptionalLong NO_TIMESTAMP = OptionalLong.empty();
 
   private final int brokerId;
+  private final ForgottenEpochs forgotten;
   private final ReplicaFetcher fetcher;
   private final OfflineLogs earlier;
 
@@ -43,6 +44,7 @@ final class ReplicaLogReader {
     fetcher = new ReplicaFetcher(broker, deadline);
     earlier = broker.offlineLogs();
     brokerId = broker.node().id();
+    forgotten = broker.forgottenEpochs();
   }
 
   /**
@@ -307,7 +309,7 @@ final class ReplicaLogReader {
                     .filter(claim::confirmedBy)
                     .isPresent());
     found.keySet().removeAll(claims.keySet());
-    EpochClaim.check(claims.values(), fetcher)
+    check(List.copyOf(claims.values()), lookups.keySet())
         .forEach(
             (id, end) -> {
               found.put(id, Optional.of(end));
@@ -347,9 +349,17 @@ final class ReplicaLogReader {
                                 new EpochEnd(epoch, log.endOffset()))));
           }
         });
-    Map<TopicPartition, EpochEnd> ends = EpochClaim.check(claims, fetcher);
+    Map<TopicPartition, EpochEnd> ends = check(claims, lookups.keySet());
     // A claim stands only if the records were deleted meanwhile, and then it shows nothing.
     claims.forEach(claim -> ends.remove(claim.id(), claim.end()));
     return ends;
+  }
+
+  private Map<TopicPartition, EpochEnd> check(
+      List<EpochClaim> claims, Set<PartitionState> partitions)
+      throws BrokerException, InterruptedException {
+    Map<TopicPartition, Integer> leaderEpochs = new HashMap<>();
+    partitions.forEach(partition -> leaderEpochs.put(partition.id(), partition.leaderEpoch()));
+    return forgotten.check(claims, id -> Objects.requireNonNull(leaderEpochs.get(id)), fetcher);
   }
 }

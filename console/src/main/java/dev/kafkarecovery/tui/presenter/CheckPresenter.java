@@ -132,7 +132,6 @@ public final class CheckPresenter {
       return;
     }
     askingMetadata = true;
-
     Cluster cluster = console.context().cluster();
     console
         .jobs()

@@ -82,7 +82,6 @@ final class LostCommitSearch {
           bySalvage(name, byName.get(name), commits.getValue(), coordinator.id())
               .ifPresent(lostCommits -> lost.put(name, lostCommits));
           if (history.diverged(coordinator)) {
-
             lost.putIfAbsent(
                 name,
                 new LostCommits(name, State.PAST_SALVAGED_COMMITS, coordinator.id().toString(), 0));

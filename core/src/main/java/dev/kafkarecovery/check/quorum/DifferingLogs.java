@@ -129,7 +129,8 @@ public record DifferingLogs(Function<String, IncidentLog> logs) {
   }
 
   /**
-   * A lost segment can hide a transaction's marker from a restore, which internal topics never get.
+   * A lost segment can hide a transaction's marker from a restore. Internal topics are not
+   * restored.
    */
   private static void noteGaps(DiskDifferences found, Salvager salvager) {
     Map<TopicPartition, PartitionState> partitions = new HashMap<>();

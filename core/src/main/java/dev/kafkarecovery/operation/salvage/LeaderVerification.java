@@ -309,7 +309,6 @@ public record LeaderVerification(
     int leader = partition.leader().orElseThrow();
     for (int follower :
         partition.brokers(replica -> replica.online() && replica.broker() != leader)) {
-
       try {
         List<Offsets> lacked = holesOf(follower, partition, search, expiry, gaps, epochs);
         lacked.removeAll(holes);
