@@ -103,7 +103,9 @@ final class SaveSourcesTest {
     DiskFolder.Log log =
         new DiskFolder(folder.resolve("peer"), 2, FakeCluster.ID).log(pay().build());
     Path lost = log.fill(0, 30).roll().fill(0, 40).segment();
-    log.roll().fill(0, 50);
+    Path gone = log.roll().fill(0, 50).segment();
+    log.roll().fill(0, 60);
+    Files.delete(gone);
     Path aside = Files.move(lost, folder.resolve("aside"));
     rig.variables.put("BARE", "");
     assertThat(save("--differences", "--log-dirs=@peer").at("/result/problems")).hasSize(1);

@@ -20,7 +20,7 @@ import java.util.Set;
  * @param epoch that of its last record, if it is known
  * @param bytes an estimate of its size
  * @param olderEpochs the known ones that end within it, newest first
- * @param mayLackSegments present if its log has a gap between segments, or they were not all read
+ * @param gaps the flaws by which its log lacks segments, or may lack some
  */
 public record LogTail(
     TopicPartition id,
@@ -31,7 +31,7 @@ public record LogTail(
     OptionalInt epoch,
     OptionalLong bytes,
     Optional<List<EpochEnd>> olderEpochs,
-    Optional<Boolean> mayLackSegments) {
+    Optional<List<LogFlaw>> gaps) {
 
   public LogTail(TopicPartition id, String topicId, int broker, long from, long to) {
     this(
@@ -58,10 +58,10 @@ public record LogTail(
             .orElse(OptionalLong.empty());
     List<EpochEnd> older =
         log.epochs().stream().skip(1).filter(end -> end.endOffset() > from).toList();
-    boolean mayLackSegments =
+    List<LogFlaw> gaps =
         replica.flaws().stream()
-            .anyMatch(
-                flaw -> flaw.kind() == LogFlaw.Kind.GAP || flaw.kind() == LogFlaw.Kind.UNREAD);
+            .filter(flaw -> flaw.kind() == LogFlaw.Kind.GAP || flaw.kind() == LogFlaw.Kind.UNREAD)
+            .toList();
     return new LogTail(
         partition.id(),
         partition.topicId(),
@@ -71,7 +71,7 @@ public record LogTail(
         OptionalInt.of(log.lastEpoch()),
         bytes,
         older.isEmpty() ? Optional.empty() : Optional.of(older),
-        mayLackSegments ? Optional.of(true) : Optional.empty());
+        gaps.isEmpty() ? Optional.empty() : Optional.of(gaps));
   }
 
   /** Only the log and the offsets, by which tails from different sources are compared. */
@@ -79,9 +79,13 @@ public record LogTail(
     return new LogTail(id, topicId, broker, from, to);
   }
 
-  /** Whether its log was read, and had no gap between its segments. */
-  public boolean hasAllSegments() {
-    return epoch.isPresent() && mayLackSegments.isEmpty();
+  /** Whether its log was read, and has a segment with any of the offsets from one up to another. */
+  public boolean hasSegmentIn(long first, long end) {
+    OffsetSet left = OffsetSet.plain(first, end).from(from);
+    for (LogFlaw gap : gaps.orElse(List.of())) {
+      left = gap.seen() ? left.minus(OffsetSet.plain(gap.from(), gap.to())) : OffsetSet.EMPTY;
+    }
+    return epoch.isPresent() && !left.isEmpty();
   }
 
   /** After a truncation, other records can come to have the same offsets. */
@@ -117,15 +121,7 @@ public record LogTail(
   /** Returns this tail without the records before an offset. */
   public LogTail startingAt(long offset) {
     return new LogTail(
-        id,
-        topicId,
-        broker,
-        Math.max(from, offset),
-        to,
-        epoch,
-        bytes,
-        olderEpochs,
-        mayLackSegments);
+        id, topicId, broker, Math.max(from, offset), to, epoch, bytes, olderEpochs, gaps);
   }
 
   /** Whether the partition's leader has these records. */

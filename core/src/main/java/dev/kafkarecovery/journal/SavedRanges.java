@@ -67,7 +67,9 @@ public final class SavedRanges {
     for (SavedRange saved : of(tail.id())) {
       TruncatedRange range = saved.range();
       boolean sameLog = range.broker() == tail.broker() && range.topicId().equals(tail.topicId());
-      boolean fillsGap = saved.lacksSegments().isPresent() && tail.hasAllSegments();
+      boolean fillsGap =
+          saved.lostSegments().orElse(List.of()).stream()
+              .anyMatch(lost -> tail.hasSegmentIn(lost.from(), lost.to()));
       if (sameLog
           && !fillsGap
           && range.from() <= tail.from()

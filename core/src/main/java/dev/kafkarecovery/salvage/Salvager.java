@@ -454,6 +454,8 @@ public final class Salvager implements RecordSaver, AutoCloseable {
               gaps.getOrDefault(wanted, OffsetSet.EMPTY),
               offloaded ? EarlierSaves.NONE : earlier);
       deleted.removeIf(gone -> madeByCleaner(wanted, gone, files));
+      List<Offsets> lostSegments =
+          deleted.stream().filter(gone -> betweenSegments(wanted, gone)).toList();
       String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
       SavedRange done =
           new SavedRange(
@@ -464,9 +466,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
               truncatingElection(wanted),
               Optional.empty(),
               files.epochBefore(range.to()),
-              deleted.stream().anyMatch(gone -> betweenSegments(wanted, gone))
-                  ? Optional.of(true)
-                  : Optional.empty());
+              lostSegments.isEmpty() ? Optional.empty() : Optional.of(lostSegments));
       TransactionHeads.save(directory, done, saver.reader(range));
       manifest().add(done);
       listener.accept(SavedContent.read(directory, done));

@@ -20,7 +20,7 @@ import java.util.OptionalInt;
  * @param election what was known at the election; empty if the partition already had a leader
  * @param folder where its manifest is, if not in the directory that was asked for
  * @param lastEpoch the leader epoch of its last record, if that is known
- * @param lacksSegments present if the disk lacked segments, which another copy of it may have
+ * @param lostSegments those of the deleted offsets that another copy of the disk may have
  */
 public record SavedRange(
     TruncatedRange range,
@@ -30,7 +30,7 @@ public record SavedRange(
     Optional<Election> election,
     Optional<String> folder,
     OptionalInt lastEpoch,
-    Optional<Boolean> lacksSegments) {
+    Optional<List<Offsets>> lostSegments) {
   /**
    * The election that truncates a range.
    *
@@ -130,7 +130,6 @@ public record SavedRange(
   }
 
   SavedRange in(Optional<String> other) {
-    return new SavedRange(
-        range, savedAt, deleted, files, election, other, lastEpoch, lacksSegments);
+    return new SavedRange(range, savedAt, deleted, files, election, other, lastEpoch, lostSegments);
   }
 }

@@ -234,7 +234,7 @@ final class OddLogsIT {
     lab.killBroker(2);
     lab.startBroker(2);
     ClusterSnapshot snapshot = cluster.snapshot(Targets.ALL_OFFLINE, LIMIT.multipliedBy(2));
-    assertThat(snapshot.partitions()).hasSize(10).allMatch(one -> one.log(2).isPresent());
+    assertThat(snapshot.partitions()).hasSize(11).allMatch(one -> one.log(2).isPresent());
     assertThat(snapshot.has(MissingEvidence.Kind.BROKER_LOGS)).isFalse();
     lab.awaitServing(2);
   }

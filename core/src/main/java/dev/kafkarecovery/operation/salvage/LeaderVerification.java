@@ -350,7 +350,7 @@ public record LeaderVerification(
         long from = Math.max(mine.from(), theirs.from());
         if (mine.epoch() != theirs.epoch() && from < Math.min(mine.to(), theirs.to())) {
           throw new SalvageException(
-              "broker %d and the leader have different records from offset %d. Copy both folders, reassign the partition to the replica that the unclean election chose, add the others again, and repeat this"
+              "broker %d and the leader have different records from offset %d. Copy both folders, reassign the partition to the broker that the report shows as elected, which may not be the present leader, add the others again, and repeat this"
                   .formatted(follower, from));
         }
       }

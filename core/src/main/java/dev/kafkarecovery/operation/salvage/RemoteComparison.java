@@ -77,7 +77,7 @@ public final class RemoteComparison {
                       range.election(),
                       Optional.of(directory.toString()),
                       range.lastEpoch(),
-                      range.lacksSegments()));
+                      range.lostSegments()));
         }
       }
     } catch (SalvageException e) {
