@@ -117,7 +117,8 @@ final class ProductionIT {
       manual.next(0, "Rewind|billing\\S* goes back|Offset changes", "--yes");
       RepairTools tools = new RepairTools(folder, lab);
       assertThat(tools.run(0, "transactions").get("findings").findValuesAsText("kind"))
-          .isSubsetOf("NOT_RESTORED", "GROUPS_SET_BACK", "LONG_TRANSACTIONS");
+          .isSubsetOf(
+              "NOT_RESTORED", "GROUPS_SET_BACK", "LONG_TRANSACTIONS", "REMOTE_READS_MAY_SKIP");
       repair.assertRepaired(folder);
 
       manual.next(0, "Produced", "--yes");

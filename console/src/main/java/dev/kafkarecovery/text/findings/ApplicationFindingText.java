@@ -65,7 +65,7 @@ public final class ApplicationFindingText {
         new KindText<>(
             GroupCheck.WILL_REPEAT,
             "group",
-            "that would read restored records again",
+            "that would reread restored records",
             "A stopped group would read restored records a second time, and [can be moved past them](salvage.md#records-that-groups-had-read).",
             ApplicationFindingText::repeats));
   }

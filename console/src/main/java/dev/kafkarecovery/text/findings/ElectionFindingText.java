@@ -66,7 +66,7 @@ final class ElectionFindingText {
         new KindText<>(
             ElectionCheck.REMOTE_READS_MAY_SKIP,
             "partition",
-            "may serve stale segments",
+            "risking stale reads",
             "An election may have truncated a [tiered partition](salvage.md#tiered-storage) within an uploaded segment.",
             ElectionFindingText::remoteReads),
         new KindText<>(

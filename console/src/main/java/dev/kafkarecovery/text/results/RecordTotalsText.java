@@ -266,8 +266,7 @@ public record RecordTotalsText(RecordTotals net) {
       Map<String, Long> reasons = new LinkedHashMap<>();
       net.reasonsLeftOut()
           .forEach((status, count) -> reasons.put(BalanceText.status(status), count));
-      String detail =
-          ", and still saved: " + (reasons.size() == 1 ? "records " : "") + shares(reasons);
+      String detail = ", still saved: " + (reasons.size() == 1 ? "records " : "") + shares(reasons);
       parts.add(
           new Part(
               net.leftOut(), Words.number(net.leftOut()), "left out", detail, Part.Kind.LEFT_OUT));
