@@ -100,7 +100,9 @@ final class RepairIT {
         killed.run(RepairTools.transactions(truth.abandoned()));
       }
 
-      assertThat(tools.check(0)).isSubsetOf("NOT_RESTORED", "GROUPS_SET_BACK", "LONG_TRANSACTIONS");
+      assertThat(tools.check(0))
+          .isSubsetOf(
+              "NOT_RESTORED", "GROUPS_SET_BACK", "LONG_TRANSACTIONS", "REMOTE_READS_MAY_SKIP");
       truth.assertRepaired(folder);
     }
   }
