@@ -10,12 +10,14 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.journal.file.UnfinishedRun;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.StartAdvice;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -177,16 +179,7 @@ public final class Advisor {
         outOfDate |= evidence.controllerResponds();
       } else if (finding.step().action() == FindingAction.COLLECT) {
         boolean inVerdicts = steps.stream().anyMatch(step -> step.action() == Action.SAVE);
-        ClusterHealth health = findings.orElseThrow().health();
-        // The election of an offline partition saves what no verdict asks for.
-        boolean anyStopped =
-            evidence.unsaved().open().stream()
-                .filter(
-                    tail ->
-                        !withVerdicts.contains(tail.broker())
-                            || !partitions.decisions().containsKey(tail.id()))
-                .anyMatch(tail -> !health.hasLoaded(tail.broker(), tail.id()));
-        if (anyStopped && !inVerdicts) {
+        if (!inVerdicts && anyLeftToTheCheck(evidence, withVerdicts, partitions)) {
           steps.add(Step.of(finding));
         }
       } else if (!finding.optional()) {
@@ -199,6 +192,26 @@ public final class Advisor {
     if (outOfDate) {
       steps.add(Step.of(Stage.BROKERS, Action.CHECK, List.of()));
     }
+  }
+
+  /** Whether a stopped replica has unsaved records that no verdict and no election deals with. */
+  private static boolean anyLeftToTheCheck(
+      Evidence evidence, Set<Integer> withVerdicts, OfflinePartitions partitions) {
+    ClusterHealth checked = evidence.findings().asOptional().orElseThrow().health();
+    Set<Integer> returnedSinceCheck =
+        new HashSet<>(evidence.cluster().asOptional().orElseThrow().liveIds());
+    returnedSinceCheck.removeAll(checked.cluster().liveIds());
+    for (LogTail tail : evidence.unsaved().open()) {
+      boolean stopped =
+          !checked.hasLoaded(tail.broker(), tail.id())
+              && !returnedSinceCheck.contains(tail.broker());
+      boolean savedByElection =
+          withVerdicts.contains(tail.broker()) && partitions.decisions().containsKey(tail.id());
+      if (stopped && !savedByElection) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static void addCleanUp(

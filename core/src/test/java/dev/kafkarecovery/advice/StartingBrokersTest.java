@@ -341,6 +341,25 @@ final class StartingBrokersTest {
     assertThat(advice.steps()).map(Step::stage).doesNotContain(Stage.UNSAVED_RECORDS);
   }
 
+  @Test
+  void a_broker_that_has_returned_since_the_check_gets_no_save(@TempDir Path folder)
+      throws InterruptedException {
+    Partitions stale = partition("other", 0).alive(1, "0:10").onDisk(3, "0:15").dead(4).isr(4);
+    RepairRig rig = new RepairRig(folder);
+    rig.cluster.put(stale);
+    Collector collector = Advised.collector(rig.context());
+    collector.takeNodes(advise(LONG, stale).recovery());
+    collector.readAll(null, Collector.Scope.ONCE);
+
+    rig.cluster.put(partition("other", 0).alive(1, "0:10").alive(3, "0:15").dead(4).isr(4));
+    collector.takeNodes(Map.of());
+    collector.readPartitions();
+    Advice advice = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(Set.of()));
+
+    assertThat(advice.unsaved().open()).hasSize(1);
+    assertThat(advice.steps()).map(Step::stage).doesNotContain(Stage.UNSAVED_RECORDS);
+  }
+
   @ParameterizedTest
   @CsvSource({"3, false", "4, true"})
   void a_read_partition_is_uncounted_while_none_of_its_brokers_starts(
