@@ -234,6 +234,7 @@ final class LeaderHolesTest {
     addFollowerFrom(0);
     followerDiffers = true;
     assertThat(save("--verify-leaders").at("/volumes/0/state").asText()).isNotEqualTo("RELEASABLE");
+    assertThat(findings()).contains("REPLICAS_FLAWED");
 
     followerDiffers = false;
     assertThat(save("--verify-leaders").at("/volumes/0/state").asText()).isEqualTo("RELEASABLE");

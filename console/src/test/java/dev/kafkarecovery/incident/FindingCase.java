@@ -26,6 +26,7 @@ public enum FindingCase {
       "KEYS_REPLACED"),
   FOLLOWER_LOST(SHARED, ReplicaFindings::followerLost, "BELOW_MIN_ISR", "REPLICAS_OFFLINE"),
   FOLLOWER_DAMAGED(SHARED, ReplicaFindings::followerDamaged, "REPLICAS_FLAWED"),
+  FOLLOWER_NOT_TRUNCATED(SHARED, ReplicaFindings::followerNotTruncated, "REPLICAS_FLAWED"),
   LEADER_DAMAGED_TOO(SHARED, ReplicaFindings::leaderDamagedToo, "HOLES_UNSAVED"),
   MIN_ISR_LOWERED(SHARED, ReplicaFindings::minIsrLowered, "TEMPORARY_SETTINGS"),
   WRITE_BELOW_MIN_ISR(SHARED, ReplicaFindings::writeBelowMinIsr, "HIGH_WATERMARK_BEHIND"),

@@ -150,6 +150,31 @@ final class ReplicaFindings {
     assertThat(cluster.readableOffsets(id)).hasSize(10);
   }
 
+  static void followerNotTruncated(FindingCluster cluster, FindingChecks checks) throws Exception {
+    TopicPartition id = cluster.create("ledger", 3, 2);
+    cluster.write(id, 10);
+    cluster.stop(2);
+    writeKeys(cluster, id, "dropped", "a", "b");
+    cluster.replaceBroker3WithStaleBroker2();
+    checks.tools().elect();
+    writeKeys(cluster, id, "kept", "a", "b", "c");
+    cluster.stop(2);
+    Files.delete(cluster.lab().logDirs(2).get(0).resolve(id + "/leader-epoch-checkpoint"));
+    cluster.start(2);
+    cluster.start(3);
+    cluster.awaitIsr(id, 2, 3);
+
+    checks.expect("REPLICAS_FLAWED", id);
+    cluster.move(id, 3, 2);
+    assertThat(valuesFrom(cluster, id, 10)).containsExactly("dropped", "dropped", "kept");
+    checks.expect("REPLICAS_FLAWED", id);
+
+    cluster.move(id, 2);
+    cluster.move(id, 3, 2);
+    checks.expectEnded("REPLICAS_FLAWED");
+    assertThat(valuesFrom(cluster, id, 10)).containsExactly("kept", "kept", "kept");
+  }
+
   static void leaderDamagedToo(FindingCluster cluster, FindingChecks checks) throws Exception {
     TopicPartition id = withDamagedFollower(cluster, checks);
     cluster.damageFirstBatch(1, id);

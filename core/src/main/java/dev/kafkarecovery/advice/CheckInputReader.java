@@ -103,12 +103,12 @@ final class CheckInputReader {
             OlderMetadata.news(search.history().observations().hints(), stopped.values()),
             found::notJournalled);
     IncidentHistory incident =
-        new LedgerUpdate(context)
+        new FlawedReplicaCheck(context)
             .run(
-                new FlawedReplicaCheck(context).run(seen, health, found),
+                new LedgerUpdate(context)
+                    .run(seen, health, search.searched(), found::notJournalled),
                 health,
-                search.searched(),
-                found::notJournalled);
+                found);
     UnsavedRecords unsaved = comparison.compare(incident, found::notJournalled);
     Set<Integer> lost =
         incident.declarations(health.cluster()).lostBrokers(health.cluster(), stopped);

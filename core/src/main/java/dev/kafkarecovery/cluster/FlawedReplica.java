@@ -1,11 +1,17 @@
 package dev.kafkarecovery.cluster;
 
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
 /**
- * A live replica that a full read has found to lack records which another had.
+ * A live replica that was found to lack records which another had.
  *
  * @param leaderEpoch in which a leader had the records; negative if only a follower had them
  * @param compacted whether the cleaner may remove them from every replica
  * @param to {@link Long#MAX_VALUE} if a corrupt batch is at {@code from}
+ * @param ownEpoch present if it has records of this leader epoch in their place. It may differ
+ *     beyond {@code to} as well
  */
 public record FlawedReplica(
     TopicPartition id,
@@ -14,19 +20,54 @@ public record FlawedReplica(
     int leaderEpoch,
     boolean compacted,
     long from,
-    long to) {
+    long to,
+    OptionalInt ownEpoch) {
   /** Returns a flaw that was just found in a partition with a leader. */
   public static FlawedReplica of(
       PartitionState partition, int broker, boolean compacted, long from, long to) {
     int intactIn =
         partition.leader().orElseThrow() == broker ? ReplicaLog.NO_EPOCH : partition.leaderEpoch();
     return new FlawedReplica(
-        partition.id(), partition.topicId(), broker, intactIn, compacted, from, to);
+        partition.id(),
+        partition.topicId(),
+        broker,
+        intactIn,
+        compacted,
+        from,
+        to,
+        OptionalInt.empty());
+  }
+
+  /** Returns the flaw of a replica that has these records where another has different ones. */
+  public static FlawedReplica diverged(
+      TopicPartition id, String topicId, int broker, int leaderEpoch, EpochRange own) {
+    return new FlawedReplica(
+        id,
+        topicId,
+        broker,
+        leaderEpoch,
+        /* compacted= */ false,
+        own.from(),
+        own.to(),
+        OptionalInt.of(own.epoch()));
+  }
+
+  /** Returns the first of a log's own records at whose offsets another log has another epoch. */
+  public static Optional<EpochRange> firstDifference(List<EpochRange> own, List<EpochRange> other) {
+    for (EpochRange mine : own) {
+      for (EpochRange theirs : other) {
+        long from = Math.max(mine.from(), theirs.from());
+        if (mine.epoch() != theirs.epoch() && from < Math.min(mine.to(), theirs.to())) {
+          return Optional.of(new EpochRange(mine.epoch(), from, mine.to()));
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns the same flaw on another replica, which has copied it. */
   public FlawedReplica on(int other) {
-    return new FlawedReplica(id, topicId, other, leaderEpoch, compacted, from, to);
+    return new FlawedReplica(id, topicId, other, leaderEpoch, compacted, from, to, ownEpoch);
   }
 
   /** Whether both are of one replica's same offsets, in whichever epoch they were found. */
@@ -35,7 +76,7 @@ public record FlawedReplica(
   }
 
   public FlawedReplica startingAt(long offset) {
-    return new FlawedReplica(id, topicId, broker, leaderEpoch, compacted, offset, to);
+    return new FlawedReplica(id, topicId, broker, leaderEpoch, compacted, offset, to, ownEpoch);
   }
 
   /** Returns an offline partition with this flaw, if it is that of a live replica. */
@@ -45,10 +86,7 @@ public record FlawedReplica(
     }
     LogFlaw flaw =
         new LogFlaw(
-            LogFlaw.Kind.HOLE,
-            from,
-            to,
-            "a verification found records missing from offset " + from);
+            LogFlaw.Kind.HOLE, from, to, "records were found to be missing from offset " + from);
     return partition.mapReplicas(
         replica ->
             replica.broker() == broker && replica.online() && replica.storage().isPresent()

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The flaws that verifications have found in live replicas, and that have not ended. They outlast
- * their incident. Thread-safe.
+ * The flaws that were found in live replicas, and that have not ended. They outlast their incident.
+ * Thread-safe.
  */
 public final class FlawedReplicas {
   private final Map<TopicPartition, Set<FlawedReplica>> open = new TreeMap<>();

@@ -88,7 +88,10 @@ record LeaderLogReader(
     // Every check asks for the epoch of each commit, so only a refuted claim is worth records.
     claims.removeIf(
         claim -> Optional.ofNullable(answers.get(claim.id())).filter(claim::refutedBy).isEmpty());
-    claims.forEach(claim -> ends.remove(claim.id()));
+    for (EpochClaim claim : claims) {
+      ends.remove(claim.id());
+      logs.computeIfPresent(claim.id(), (id, log) -> log.withEpochsLost());
+    }
     ends.putAll(
         broker
             .forgottenEpochs()

@@ -11,6 +11,7 @@ import java.util.Set;
  * What the ledger of a partition wants to know of its leader.
  *
  * @param epochs those whose ends decide about the records that were seen
+ * @param droppedFrom the first offset of each run of records that followers must have truncated
  * @param answeredIn the leader epoch in which that is known; empty if something is open
  * @param stopped the brokers whose disks have or may have truncated records, until they follow
  * @param mayBeUnclean whether a list of the unclean elections would settle a count
@@ -18,6 +19,7 @@ import java.util.Set;
 public record LeaderQuestion(
     String topicId,
     List<Integer> epochs,
+    List<Long> droppedFrom,
     OptionalInt answeredIn,
     Set<Integer> stopped,
     boolean mayBeUnclean) {

@@ -59,7 +59,9 @@ public record LogReading(
     SPARSE,
 
     /** It has flaws, and each is {@link LogFlaw#repairable}. */
-    REPAIRABLE
+    REPAIRABLE,
+    /** Its broker misstates where an epoch ends, so that followers truncate too little. */
+    EPOCHS_LOST
   }
 
   /** Returns the reading of a replica; empty if it is unknown what it holds. */
@@ -126,6 +128,9 @@ public record LogReading(
             : replica.onDisk() && disks.oldCopy(replica.broker()).isPresent();
     if (unconfirmed || replica.inUse()) {
       marks.add(Mark.UNCONFIRMED);
+    }
+    if (replica.latestLog().flatMap(ReplicaLog::epochsLost).isPresent()) {
+      marks.add(Mark.EPOCHS_LOST);
     }
     if (replica.damaged()) {
       marks.add(Mark.DAMAGED);

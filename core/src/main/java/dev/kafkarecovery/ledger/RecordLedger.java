@@ -1,5 +1,6 @@
 package dev.kafkarecovery.ledger;
 
+import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.EpochTree;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.OffsetSet;
@@ -214,7 +215,9 @@ public final class RecordLedger {
       live.removeIf(log -> log.is(LogReading.Mark.ON_DISK) || log.is(LogReading.Mark.REMEMBERED));
       follow(live.stream().map(LogReading::broker).toList());
       // After earlier outages there may be records that none of this one's logs had.
-      answeredIn = begun == 1 ? OptionalInt.of(period.epoch + 1) : OptionalInt.empty();
+      // The answer of a leader without its epochs brings a comparison of its followers.
+      boolean settled = begun == 1 && !period.elected.get().is(LogReading.Mark.EPOCHS_LOST);
+      answeredIn = settled ? OptionalInt.of(period.epoch + 1) : OptionalInt.empty();
     }
   }
 
@@ -567,6 +570,7 @@ public final class RecordLedger {
         new LeaderQuestion(
             observations.get(observations.size() - 1).topicId(),
             List.copyOf(epochs),
+            dropped().ranges().stream().map(EpochRange::from).toList(),
             answered() ? answeredIn : OptionalInt.empty(),
             Set.copyOf(stopped),
             mayBeUnclean && periods.stream().anyMatch(period -> !period.electionsListed)));

@@ -3,6 +3,7 @@ package dev.kafkarecovery.operation;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionHealth;
@@ -171,25 +172,47 @@ public record LedgerUpdate(RecoveryContext context) {
         epochs.isEmpty()
             ? Map.of()
             : context.cluster().repairs().logs(health, epochs, context.settings().checkTimeout());
-    new TreeMap<>(logs)
-        .forEach(
-            (id, log) -> {
-              PartitionHealth partition = health.partition(id).orElseThrow();
-              LeaderAnswer answer =
-                  new LeaderAnswer(
-                      id,
-                      partition.topicId(),
-                      partition.leaderEpoch(),
-                      partition.leader(),
-                      log.startOffset(),
-                      new TreeMap<>(log.epochs()),
-                      following.getOrDefault(id, List.of()),
-                      electionsListed);
-              boolean whole = log.epochs().keySet().containsAll(epochs.getOrDefault(id, Set.of()));
-              if (whole && history.observations().isNews(answer)) {
-                news.add(new IncidentEvent.Answered(answer));
-              }
-            });
+    DivergedFollowers followers =
+        new DivergedFollowers(
+            context.cluster(), context.ticker().after(context.settings().checkTimeout()));
+    for (Map.Entry<TopicPartition, LeaderLog> entry : new TreeMap<>(logs).entrySet()) {
+      TopicPartition id = entry.getKey();
+      LeaderLog log = entry.getValue();
+      PartitionHealth partition = health.partition(id).orElseThrow();
+      LeaderAnswer answer =
+          new LeaderAnswer(
+              id,
+              partition.topicId(),
+              partition.leaderEpoch(),
+              partition.leader(),
+              log.startOffset(),
+              new TreeMap<>(log.epochs()),
+              following.getOrDefault(id, List.of()),
+              electionsListed);
+      boolean whole = log.epochs().keySet().containsAll(epochs.getOrDefault(id, Set.of()));
+      if (!whole || !history.observations().isNews(answer)) {
+        continue;
+      }
+      Optional<List<FlawedReplica>> diverged =
+          log.epochsLost()
+              ? followers.find(partition, answer.following(), mayDifferAt(history, id, log))
+              : Optional.of(List.of());
+      // The leader is asked again until its followers are compared too.
+      if (diverged.isPresent()) {
+        for (FlawedReplica flaw : diverged.get()) {
+          news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false));
+        }
+        news.add(new IncidentEvent.Answered(answer));
+      }
+    }
     return news;
+  }
+
+  /** Returns the offsets at which a follower may have kept records, in ascending order. */
+  private static Set<Long> mayDifferAt(IncidentHistory history, TopicPartition id, LeaderLog log) {
+    Set<Long> offsets = new TreeSet<>(history.salvage().question(id).orElseThrow().droppedFrom());
+    log.epochs().values().forEach(end -> offsets.add(end.endOffset()));
+    offsets.removeIf(offset -> offset < log.startOffset() || offset >= log.endOffset());
+    return offsets;
   }
 }

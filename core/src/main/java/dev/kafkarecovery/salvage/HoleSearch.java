@@ -156,11 +156,20 @@ public final class HoleSearch {
 
   /** Whether a chunk begins with an intact batch before this offset. */
   public static boolean beginsBefore(LogChunk chunk, long offset) {
+    return firstBatch(chunk).filter(first -> first.from() < offset).isPresent();
+  }
+
+  /** Returns the epoch and the offsets of a chunk's first batch; empty unless it is intact. */
+  public static Optional<EpochRange> firstBatch(LogChunk chunk) {
     try {
-      RecordBatch first = MemoryRecords.readableRecords(chunk.batches()).firstBatch();
-      return first != null && first.isValid() && first.baseOffset() < offset;
+      return Optional.ofNullable(MemoryRecords.readableRecords(chunk.batches()).firstBatch())
+          .filter(RecordBatch::isValid)
+          .map(
+              first ->
+                  new EpochRange(
+                      first.partitionLeaderEpoch(), first.baseOffset(), first.nextOffset()));
     } catch (KafkaException | IllegalArgumentException damaged) {
-      return false;
+      return Optional.empty();
     }
   }
 

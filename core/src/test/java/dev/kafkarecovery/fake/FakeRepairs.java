@@ -339,8 +339,8 @@ public final class FakeRepairs implements ClusterRepairs {
                                                     .filter(end -> end.epoch() <= epoch)
                                                     .findFirst()
                                                     .orElse(
-                                                        new EpochEnd(
-                                                            epoch, log.startOffset()))))))));
+                                                        new EpochEnd(epoch, log.startOffset())))),
+                                log.epochsLost().isPresent()))));
     return logs;
   }
 

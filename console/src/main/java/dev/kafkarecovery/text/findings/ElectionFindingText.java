@@ -85,7 +85,7 @@ final class ElectionFindingText {
             FlawedReplicaCheck.REPLICAS_FLAWED,
             "partition",
             "with a flawed replica",
-            "`save --verify-leaders` has found a live replica with a hole or a corrupt batch, and it still has that flaw.",
+            "A live replica still has a hole or a corrupt batch that `save --verify-leaders` has found, or records that it did not truncate because its leader had lost its epochs.",
             ElectionFindingText::flawed),
         new KindText<>(
             FlawedReplicaCheck.HOLES_UNSAVED,
@@ -235,7 +235,9 @@ final class ElectionFindingText {
                   flaw.id(),
                   flaw.broker(),
                   leads ? "LEADS, and " : "",
-                  HistoryText.hole(new SavedRange.Offsets(flaw.from(), flaw.to()))));
+                  flaw.ownEpoch().isPresent()
+                      ? "RECORDS THAT IT FAILED TO TRUNCATE, from offset " + flaw.from()
+                      : HistoryText.hole(new SavedRange.Offsets(flaw.from(), flaw.to()))));
     }
     return lines;
   }
@@ -271,7 +273,7 @@ final class ElectionFindingText {
     return new Description(
         "records missing if it leads",
         withoutIntactReplica(finding, all)
-            + "Kafka counts these replicas as in sync, and never copies the missing records to them. Keep the stopped brokers' volumes. Copy each flawed replica's folder, and reassign the partition to its other live replicas with kafka-reassign-partitions.sh. Add a replica only afterwards, since a new replica copies its leader's holes. Until then the partition has fewer copies, and before Kafka 3.7 acks=all writes fail if they are fewer than the minimum ISR. Restore after the replacement, or those records come twice.",
+            + "Kafka can count these replicas as in sync, and never copies the missing records to them. Keep the stopped brokers' volumes. Copy each flawed replica's folder, and reassign the partition to its other live replicas with kafka-reassign-partitions.sh. Add a replica only afterwards, since a new replica copies its leader's holes. Until then the partition has fewer copies, and before Kafka 3.7 acks=all writes fail if they are fewer than the minimum ISR. Restore after the replacement, or those records come twice.",
         flaws(finding, all));
   }
 }

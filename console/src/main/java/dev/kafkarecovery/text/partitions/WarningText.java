@@ -171,7 +171,7 @@ public final class WarningText {
           "More may be lost than shown in %s: broker %d has records only in tiered storage, and Kafka deletes remote segments that reach beyond its log."
               .formatted(partitions, broker);
       case LEADER_LOST_EPOCHS ->
-          "Broker %d has lost leader epochs of %s, so its followers will not truncate what differs, and would lead without its records. Save the other replicas, including those that are down. Only after that and the election, reassign these partitions to it alone, which deletes those replicas, and add them again. A broker that is down keeps its copy: get its verdict before it starts."
+          "Broker %d has lost leader epochs of %s, so its followers will not truncate what differs, and would lead without its records. Run a check right after the election: it names the replicas to replace. Get the verdict of a broker that is down before it starts."
               .formatted(broker, Words.partitions(ids));
       case NO_LEADER_EPOCHS ->
           "Logs of %s are in message format v0 or v1, without leader epochs. They are compared by length; if they diverged, more is lost than shown."

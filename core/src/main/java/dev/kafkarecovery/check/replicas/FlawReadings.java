@@ -63,6 +63,10 @@ final class FlawReadings {
       for (int broker : health.partition(flaw.id()).map(PartitionHealth::isr).orElse(List.of())) {
         byBroker.computeIfAbsent(broker, any -> new LinkedHashSet<>()).add(flaw.on(broker));
       }
+      // Records of its own can keep a follower out of the ISR.
+      if (flaw.ownEpoch().isPresent()) {
+        byBroker.computeIfAbsent(flaw.broker(), any -> new LinkedHashSet<>()).add(flaw);
+      }
     }
     byBroker.keySet().retainAll(health.liveBrokers());
     byBroker.keySet().removeAll(health.silent());
@@ -118,6 +122,13 @@ final class FlawReadings {
     LogChunk chunk = answer.asOptional().orElse(null);
     if (chunk == null) {
       return answer.equals(LogChunk.CORRUPT) ? Records.MISSING : Records.UNKNOWN;
+    }
+    if (flaw.ownEpoch().isPresent() && chunk.startOffset() <= offset) {
+      return HoleSearch.firstBatch(chunk)
+          .map(
+              first ->
+                  first.epoch() == flaw.ownEpoch().getAsInt() ? Records.MISSING : Records.SERVED)
+          .orElse(Records.UNKNOWN);
     }
     if (chunk.startOffset() > flaw.to()) {
       return Records.EXPIRED;

@@ -22,8 +22,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Tests the flaws that a verification has found again, with one fetch from each replica, since a
- * follower copies its leader's holes.
+ * Tests the flaws that were found earlier again, with one fetch from each replica, since a follower
+ * copies its leader's holes.
  */
 public record FlawedReplicaCheck(RecoveryContext context) {
   public static final FindingKind<FlawedReplica> REPLICAS_FLAWED =

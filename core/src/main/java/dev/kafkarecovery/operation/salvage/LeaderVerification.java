@@ -310,16 +310,23 @@ public record LeaderVerification(
     for (int follower :
         partition.brokers(replica -> replica.online() && replica.broker() != leader)) {
       try {
-        List<Offsets> lacked = holesOf(follower, partition, search, expiry, gaps, epochs);
-        lacked.removeAll(holes);
-        List<EpochRange> own = Offsets.setOf(lacked).minus(skippedByLeader).ranges();
-        if (!own.isEmpty()) {
+        List<Offsets> ownGaps = new ArrayList<>();
+        Optional<FlawedReplica> diverged =
+            diverged(
+                partition, follower, readFollower(follower, partition, search, ownGaps), epochs);
+        if (diverged.isPresent()) {
+          flaws.add(diverged.get());
           result
               .failed()
               .putIfAbsent(
-                  partition.id(),
-                  "broker %d lacks records from offset %d, and must not lead: do what a check says about that replica, and repeat this"
-                      .formatted(follower, own.get(0).from()));
+                  partition.id(), unfitToLead(diverged.get().broker(), diverged.get().from()));
+          continue;
+        }
+        List<Offsets> lacked = holesOf(follower, partition, search, expiry, gaps, ownGaps);
+        lacked.removeAll(holes);
+        List<EpochRange> own = Offsets.setOf(lacked).minus(skippedByLeader).ranges();
+        if (!own.isEmpty()) {
+          result.failed().putIfAbsent(partition.id(), unfitToLead(follower, own.get(0).from()));
         }
         for (EpochRange hole : latest(own)) {
           flaws.add(
@@ -341,20 +348,34 @@ public record LeaderVerification(
   }
 
   /**
-   * A leader that has lost its epochs does not make a diverged follower truncate, and only their
-   * batches show that afterwards.
+   * Returns the flaw of a follower or its leader, if their batches differ. A leader that has lost
+   * its epochs does not make a diverged follower truncate, and that follower may lead by now.
    */
-  private static void requireSameEpochs(int follower, List<EpochRange> own, List<EpochRange> led) {
-    for (EpochRange mine : own) {
-      for (EpochRange theirs : led) {
-        long from = Math.max(mine.from(), theirs.from());
-        if (mine.epoch() != theirs.epoch() && from < Math.min(mine.to(), theirs.to())) {
-          throw new SalvageException(
-              "broker %d and the leader have different records from offset %d. Copy both folders, reassign the partition to the broker that the report shows as elected, which may not be the present leader, add the others again, and repeat this"
-                  .formatted(follower, from));
-        }
+  private Optional<FlawedReplica> diverged(
+      PartitionState partition, int follower, List<EpochRange> own, List<EpochRange> led) {
+    Optional<EpochRange> ofFollower = FlawedReplica.firstDifference(own, led);
+    if (ofFollower.isEmpty()) {
+      return Optional.empty();
+    }
+    for (FlawedReplica known : journalled.flawed().of(partition.id())) {
+      if (known.ownEpoch().isPresent()) {
+        return Optional.of(known);
       }
     }
+    EpochRange ofLeader = FlawedReplica.firstDifference(led, own).orElseThrow();
+    boolean leaderIsOlder = ofLeader.epoch() < ofFollower.get().epoch();
+    return Optional.of(
+        FlawedReplica.diverged(
+            partition.id(),
+            partition.topicId(),
+            leaderIsOlder ? partition.leader().orElseThrow() : follower,
+            leaderIsOlder ? ReplicaLog.NO_EPOCH : partition.leaderEpoch(),
+            leaderIsOlder ? ofLeader : ofFollower.get()));
+  }
+
+  private static String unfitToLead(int broker, long offset) {
+    return "broker %d lacks records from offset %d, and must not lead: do what a check says about that replica, and repeat this"
+        .formatted(broker, offset);
   }
 
   private static <T> List<T> latest(List<T> holes) {
@@ -392,11 +413,8 @@ public record LeaderVerification(
       HoleSearch search,
       Expiry expiry,
       List<Offsets> gapsOfLeader,
-      List<EpochRange> epochsOfLeader)
+      List<Offsets> gaps)
       throws InterruptedException {
-    if (partition.log(follower).isEmpty()) {
-      throw new SalvageException("broker %d has not answered".formatted(follower));
-    }
     List<Offsets> holes = new ArrayList<>();
     TruncatedRange led = span(shared(partition));
     long start = partition.log(follower).orElseThrow().startOffset();
@@ -411,28 +429,38 @@ public record LeaderVerification(
             search.timestampAt(led, lastLacked), partition.replica(follower).orElseThrow())) {
       holes.add(new Offsets(led.from(), start));
     }
+    if (!gaps.equals(gapsOfLeader)) {
+      for (TruncatedRange range : shared(partition, follower)) {
+        holes.addAll(search.holes(range, gaps, compacted(expiry)));
+      }
+    }
+    return holes;
+  }
 
+  /** Reads a follower's log, adds its gaps, and returns the offsets of each of its epochs. */
+  private List<EpochRange> readFollower(
+      int follower, PartitionState partition, HoleSearch search, List<Offsets> gaps)
+      throws InterruptedException {
+    ReplicaLog own =
+        partition
+            .log(follower)
+            .orElseThrow(
+                () -> new SalvageException("broker %d has not answered".formatted(follower)));
+    TruncatedRange led = span(shared(partition));
     List<TruncatedRange> ranges = shared(partition, follower);
-    List<Offsets> gaps = new ArrayList<>();
-    ReplicaLog own = partition.log(follower).orElseThrow();
     // The range goes on where this follower parts from the disks and its leader does not.
     long from = ranges.isEmpty() ? Math.max(led.from(), localStart(own)) : span(ranges).from();
     long to =
         Math.max(
             ranges.isEmpty() ? 0 : span(ranges).to(),
             partition.isr().contains(follower) ? Math.min(led.to(), own.endOffset()) : 0);
-    if (from < to) {
-      TruncatedRange read =
-          new TruncatedRange(
-              partition.id(), partition.topicId(), follower, follower, from, to, own.endOffset());
-      requireSameEpochs(follower, search.gaps(read, gaps), epochsOfLeader);
+    if (from >= to) {
+      return List.of();
     }
-    if (!gaps.equals(gapsOfLeader)) {
-      for (TruncatedRange range : ranges) {
-        holes.addAll(search.holes(range, gaps, compacted(expiry)));
-      }
-    }
-    return holes;
+    return search.gaps(
+        new TruncatedRange(
+            partition.id(), partition.topicId(), follower, follower, from, to, own.endOffset()),
+        gaps);
   }
 
   /** Without the topic's policy every gap counts, which can only save too much. */
