@@ -20,8 +20,11 @@ import org.apache.kafka.common.requests.FetchResponse;
 /**
  * A broker's answer that its log has the very epoch that was asked for. It says the same of every
  * epoch before its list begins, as after the loss of its checkpoint.
+ *
+ * @param leaderEpoch the partition's present one, within which the records before the end stay the
+ *     same
  */
-record EpochClaim(TopicPartition id, String topicId, EpochEnd end) {
+record EpochClaim(TopicPartition id, String topicId, int leaderEpoch, EpochEnd end) {
   /** Returns the epoch to look up next, which can spare a fetch of records. */
   int adjacentEpoch() {
     return end.epoch() > 0 ? end.epoch() - 1 : 1;
@@ -41,10 +44,11 @@ record EpochClaim(TopicPartition id, String topicId, EpochEnd end) {
   }
 
   /**
-   * Returns the ends that the batches show, for one claim of each partition. Those whose batches
+   * Searches the batches for the true ends, for one claim of each partition. Those whose batches
    * cannot be read are missing, since the claim could understate a loss.
    */
-  static Map<TopicPartition, EpochEnd> check(Collection<EpochClaim> claims, ReplicaFetcher fetcher)
+  static Map<TopicPartition, EpochBisection> check(
+      Collection<EpochClaim> claims, ReplicaFetcher fetcher)
       throws BrokerException, InterruptedException {
     Map<TopicPartition, EpochBisection> checks = new HashMap<>();
     claims.forEach(claim -> checks.put(claim.id, new EpochBisection(claim.end)));
@@ -74,9 +78,7 @@ record EpochClaim(TopicPartition id, String topicId, EpochEnd end) {
               });
       checks.keySet().removeAll(unanswered);
     }
-    Map<TopicPartition, EpochEnd> ends = new HashMap<>();
-    checks.forEach((id, check) -> ends.put(id, check.result()));
-    return ends;
+    return checks;
   }
 
   private static boolean tellFirstBatch(PartitionData data, EpochBisection check) {

@@ -76,7 +76,8 @@ record LeaderLogReader(
               && end.epoch() == epoch
               && end.endOffset() > log.startOffset()) {
             PartitionHealth partition = Objects.requireNonNull(partitions.get(id));
-            EpochClaim claim = new EpochClaim(id, partition.topicId(), end);
+            EpochClaim claim =
+                new EpochClaim(id, partition.topicId(), partition.leaderEpoch(), end);
             // The present epoch may have no record yet.
             if (Math.max(epoch, claim.adjacentEpoch()) < partition.leaderEpoch()) {
               claims.add(claim);
@@ -92,13 +93,8 @@ record LeaderLogReader(
       ends.remove(claim.id());
       logs.computeIfPresent(claim.id(), (id, log) -> log.withEpochsLost());
     }
-    ends.putAll(
-        broker
-            .forgottenEpochs()
-            .check(
-                claims,
-                id -> Objects.requireNonNull(partitions.get(id)).leaderEpoch(),
-                new ReplicaFetcher(broker, deadline)));
+    ends.putAll(broker.forgottenEpochs().check(claims, new ReplicaFetcher(broker, deadline)));
+
     epochs.forEach(
         (id, epoch) -> {
           EpochEnd end = ends.get(id);

@@ -294,7 +294,8 @@ final class ReplicaLogReader {
         (partition, epoch) -> {
           EpochEnd end = found.getOrDefault(partition.id(), Optional.empty()).orElse(null);
           if (end != null && end.epoch() == epoch && end.endOffset() > 0) {
-            EpochClaim claim = new EpochClaim(partition.id(), partition.topicId(), end);
+            EpochClaim claim =
+                new EpochClaim(partition.id(), partition.topicId(), partition.leaderEpoch(), end);
             claims.put(partition.id(), claim);
             adjacent.put(partition, claim.adjacentEpoch());
           }
@@ -309,7 +310,8 @@ final class ReplicaLogReader {
                     .filter(claim::confirmedBy)
                     .isPresent());
     found.keySet().removeAll(claims.keySet());
-    check(List.copyOf(claims.values()), lookups.keySet())
+    forgotten
+        .check(claims.values(), fetcher)
         .forEach(
             (id, end) -> {
               found.put(id, Optional.of(end));
@@ -346,20 +348,13 @@ final class ReplicaLogReader {
                             new EpochClaim(
                                 partition.id(),
                                 partition.topicId(),
+                                partition.leaderEpoch(),
                                 new EpochEnd(epoch, log.endOffset()))));
           }
         });
-    Map<TopicPartition, EpochEnd> ends = check(claims, lookups.keySet());
+    Map<TopicPartition, EpochEnd> ends = forgotten.check(claims, fetcher);
     // A claim stands only if the records were deleted meanwhile, and then it shows nothing.
     claims.forEach(claim -> ends.remove(claim.id(), claim.end()));
     return ends;
-  }
-
-  private Map<TopicPartition, EpochEnd> check(
-      List<EpochClaim> claims, Set<PartitionState> partitions)
-      throws BrokerException, InterruptedException {
-    Map<TopicPartition, Integer> leaderEpochs = new HashMap<>();
-    partitions.forEach(partition -> leaderEpochs.put(partition.id(), partition.leaderEpoch()));
-    return forgotten.check(claims, id -> Objects.requireNonNull(leaderEpochs.get(id)), fetcher);
   }
 }

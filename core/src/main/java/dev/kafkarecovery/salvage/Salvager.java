@@ -328,15 +328,23 @@ public final class Salvager implements RecordSaver, AutoCloseable {
   }
 
   /**
-   * A follower copies the gaps of a compacted leader before its own cleaner has run. Such a log
-   * skips offsets within its segments too.
+   * A follower copies the gaps of a compacted leader before its own cleaner has run. A cleaner
+   * works from the log start on, so it has passed a gap if offsets are skipped behind that too.
    */
-  private boolean madeByCleaner(TruncatedRange range, Offsets missing, ReplicaFiles files) {
+  private boolean madeByCleaner(
+      TruncatedRange range, Offsets gone, OffsetSet allGone, ReplicaFiles files) {
+    if (!mayBeCompacted(range) || !betweenSegments(range, gone)) {
+      return false;
+    }
+    OffsetSet skippedBetweenFiles = Offsets.setOf(files.missing(range)).minus(allGone);
+    return !skippedBetweenFiles.from(gone.to()).isEmpty()
+        || files.of(range).stream()
+            .anyMatch(file -> file.firstOffset() >= gone.to() && file.skipsOffsets());
+  }
+
+  private boolean mayBeCompacted(TruncatedRange range) {
     TopicPolicy policy = policies.get(range.partition().topic());
-    return betweenSegments(range, missing)
-        && (policy == null || policy.compacted())
-        && files.of(range).stream()
-            .anyMatch(file -> file.firstOffset() >= missing.to() && file.skipsOffsets());
+    return policy == null || policy.compacted();
   }
 
   private boolean betweenSegments(TruncatedRange range, Offsets missing) {
@@ -453,7 +461,8 @@ public final class Salvager implements RecordSaver, AutoCloseable {
               files,
               gaps.getOrDefault(wanted, OffsetSet.EMPTY),
               offloaded ? EarlierSaves.NONE : earlier);
-      deleted.removeIf(gone -> madeByCleaner(wanted, gone, files));
+      OffsetSet allGone = Offsets.setOf(deleted);
+      deleted.removeIf(gone -> madeByCleaner(wanted, gone, allGone, files));
       List<Offsets> lostSegments =
           deleted.stream().filter(gone -> betweenSegments(wanted, gone)).toList();
       String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
@@ -471,14 +480,21 @@ public final class Salvager implements RecordSaver, AutoCloseable {
       manifest().add(done);
       listener.accept(SavedContent.read(directory, done));
       replicas.put(path, files);
-      for (Offsets gone : deleted) {
-        notes.add(
-            (gone.to() <= remote.getOrDefault(wanted, 0L)
-                    ? "%s: broker %d has offsets %d to %d only in tiered storage, so they are saved only from copied segments"
-                    : "%s: broker %d has deleted the offsets %d to %d, or they are damaged")
-                .formatted(range.partition(), range.broker(), gone.from(), gone.to() - 1));
-      }
+      deleted.forEach(gone -> notes.add(note(wanted, gone)));
     }
+  }
+
+  private String note(TruncatedRange range, Offsets gone) {
+    String what = "has deleted the offsets %d to %d, or they are damaged";
+    if (gone.to() <= remote.getOrDefault(range, 0L)) {
+      what =
+          "has offsets %d to %d only in tiered storage, so they are saved only from copied segments";
+    } else if (mayBeCompacted(range) && betweenSegments(range, gone)) {
+      what =
+          "lacks the offsets %d to %d between two segments. They count as lost, although compaction may explain that: only a cleaner-offset-checkpoint beside the log would show it";
+    }
+    return "%s: broker %d %s"
+        .formatted(range.partition(), range.broker(), what.formatted(gone.from(), gone.to() - 1));
   }
 
   /**

@@ -228,6 +228,10 @@ final class SalvagerTest {
 
   private List<SavedRange.Offsets> saveWithLostSegment(int cleaned) throws InterruptedException {
     logs.log(P, 2).fill(1, 30).skip(10).fill(1, 50).skip(cleaned).fill(1, 60);
+    return saveWithGap();
+  }
+
+  private List<SavedRange.Offsets> saveWithGap() throws InterruptedException {
     LogFlaw gap = new LogFlaw(LogFlaw.Kind.GAP, 30, 40, "a segment is gone");
     PartitionState partition =
         logs.election(P, 20, 2)
@@ -267,6 +271,13 @@ final class SalvagerTest {
 
     assertThat(save(20).failed()).isEmpty();
     assertThat(savedBytes()).isEqualTo(intact.bytesFrom(20));
+  }
+
+  @Test
+  void a_gap_before_a_segment_whose_first_records_were_cleaned_is_not_missing() throws Exception {
+    logs.log(P, 2).fill(1, 30).skip(15).fill(1, 60);
+
+    assertThat(saveWithGap()).isEmpty();
   }
 
   @Test

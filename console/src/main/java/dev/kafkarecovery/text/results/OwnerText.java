@@ -129,7 +129,7 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
                   parting.partition(),
                   parting.current()
                       ? parting.at().map(at -> " (by " + time(at) + ")").orElse("")
-                      : " (only if an unclean election dropped the records there)"));
+                      : " (a clean election may explain this one, and going back then only repeats records)"));
     }
     return Optional.of(
         "A consumer that stores its offsets outside Kafka must go back to the lowest of these that it had passed when that leader changed: %s.%s%s%s"
@@ -138,7 +138,7 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
                 places.size() > named ? " The report for this --topic has all." : "",
                 uncertain.isEmpty()
                     ? ""
-                    : " In %s, the offset of an earlier election may be too high, since a later one replaced that log. A consumer that read between them is sure to miss nothing only from the log start."
+                    : " In %s, the offset of an earlier election may be too high, since a later one may have replaced that log. A consumer that read between them is sure to miss nothing only from the log start."
                         .formatted(Words.few(uncertain, named)),
                 net.unknown()
                     ? " If there was an earlier unclean election, a log that was not read may have parted before that."

@@ -416,7 +416,8 @@ public record ReportText(IncidentReport report, String cluster) {
                   Words.brokers(lost),
                   holding.isEmpty()
                       ? ""
-                      : " For later elections: " + JournalText.lostOption(holding)));
+                      : " Keep a volume until a save says that it can be released, which may need --verify-leaders. For later elections: "
+                          + JournalText.lostOption(holding)));
     }
     Map<Integer, List<String>> seen = new TreeMap<>();
     for (Uptimes.Change change : report.brokers()) {

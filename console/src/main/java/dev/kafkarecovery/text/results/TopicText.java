@@ -13,7 +13,9 @@ import dev.kafkarecovery.journal.IncidentReport.Topic;
 import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.journal.RecordTotals;
 import dev.kafkarecovery.journal.WriteAccess;
+import dev.kafkarecovery.journal.repairs.FindingSummary;
 import dev.kafkarecovery.journal.repairs.RepairChange;
+import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.ExternalElection;
@@ -88,13 +90,22 @@ record TopicText(IncidentReport report) {
             .map(parting -> new TopicPartition(topic.topic(), parting.partition()))
             .distinct()
             .toList();
-    boolean tiered =
-        report.checks().stream()
-            .flatMap(check -> check.findings().stream())
-            .filter(found -> found.kind().equals(ElectionCheck.REMOTE_READS_MAY_SKIP.code()))
-            .anyMatch(
-                found -> ids.stream().anyMatch(id -> found.subjects().contains(id.toString())));
-    return tiered ? Optional.of(WarningText.staleRemoteReads(ids)) : Optional.empty();
+    boolean mayBeUnnamed = false;
+    for (RepairHistory.LastCheck check : report.checks()) {
+      for (FindingSummary found : check.findings()) {
+        if (!found.kind().equals(ElectionCheck.REMOTE_READS_MAY_SKIP.code())) {
+          continue;
+        }
+        if (ids.stream().anyMatch(id -> found.subjects().contains(id.toString()))) {
+          return Optional.of(WarningText.staleRemoteReads(ids));
+        }
+        // A journal has only the first names of a finding.
+        mayBeUnnamed |= found.subjects().size() < found.count();
+      }
+    }
+    return mayBeUnnamed && !ids.isEmpty() && !topic.internal()
+        ? Optional.of("If this topic uses tiered storage: " + WarningText.staleRemoteReads(ids))
+        : Optional.empty();
   }
 
   private String external(ExternalElection election, boolean anyLater) {
