@@ -1,8 +1,10 @@
 package dev.kafkarecovery.advice;
 
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ElectionCost;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -60,7 +62,11 @@ public record WaitOrElect(int partitions, Waiting waiting, Electing electing) {
       awaited.addAll(inSync);
       if (inSync.isEmpty()) {
         awaited.addAll(decision.brokers());
-        awaited.addAll(decision.better());
+        // The steps bring back an in-sync broker whose disk is at hand, and elect no stale one.
+        if (Collections.disjoint(
+            decision.stopped(), decision.partition().brokers(Replica::onDisk))) {
+          awaited.addAll(decision.better());
+        }
         stopped.addAll(decision.brokers());
       } else {
         returning++;

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 /**
  * What elections truncate, split by whether it can be put back. The counts are of offsets.
  *
- * @param saved what a salvage can read, and a restore may write
+ * @param saved what a salvage can read, and a restore may write or leave out as abandoned
  * @param older what lies before the elected log. An election does not save it, and a later save can
  * @param lost all else that is counted
  * @param internal those of {@code lost} that belong to Kafka's own topics
@@ -62,7 +62,8 @@ public record ElectionCost(
   }
 
   private static ElectionCost of(DataLoss loss, boolean internal, long unreadable, boolean remote) {
-    long saved = internal ? 0 : Math.max(0, loss.removed() - unreadable);
+    // The last leader of an internal partition already lacked its abandoned records.
+    long saved = Math.max(0, (internal ? loss.abandoned() : loss.removed()) - unreadable);
     long older = internal || unreadable > 0 ? 0 : loss.older();
     long lost = loss.lost().orElse(0) + loss.abandoned() - saved - older;
     return new ElectionCost(

@@ -34,7 +34,7 @@ public final class RestoreText {
       case REMOVED_SINCE -> "Consumers may have read them already.";
       case ABANDONED -> "The partition has gone on without them.";
       case POSSIBLY_RESENT ->
-          "The leader has the same key and value, or has deleted that part of its log.";
+          "The leader has the same key and value, or has deleted that part of its log. Each of its records stands for only one saved record.";
       case OPEN_TRANSACTION -> "They may have been aborted, and would become visible.";
       case POSSIBLY_DELETED ->
           "A part of the log was cleaned or deleted, so a tombstone may be gone.";

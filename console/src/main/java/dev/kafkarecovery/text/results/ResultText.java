@@ -290,7 +290,13 @@ public final class ResultText {
     }
     if (seen.log(leader).filter(log -> log.endOffset() == 0).isPresent()) {
       // Perhaps its disk is new: nobody can tell while the others in sync are down.
-      return "broker %d is leader again, with an empty log".formatted(leader);
+      boolean allEmpty =
+          seen.replicas().stream()
+              .allMatch(
+                  replica ->
+                      replica.log().asOptional().filter(log -> log.endOffset() == 0).isPresent());
+      return "broker %d is leader again, with an empty log%s"
+          .formatted(leader, allEmpty ? " like every replica" : "");
     }
     if (other.code() == ResultCode.CAME_BACK_WITH_LOSS) {
       String lost =

@@ -128,7 +128,7 @@ public final class RestorePresenter {
               row(
                   StepRow.State.OPTIONAL,
                   "Review " + Words.count(leftOut, "doubtful record"),
-                  "",
+                  "among those left out",
                   List.of(
                       "The review compares these with their topics. Decide on any that stay doubtful with the topics' owners. Some may have been acknowledged, but restoring them could repeat records, or bring back ones that were dropped, deleted or never committed. They stay in the salvage directory."),
                   review));

@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.regex.Matcher;
@@ -199,7 +200,8 @@ final class HistoryPictureTest {
   void a_known_hole_is_marked_on_its_bar() {
     PartitionState intact = partition("t", 0).alive(1, "0:160").alive(2, "0:150").build();
     PartitionState partition =
-        new FlawedReplica(intact.id(), intact.topicId(), 1, 0, false, 50, 145).mark(intact);
+        new FlawedReplica(intact.id(), intact.topicId(), 1, 0, false, 50, 145, OptionalInt.empty())
+            .mark(intact);
     List<String> lines = draw(partition, 1, AffectedClients.NONE, 76);
     assertThat(bar(lines, 1).indexOf("=x="))
         .isStrictlyBetween(column(lines, 0), column(lines, 150));

@@ -68,6 +68,33 @@ final class WaitOrElectTest {
   }
 
   @Test
+  void a_stale_starting_replica_is_not_waited_for_beside_the_disk_of_an_in_sync_one() {
+    ConsoleRig console = recovery();
+    console.cluster.put(
+        partition("better", 0).alive(1, "0:100").onDisk(3, "0:150").onDisk(4, "0:170").isr(4));
+    console.refresh();
+
+    assertThat(console.press("v").row("▸ better")).contains("broker 4").doesNotContain("min");
+  }
+
+  @Test
+  void abandoned_records_of_an_internal_topic_are_saved_and_not_lost() {
+    ConsoleRig console = new ConsoleRig(folder, true, "", false).window(200, 50);
+    console.salvage = Optional.of(folder.resolve("saved"));
+    console.cluster.put(
+        partition("__consumer_offsets", 0)
+            .alive(1, "0:41")
+            .alive(2, "0:38 1:46")
+            .onDisk(3, "0:38 1:46 2:61")
+            .isr(3));
+    console.refresh();
+
+    assertThat(console.press("a", "c").row("Lost for good"))
+        .contains(" 15 records")
+        .doesNotContain("18");
+  }
+
+  @Test
   void one_key_takes_back_the_choice_for_many_partitions() {
     ConsoleRig console = recovery().press("v", "@catalog.prices");
     String recommended = console.row("catalog.prices");
