@@ -20,7 +20,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.journal.IncidentLog;
-import dev.kafkarecovery.journal.LossHints;
+import dev.kafkarecovery.journal.Observations;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.operation.salvage.DiskComparison;
@@ -287,7 +287,7 @@ final class SaveCommand extends VerbCommand {
       output.line(SaveText.withoutLiveReplica(after.alone()));
     }
     if (collected.complete()) {
-      LossHints verified = log.history().observations().hints();
+      Observations verified = log.history().observations();
       disks
           .listing()
           .contents()
@@ -331,7 +331,7 @@ final class SaveCommand extends VerbCommand {
       throws InterruptedException {
     LeaderVerification verification =
         new LeaderVerification(
-            proposal.snapshot(), proposal.brokers(), context.history().observations().hints());
+            proposal.snapshot(), proposal.brokers(), context.history().observations());
     LeaderVerification.Result found = verification.run(context, environment.stop()::requested);
     output.line(
         "Verifying the leaders of %s: %s."
@@ -354,7 +354,7 @@ final class SaveCommand extends VerbCommand {
       int broker,
       DiskContents disk,
       Set<Integer> ownDisks,
-      LossHints verified) {
+      Observations verified) {
     Optional<LeaderVerification> offer = after.beforeRelease(broker, disk, verified);
     return SaveText.verdict(after, broker, disk, ownDisks, offer.isPresent())
         + offer

@@ -4,7 +4,6 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.IncidentEvent.ElectionsSuspected.Suspicion;
 import dev.kafkarecovery.journal.IncidentEvent.LeaderVerified;
 import dev.kafkarecovery.ledger.UnknownLoss;
-import dev.kafkarecovery.salvage.SavedRange;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -23,7 +22,6 @@ public final class LossHints {
   private record WholeLog(Instant at, String directory) {}
 
   private final Map<TopicPartition, List<LeaderVerified>> verified = new HashMap<>();
-  private final Map<TopicPartition, Set<SavedRange.Offsets>> holesOfLeaders = new HashMap<>();
 
   /** The logs that were saved whole, and that no restore has compared with their topics since. */
   private final Map<TopicPartition, WholeLog> wholeLogs = new HashMap<>();
@@ -57,10 +55,6 @@ public final class LossHints {
       if (discarded != null) {
         startedAhead.put(seen.change().broker(), discarded);
       }
-    } else if (event instanceof IncidentEvent.Read read && read.reading().leaderHasFlaws()) {
-      holesOfLeaders
-          .computeIfAbsent(read.reading().id(), any -> new HashSet<>())
-          .addAll(read.reading().flawsOfLeader().orElseThrow());
     } else if (event instanceof LeaderVerified log) {
       verified.computeIfAbsent(log.id(), any -> new ArrayList<>()).add(log);
     } else if (event instanceof IncidentEvent.WholeLogsSaved save) {
@@ -89,11 +83,6 @@ public final class LossHints {
   /** Returns the full reads of a partition's leaders, oldest first. */
   public List<LeaderVerified> verified(TopicPartition id) {
     return verified.getOrDefault(id, List.of());
-  }
-
-  /** Returns what full reads have found any of a partition's leaders to lack. */
-  public Set<SavedRange.Offsets> holesOfLeaders(TopicPartition id) {
-    return holesOfLeaders.getOrDefault(id, Set.of());
   }
 
   public FlawedReplicas flawed() {

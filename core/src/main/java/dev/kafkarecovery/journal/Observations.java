@@ -5,6 +5,7 @@ import dev.kafkarecovery.ledger.Observation;
 import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.ledger.RecordLedger;
 import dev.kafkarecovery.salvage.RecordSpan;
+import dev.kafkarecovery.salvage.SavedRange;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -79,10 +80,15 @@ public final class Observations {
     return partitions.getOrDefault(id, List.of()).stream().map(Seen::observation).toList();
   }
 
-  /** Whether a leader of this partition was found to lack records that its epochs claim. */
-  public boolean leaderHadFlaws(TopicPartition id) {
-    return of(id).stream()
-        .anyMatch(seen -> seen instanceof PartitionReading reading && reading.leaderHasFlaws());
+  /** Returns what full reads have found any of a partition's leaders to lack. */
+  public Set<SavedRange.Offsets> holesOfLeaders(TopicPartition id) {
+    Set<SavedRange.Offsets> holes = new HashSet<>();
+    for (Observation seen : of(id)) {
+      if (seen instanceof PartitionReading reading) {
+        reading.flawsOfLeader().ifPresent(holes::addAll);
+      }
+    }
+    return holes;
   }
 
   /**

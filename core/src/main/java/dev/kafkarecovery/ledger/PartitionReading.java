@@ -134,10 +134,6 @@ public record PartitionReading(
     return flawsOfLeader().filter(List::isEmpty).isPresent();
   }
 
-  public boolean leaderHasFlaws() {
-    return flawsOfLeader().filter(flaws -> !flaws.isEmpty()).isPresent();
-  }
-
   public Optional<LogReading> log(int broker) {
     for (LogReading log : logs) {
       if (log.broker() == broker) {

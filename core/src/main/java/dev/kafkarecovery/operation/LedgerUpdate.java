@@ -174,7 +174,9 @@ public record LedgerUpdate(RecoveryContext context) {
             : context.cluster().repairs().logs(health, epochs, context.settings().checkTimeout());
     DivergedFollowers followers =
         new DivergedFollowers(
-            context.cluster(), context.ticker().after(context.settings().checkTimeout()));
+            context.cluster(),
+            context.ticker().after(context.settings().checkTimeout()),
+            health.silent());
     for (Map.Entry<TopicPartition, LeaderLog> entry : new TreeMap<>(logs).entrySet()) {
       TopicPartition id = entry.getKey();
       LeaderLog log = entry.getValue();
@@ -193,15 +195,18 @@ public record LedgerUpdate(RecoveryContext context) {
       if (!whole || !history.observations().isNews(answer)) {
         continue;
       }
-      Optional<List<FlawedReplica>> diverged =
-          log.epochsLost()
-              ? followers.find(partition, answer.following(), mayDifferAt(history, id, log))
-              : Optional.of(List.of());
-      // The leader is asked again until its followers are compared too.
-      if (diverged.isPresent()) {
-        for (FlawedReplica flaw : diverged.get()) {
+      List<FlawedReplica> diverged = new ArrayList<>();
+      boolean followersRead =
+          !log.epochsLost()
+              || followers.compare(
+                  partition, answer.following(), mayDifferAt(history, id, log), diverged::add);
+      for (FlawedReplica flaw : diverged) {
+        if (history.observations().hints().flawed().of(id).stream().noneMatch(flaw::samePlace)) {
           news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false));
         }
+      }
+      // The leader is asked again until its followers are compared too.
+      if (followersRead) {
         news.add(new IncidentEvent.Answered(answer));
       }
     }

@@ -149,7 +149,7 @@ public record UnsavedCheck(
     Set<LogTail> undecided = new HashSet<>(tails);
     removed.values().forEach(undecided::addAll);
     undecided.removeIf(tail -> ranges.hold(tail) || ledger.isDismissed(tail));
-    undecided.removeIf(tail -> history.observations().leaderHadFlaws(tail.id()));
+    undecided.removeIf(tail -> !history.observations().holesOfLeaders(tail.id()).isEmpty());
     Map<TopicPartition, PartitionState> led = withLeaders(undecided);
     tails.removeIf(tail -> led.containsKey(tail.id()) && tail.keptByLeaderOf(led.get(tail.id())));
     // Another broker's log is at risk only if this one starts, so that is no finding.

@@ -8,7 +8,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.journal.IncidentHistory;
-import dev.kafkarecovery.journal.LossHints;
+import dev.kafkarecovery.journal.Observations;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.operation.Operation;
 import dev.kafkarecovery.operation.election.LeaderOperation;
@@ -204,7 +204,7 @@ public final class SavePresenter {
     IncidentHistory history = comparison.context().log().history();
     Map<Integer, Note> notes = new HashMap<>();
     List<String> verdicts = new ArrayList<>();
-    LossHints verified = history.observations().hints();
+    Observations verified = history.observations();
     Set<Integer> toVerify = new TreeSet<>();
 
     for (var disk : wanted.disks().entrySet()) {

@@ -1,9 +1,6 @@
 package dev.kafkarecovery.check.quorum;
 
 import dev.kafkarecovery.cluster.Broker;
-import dev.kafkarecovery.cluster.LogTail;
-import dev.kafkarecovery.cluster.PartitionState;
-import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentLog;
@@ -22,9 +19,7 @@ import dev.kafkarecovery.store.FileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -115,7 +110,6 @@ public record DifferingLogs(Function<String, IncidentLog> logs) {
       if (write) {
         SalvageTarget.remember(directory, logs.apply(found.clusterId()));
         journal(found);
-        noteGaps(found, salvager);
       }
       WholeLogs.Result result = WholeLogs.copy(found.tails(), salvager, write, stop);
       String place = directory.toAbsolutePath().toString();
@@ -125,23 +119,6 @@ public record DifferingLogs(Function<String, IncidentLog> logs) {
                   .map(content -> new IncidentEvent.Saved(content, place))
                   .toList());
       return result;
-    }
-  }
-
-  /**
-   * A lost segment can hide a transaction's marker from a restore. Internal topics are not
-   * restored.
-   */
-  private static void noteGaps(DiskDifferences found, Salvager salvager) {
-    Map<TopicPartition, PartitionState> partitions = new HashMap<>();
-    found.differing().forEach(partition -> partitions.put(partition.id(), partition));
-    for (LogTail tail : found.tails()) {
-      PartitionState partition = partitions.get(tail.id());
-      if (partition != null && !tail.id().internal()) {
-        partition
-            .replica(tail.broker())
-            .ifPresent(replica -> salvager.noteGaps(WholeLogs.rangeOf(tail), replica.flaws()));
-      }
     }
   }
 }

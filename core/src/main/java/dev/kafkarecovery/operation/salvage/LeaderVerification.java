@@ -4,7 +4,6 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.LogTail;
-import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
@@ -14,7 +13,7 @@ import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentEvent.LeaderVerified;
-import dev.kafkarecovery.journal.LossHints;
+import dev.kafkarecovery.journal.Observations;
 import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.plan.Expiry;
@@ -25,7 +24,6 @@ import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.salvage.TruncatedRange;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,9 +41,9 @@ import java.util.stream.Collectors;
  * @param journalled has the logs that need not be read again
  */
 public record LeaderVerification(
-    ClusterSnapshot snapshot, Set<Integer> brokers, LossHints journalled) {
+    ClusterSnapshot snapshot, Set<Integer> brokers, Observations journalled) {
   /** A topic that was once compacted has countless gaps. */
-  private static final int GAPS_KEPT = 10;
+  static final int GAPS_KEPT = 10;
 
   /**
    * What the reading found.
@@ -115,10 +113,10 @@ public record LeaderVerification(
 
   /** Returns an earlier verification that has read all that this one would. */
   private Optional<LeaderVerified> earlier(PartitionState partition) {
-    if (!journalled.flawed().of(partition.id()).isEmpty()) {
+    if (!journalled.hints().flawed().of(partition.id()).isEmpty()) {
       return Optional.empty();
     }
-    for (LeaderVerified log : journalled.verified(partition.id())) {
+    for (LeaderVerified log : journalled.hints().verified(partition.id())) {
       boolean sameLeader =
           log.topicId().equals(partition.topicId()) && log.leaderEpoch() == partition.leaderEpoch();
       if (sameLeader
@@ -145,7 +143,7 @@ public record LeaderVerification(
   }
 
   /** Returns what each disk has in common with a live replica that leads, or may lead later. */
-  private List<TruncatedRange> shared(PartitionState partition, int leader) {
+  List<TruncatedRange> shared(PartitionState partition, int leader) {
     List<TruncatedRange> ranges = new ArrayList<>();
     ReplicaLog led = partition.log(leader).orElse(null);
     for (int broker : partition.brokers(Replica::onDisk)) {
@@ -169,7 +167,7 @@ public record LeaderVerification(
     return ranges;
   }
 
-  private static long localStart(ReplicaLog log) {
+  static long localStart(ReplicaLog log) {
     return log.localStartOffset().orElse(log.startOffset());
   }
 
@@ -241,7 +239,8 @@ public record LeaderVerification(
       }
     }
     List<FlawedReplica> flaws =
-        compareFollowers(partition, search, expiry, gaps, epochs, List.copyOf(holes), result);
+        new FollowerComparison(this, partition, search, expiry, gaps, epochs, List.copyOf(holes))
+            .flaws(why -> result.failed().putIfAbsent(partition.id(), why));
     boolean complete = !result.failed().containsKey(partition.id());
     List<Offsets> sharedGaps =
         compacted || !complete
@@ -288,101 +287,6 @@ public record LeaderVerification(
   }
 
   /**
-   * Returns the flaws that only some of the live replicas have. No restore mends those for every
-   * leader.
-   *
-   * @param holes those of the leader's gaps that cost records
-   */
-  private List<FlawedReplica> compareFollowers(
-      PartitionState partition,
-      HoleSearch search,
-      Expiry expiry,
-      List<Offsets> gaps,
-      List<EpochRange> epochs,
-      List<Offsets> holes,
-      Result result)
-      throws InterruptedException {
-    Set<FlawedReplica> flaws = new LinkedHashSet<>();
-    // The leader was not read beyond a corrupt batch, so that covers no flaw of a follower.
-    OffsetSet skippedByLeader =
-        Offsets.setOf(holes.stream().filter(hole -> hole.to() != Long.MAX_VALUE).toList());
-    int leader = partition.leader().orElseThrow();
-    for (int follower :
-        partition.brokers(replica -> replica.online() && replica.broker() != leader)) {
-      try {
-        List<Offsets> ownGaps = new ArrayList<>();
-        Optional<FlawedReplica> diverged =
-            diverged(
-                partition, follower, readFollower(follower, partition, search, ownGaps), epochs);
-        if (diverged.isPresent()) {
-          flaws.add(diverged.get());
-          result
-              .failed()
-              .putIfAbsent(
-                  partition.id(), unfitToLead(diverged.get().broker(), diverged.get().from()));
-          continue;
-        }
-        List<Offsets> lacked = holesOf(follower, partition, search, expiry, gaps, ownGaps);
-        lacked.removeAll(holes);
-        List<EpochRange> own = Offsets.setOf(lacked).minus(skippedByLeader).ranges();
-        if (!own.isEmpty()) {
-          result.failed().putIfAbsent(partition.id(), unfitToLead(follower, own.get(0).from()));
-        }
-        for (EpochRange hole : latest(own)) {
-          flaws.add(
-              FlawedReplica.of(partition, follower, compacted(expiry), hole.from(), hole.to()));
-        }
-        List<TruncatedRange> ranges = shared(partition, follower);
-        boolean inSync = !ranges.isEmpty() && partition.isr().contains(follower);
-        for (Offsets hole : latest(holes)) {
-          if (inSync && search.serves(span(ranges), hole)) {
-            flaws.add(
-                FlawedReplica.of(partition, leader, compacted(expiry), hole.from(), hole.to()));
-          }
-        }
-      } catch (SalvageException e) {
-        result.failed().putIfAbsent(partition.id(), "a follower: " + e.getMessage());
-      }
-    }
-    return List.copyOf(flaws);
-  }
-
-  /**
-   * Returns the flaw of a follower or its leader, if their batches differ. A leader that has lost
-   * its epochs does not make a diverged follower truncate, and that follower may lead by now.
-   */
-  private Optional<FlawedReplica> diverged(
-      PartitionState partition, int follower, List<EpochRange> own, List<EpochRange> led) {
-    Optional<EpochRange> ofFollower = FlawedReplica.firstDifference(own, led);
-    if (ofFollower.isEmpty()) {
-      return Optional.empty();
-    }
-    for (FlawedReplica known : journalled.flawed().of(partition.id())) {
-      if (known.ownEpoch().isPresent()) {
-        return Optional.of(known);
-      }
-    }
-    EpochRange ofLeader = FlawedReplica.firstDifference(led, own).orElseThrow();
-    boolean leaderIsOlder = ofLeader.epoch() < ofFollower.get().epoch();
-    return Optional.of(
-        FlawedReplica.diverged(
-            partition.id(),
-            partition.topicId(),
-            leaderIsOlder ? partition.leader().orElseThrow() : follower,
-            leaderIsOlder ? ReplicaLog.NO_EPOCH : partition.leaderEpoch(),
-            leaderIsOlder ? ofLeader : ofFollower.get()));
-  }
-
-  private static String unfitToLead(int broker, long offset) {
-    return "broker %d lacks records from offset %d, and must not lead: do what a check says about that replica, and repeat this"
-        .formatted(broker, offset);
-  }
-
-  private static <T> List<T> latest(List<T> holes) {
-    return holes.subList(Math.max(0, holes.size() - GAPS_KEPT), holes.size());
-  }
-
-  /**
    * Returns what a disk has before the leader's log start, if a flawed replica may have passed that
    * start on. A purge leaves the same log, so a restore asks about these records.
    */
@@ -390,7 +294,7 @@ public record LeaderVerification(
     long start =
         partition.log(partition.leader().orElse(-1)).map(ReplicaLog::startOffset).orElse(0L);
     long from = start;
-    for (FlawedReplica flaw : journalled.flawed().of(partition.id())) {
+    for (FlawedReplica flaw : journalled.hints().flawed().of(partition.id())) {
       if (flaw.to() == start
           && flaw.topicId().equals(partition.topicId())
           && flaw.leaderEpoch() != partition.leaderEpoch()) {
@@ -406,70 +310,13 @@ public record LeaderVerification(
     return head;
   }
 
-  /** Returns the holes of a follower, except if it has the same gaps as its leader. */
-  private List<Offsets> holesOf(
-      int follower,
-      PartitionState partition,
-      HoleSearch search,
-      Expiry expiry,
-      List<Offsets> gapsOfLeader,
-      List<Offsets> gaps)
-      throws InterruptedException {
-    List<Offsets> holes = new ArrayList<>();
-    TruncatedRange led = span(shared(partition));
-    long start = partition.log(follower).orElseThrow().startOffset();
-    long lastLacked = start - 1;
-    for (Offsets gap : gapsOfLeader) {
-      if (gap.from() < start && start <= gap.to()) {
-        lastLacked = gap.from() - 1;
-      }
-    }
-    if (lastLacked >= led.from()
-        && expiry.deletedEarly(
-            search.timestampAt(led, lastLacked), partition.replica(follower).orElseThrow())) {
-      holes.add(new Offsets(led.from(), start));
-    }
-    if (!gaps.equals(gapsOfLeader)) {
-      for (TruncatedRange range : shared(partition, follower)) {
-        holes.addAll(search.holes(range, gaps, compacted(expiry)));
-      }
-    }
-    return holes;
-  }
-
-  /** Reads a follower's log, adds its gaps, and returns the offsets of each of its epochs. */
-  private List<EpochRange> readFollower(
-      int follower, PartitionState partition, HoleSearch search, List<Offsets> gaps)
-      throws InterruptedException {
-    ReplicaLog own =
-        partition
-            .log(follower)
-            .orElseThrow(
-                () -> new SalvageException("broker %d has not answered".formatted(follower)));
-    TruncatedRange led = span(shared(partition));
-    List<TruncatedRange> ranges = shared(partition, follower);
-    // The range goes on where this follower parts from the disks and its leader does not.
-    long from = ranges.isEmpty() ? Math.max(led.from(), localStart(own)) : span(ranges).from();
-    long to =
-        Math.max(
-            ranges.isEmpty() ? 0 : span(ranges).to(),
-            partition.isr().contains(follower) ? Math.min(led.to(), own.endOffset()) : 0);
-    if (from >= to) {
-      return List.of();
-    }
-    return search.gaps(
-        new TruncatedRange(
-            partition.id(), partition.topicId(), follower, follower, from, to, own.endOffset()),
-        gaps);
-  }
-
   /** Without the topic's policy every gap counts, which can only save too much. */
-  private static boolean compacted(Expiry expiry) {
+  static boolean compacted(Expiry expiry) {
     return expiry.retention().filter(TopicPolicy::compacted).isPresent();
   }
 
   /** Returns one range over all these, so that the leader is read once for all disks. */
-  private static TruncatedRange span(List<TruncatedRange> ranges) {
+  static TruncatedRange span(List<TruncatedRange> ranges) {
     TruncatedRange first = ranges.get(0);
     return new TruncatedRange(
         first.partition(),

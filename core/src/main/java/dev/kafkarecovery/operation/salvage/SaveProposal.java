@@ -10,7 +10,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.journal.LossHints;
+import dev.kafkarecovery.journal.Observations;
 import dev.kafkarecovery.plan.RecordSaver.Removal;
 import dev.kafkarecovery.plan.Truncation;
 import java.util.ArrayList;
@@ -231,7 +231,7 @@ public record SaveProposal(
    * needed, or shares no record that is unverified.
    */
   public Optional<LeaderVerification> beforeRelease(
-      int broker, DiskContents disk, LossHints journalled) {
+      int broker, DiskContents disk, Observations journalled) {
     Volume volume = volume(broker, disk);
     LeaderVerification verification = new LeaderVerification(snapshot, Set.of(broker), journalled);
     boolean dispensable = volume == Volume.RELEASABLE || volume == Volume.VOTER;

@@ -162,6 +162,11 @@ public final class WholeLogs {
         TruncatedRange range = rangeOf(log);
         ranges.put(range, log);
         salvager.estimate(range, log.bytes());
+        // A lost segment can hide a transaction's marker from a restore, which skips internal
+        // topics.
+        if (log.gaps().isPresent() && !log.id().internal()) {
+          salvager.noteGaps(range, log.gaps().get());
+        }
       }
     }
 
@@ -172,7 +177,7 @@ public final class WholeLogs {
     return new Result(logs, failed, List.of(), gaps.stream().sorted().toList());
   }
 
-  public static TruncatedRange rangeOf(LogTail log) {
+  private static TruncatedRange rangeOf(LogTail log) {
     return new TruncatedRange(
         log.id(), log.topicId(), log.broker(), log.broker(), log.from(), log.to(), log.from());
   }
