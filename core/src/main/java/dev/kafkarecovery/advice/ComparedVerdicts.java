@@ -2,6 +2,7 @@ package dev.kafkarecovery.advice;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.common.Deadline;
@@ -14,7 +15,7 @@ import java.util.TreeMap;
 
 /**
  * Holds back a new verdict until the journals are compared with it, or it would call for a stop or
- * a save because of records that are saved. Thread-safe.
+ * a save because of records that are saved, or that a leader has by now. Thread-safe.
  */
 final class ComparedVerdicts {
   /** A journal that hangs must not delay a stop for longer. */
@@ -35,12 +36,20 @@ final class ComparedVerdicts {
     Map<Integer, BrokerRecovery> shown = new TreeMap<>(latest);
     for (BrokerRecovery node : latest.values()) {
       BrokerRecovery earlier = compared.get(node.broker());
-      if (earlier != null && hasNewTails(node.start(), earlier.start())) {
+      if (earlier == null || !hasOtherTails(node.start(), earlier.start())) {
+        continue;
+      }
+      boolean earlierHolds =
+          node.start().running()
+              && earlier.start().verdict().filter(StartVerdict::startable).isEmpty();
+      StartVerdict.Kind kind = node.start().verdict().orElseThrow().kind();
+      // The journals also list the records that a newer verdict no longer finds at risk.
+      boolean awaitsJournals =
+          kind == StartVerdict.Kind.SAVE_FIRST
+              || (earlierHolds && kind != StartVerdict.Kind.KEEP_DOWN);
+      if (awaitsJournals) {
         due = due.or(() -> Optional.of(ticker.after(LIMIT)));
         if (!due.orElseThrow().passed()) {
-          boolean earlierHolds =
-              node.start().running()
-                  && earlier.start().verdict().filter(StartVerdict::startable).isEmpty();
           shown.put(
               node.broker(), node.with(earlierHolds ? earlier.start() : undecided(node.start())));
         }
@@ -59,12 +68,11 @@ final class ComparedVerdicts {
             .with(List.of(StartRisk.of(StartRisk.Kind.BEING_READ, ""))));
   }
 
-  private static boolean hasNewTails(BrokerStart now, BrokerStart earlier) {
-    return now.verdict()
-            .filter(verdict -> verdict.kind() == StartVerdict.Kind.SAVE_FIRST)
-            .isPresent()
-        && !now.verdict()
-            .map(StartVerdict::unsaved)
-            .equals(earlier.verdict().map(StartVerdict::unsaved));
+  private static boolean hasOtherTails(BrokerStart now, BrokerStart earlier) {
+    return now.verdict().isPresent() && !tails(now).equals(tails(earlier));
+  }
+
+  private static List<LogTail> tails(BrokerStart start) {
+    return start.verdict().map(StartVerdict::unsaved).orElse(List.of());
   }
 }

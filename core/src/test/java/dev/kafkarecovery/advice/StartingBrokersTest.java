@@ -420,6 +420,21 @@ final class StartingBrokersTest {
   }
 
   @Test
+  void a_verdict_whose_records_a_new_leader_has_waits_for_the_journals_too() {
+    ComparedVerdicts verdicts = new ComparedVerdicts();
+    Partitions stale = partition("pay", 0).alive(1, "0:10").killed(3, "0:15").dead(4).isr(4);
+    Partitions led = partition("pay", 0).alive(4, "0:20").killed(3, "0:15").leader(4).isr(4);
+    Map<Integer, BrokerRecovery> before = advise(LONG, stale).recovery();
+    Map<Integer, BrokerRecovery> after = advise(LONG, led).recovery();
+    verdicts.take(before);
+    assertThat(verdicts.shown(after, new FakeTicker())).isEqualTo(before);
+
+    verdicts.take(after);
+
+    assertThat(verdicts.shown(after, new FakeTicker())).isEqualTo(after).isNotEqualTo(before);
+  }
+
+  @Test
   void a_running_broker_is_not_given_the_verdict_that_let_it_start() {
     ComparedVerdicts verdicts = new ComparedVerdicts();
     verdicts.take(

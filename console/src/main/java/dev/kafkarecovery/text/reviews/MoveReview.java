@@ -83,14 +83,20 @@ final class MoveReview {
               .mapToInt(move -> move.to().size())
               .min()
               .orElseThrow();
+      boolean atMinIsr =
+          moves.stream()
+              .filter(ReplicaMove::lowersReplicationFactor)
+              .anyMatch(move -> move.to().size() <= move.partition().minIsr().orElse(0));
+      String effect =
+          atMinIsr
+              ? "One more failure can then stop acks=all writes."
+              : "They then survive fewer failures.";
       warnings.add(
           "LOWERS THE REPLICATION FACTOR of %s to as few as %s, because too few brokers are live. %s The factor stays lower until you add brokers and reassign."
               .formatted(
                   Words.count(move.lowered(), "partition"),
                   Words.count(fewest, "replica"),
-                  fewest == 1
-                      ? "One more failure then loses data."
-                      : "They then survive fewer failures."));
+                  fewest == 1 ? "One more failure then loses data." : effect));
     }
     if (moves.stream()
         .anyMatch(

@@ -219,7 +219,6 @@ public final class SavePresenter {
         toVerify.add(broker);
       }
     }
-    SaveText.afterElections(proposal).ifPresent(why -> verdicts.add(0, why));
     verdicts.addAll(SaveText.uncertainties(proposal));
 
     return new Compared(
@@ -372,8 +371,9 @@ public final class SavePresenter {
   }
 
   private StepRow unsavedRow(Compared comparison, Runnable action) {
-    return StepRow.of(
-            KEY, StepRow.State.OPEN, comparison.title(), reason(comparison), comparison.verdicts())
+    List<String> details = new ArrayList<>(comparison.verdicts());
+    SaveText.afterElections(comparison.proposal()).ifPresent(why -> details.add(0, why));
+    return StepRow.of(KEY, StepRow.State.OPEN, comparison.title(), reason(comparison), details)
         .reviewedBy(action);
   }
 
