@@ -9,6 +9,9 @@ import dev.kafkarecovery.text.partitions.LossText;
 
 /** Messages about choosing another leader than the recommended one. */
 public final class OverrideText {
+  public static final String ABANDONED =
+      "Current records are those of the newest log, and count first. An earlier election had dropped the abandoned ones.";
+
   public static final String NOT_ELECTABLE = "not electable for any of these now";
 
   private OverrideText() {}

@@ -156,6 +156,9 @@ final class LeaderScreen extends Screen {
       below.addAll(Text.wrap(warning(decisions.get(0)), width));
     }
     int warnings = below.size();
+    if (single && below.isEmpty() && recommendedLoss.abandoned() > 0) {
+      below.addAll(Text.wrap(OverrideText.ABANDONED, width));
+    }
     if (!single && decisions.stream().anyMatch(decision -> decision.leader().isPresent())) {
       below.addAll(
           Text.wrap(
