@@ -24,6 +24,7 @@ final class DivergedFollowerTest {
   private OperationRig rig;
   private boolean replaced;
   private boolean silent;
+  private boolean hole;
 
   private static Partitions pay() {
     return partition("pay", 0)
@@ -43,9 +44,10 @@ final class DivergedFollowerTest {
             return Observed.unknown(Observed.Reason.NOT_RESPONDING, "");
           }
           int epoch = offset < 10 ? 0 : broker == 2 && offset < 12 && !replaced ? 1 : 2;
+          long first = hole && broker == 2 && offset >= 10 ? Math.max(12, offset) : offset;
           MemoryRecords batch =
               MemoryRecords.withRecords(
-                  offset, Compression.NONE, epoch, new SimpleRecord(1, new byte[1]));
+                  first, Compression.NONE, epoch, new SimpleRecord(1, new byte[1]));
           return Observed.known(new LogChunk(batch.buffer(), 0, Long.MAX_VALUE));
         });
   }
@@ -84,6 +86,36 @@ final class DivergedFollowerTest {
     silent = false;
 
     assertThat(findings()).contains("REPLICAS_FLAWED");
+  }
+
+  @Test
+  void a_follower_that_has_dropped_a_whole_batch_is_named_for_its_hole() {
+    replaced = true;
+    hole = true;
+    elect();
+    rig.cluster.put(pay().leader(1).isr(1, 2).passedOn(1));
+
+    assertThat(findings()).contains("REPLICAS_FLAWED");
+  }
+
+  @Test
+  void a_follower_that_leads_before_it_was_compared_is_the_one_to_replace() {
+    rig.cluster.put(partition("pay", 0).alive(1, "0:10 2:15").alive(2, "0:10 1:12").dead(3).isr(3));
+    elect();
+    rig.cluster.put(
+        partition("pay", 0)
+            .alive(2, "0:10 1:12 2:15")
+            .alive(1, "0:10 2:15")
+            .leader(2)
+            .isr(1, 2)
+            .passedOn(2));
+
+    JsonNode unknown = check().at("/netResult/unknown");
+
+    assertThat(unknown)
+        .filteredOn(loss -> loss.get("cause").asText().equals("REPLICA_FLAWED"))
+        .map(loss -> loss.get("brokers").toString())
+        .containsExactly("[2]");
   }
 
   @Test

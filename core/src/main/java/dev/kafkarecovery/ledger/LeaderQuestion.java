@@ -1,17 +1,22 @@
 package dev.kafkarecovery.ledger;
 
+import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.EpochRange;
+import dev.kafkarecovery.cluster.LeaderLog;
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * What the ledger of a partition wants to know of its leader.
  *
  * @param epochs those whose ends decide about the records that were seen
- * @param droppedFrom the first offset of each run of records that followers must have truncated
+ * @param dropped the records that every replica must have truncated
  * @param answeredIn the leader epoch in which that is known; empty if something is open
  * @param stopped the brokers whose disks have or may have truncated records, until they follow
  * @param mayBeUnclean whether a list of the unclean elections would settle a count
@@ -19,7 +24,7 @@ import java.util.Set;
 public record LeaderQuestion(
     String topicId,
     List<Integer> epochs,
-    List<Long> droppedFrom,
+    OffsetSet dropped,
     OptionalInt answeredIn,
     Set<Integer> stopped,
     boolean mayBeUnclean) {
@@ -33,5 +38,26 @@ public record LeaderQuestion(
         && (answeredIn.orElse(-1) < partition.leaderEpoch()
             || !Collections.disjoint(stopped, following)
             || (mayBeUnclean && electionsListed));
+  }
+
+  /**
+   * Returns the offsets at which replicas may differ although they are in sync, in ascending order.
+   * There are none unless a leader has lost its epochs, or has records that an earlier one dropped.
+   */
+  public Set<Long> doubtfulOffsets(LeaderLog log) {
+    Set<Long> offsets = new TreeSet<>();
+    for (EpochRange range : dropped.ranges()) {
+      EpochEnd end = log.epochs().get(range.epoch());
+      boolean revived =
+          end != null && end.epoch() == range.epoch() && end.endOffset() > range.from();
+      if (log.epochsLost() || revived) {
+        offsets.add(range.from());
+      }
+    }
+    if (log.epochsLost()) {
+      log.epochs().values().forEach(end -> offsets.add(end.endOffset()));
+    }
+    offsets.removeIf(offset -> offset < log.startOffset() || offset >= log.endOffset());
+    return offsets;
   }
 }

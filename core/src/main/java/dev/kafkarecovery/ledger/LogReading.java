@@ -132,7 +132,11 @@ public record LogReading(
     if (replica.latestLog().flatMap(ReplicaLog::epochsLost).isPresent()) {
       marks.add(Mark.EPOCHS_LOST);
     }
-    if (replica.damaged()) {
+    // A disk beside a leader is not called damaged, and may still have had more than it shows.
+    boolean mayHaveHadMore =
+        replica.flaws().stream()
+            .anyMatch(flaw -> flaw.kind() == LogFlaw.Kind.DAMAGE && !flaw.repairable());
+    if (replica.damaged() || mayHaveHadMore) {
       marks.add(Mark.DAMAGED);
     }
     if (UncertainReplicas.shrunk(partition, replica)) {

@@ -1,6 +1,5 @@
 package dev.kafkarecovery.ledger;
 
-import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.EpochTree;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.OffsetSet;
@@ -258,12 +257,16 @@ public final class RecordLedger {
       return;
     }
     OffsetSet keptSinceOutage = answeredIn.isPresent() ? leaders.kept() : OffsetSet.EMPTY;
+    OffsetSet droppedSinceOutage = answeredIn.isPresent() ? leaders.dropped() : OffsetSet.EMPTY;
     if (begun > 0 && periods.get(begun - 1).answer.isEmpty()) {
       periods.get(begun - 1).answer = Optional.of(answer);
     }
     periods.subList(0, begun).forEach(period -> period.electionsListed |= answer.electionsListed());
     decide(() -> leaders.take(answer));
-    cutUnseen |= !keptSinceOutage.intersect(leaders.dropped()).isEmpty();
+    // Records that come back have replaced whatever was written in their place.
+    cutUnseen |=
+        !keptSinceOutage.intersect(leaders.dropped()).isEmpty()
+            || !droppedSinceOutage.minus(leaders.dropped()).isEmpty();
     follow(answer.following());
     answeredIn = OptionalInt.of(answer.leaderEpoch());
     asked.clear();
@@ -570,7 +573,7 @@ public final class RecordLedger {
         new LeaderQuestion(
             observations.get(observations.size() - 1).topicId(),
             List.copyOf(epochs),
-            dropped().ranges().stream().map(EpochRange::from).toList(),
+            dropped(),
             answered() ? answeredIn : OptionalInt.empty(),
             Set.copyOf(stopped),
             mayBeUnclean && periods.stream().anyMatch(period -> !period.electionsListed)));

@@ -74,7 +74,8 @@ public final class ClusterLookup {
               snapshot,
               cluster.topicPolicies(),
               snapshot.controllers(),
-              partition -> sameRecords(cluster, partition, disk.node())));
+              partition -> sameRecords(cluster, partition, disk.node()),
+              new GapSearch(cluster, disk.node())::withHoles));
     }
     return views;
   }

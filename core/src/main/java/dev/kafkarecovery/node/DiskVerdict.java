@@ -248,7 +248,10 @@ final class DiskVerdict {
     add(Kind.LOGS_NOT_FOUND, inOtherDirectories(seen.partitions()));
     RecoveryDamage damage = damage(offline);
     List<PartitionState> verified =
-        described.stream().map(partition -> damage.mark(disk.node(), partition)).toList();
+        described.stream()
+            .map(cluster.withHoles())
+            .map(partition -> damage.mark(disk.node(), partition))
+            .toList();
     StartVerdict verdict = StartRisks.of(disk.node(), seen.with(verified), cluster.topicPolicies());
     if (!seen.has(MissingEvidence.Kind.CONTROLLER)) {
       List<PartitionState> inDoubt =

@@ -5,7 +5,10 @@ import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.salvage.HoleSearch;
 import java.time.Duration;
@@ -14,12 +17,14 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Finds the followers that have other records than their leader. A leader that has lost its {@code
- * leader-epoch-checkpoint} makes them truncate too little, and only their batches show that.
+ * Finds the live replicas that differ although they follow each other. A leader that has lost its
+ * {@code leader-epoch-checkpoint} makes followers truncate too little, and one of those may lead by
+ * now. Only their batches show that.
  */
 final class DivergedFollowers {
   private static final Duration SILENCE = Duration.ofSeconds(3);
@@ -40,12 +45,14 @@ final class DivergedFollowers {
    * Compares the live followers with their leader at these offsets, and returns whether all were
    * read. Blocks.
    *
-   * @param found takes the first difference of each follower
+   * @param dropped the records that no replica should have
+   * @param found takes the first difference of each follower, as a flaw of one of the two
    */
   boolean compare(
       PartitionHealth partition,
       Collection<Integer> live,
       Collection<Long> offsets,
+      OffsetSet dropped,
       Consumer<FlawedReplica> found)
       throws InterruptedException {
     List<Integer> followers = new ArrayList<>(partition.replicas());
@@ -59,21 +66,51 @@ final class DivergedFollowers {
       for (Integer follower : List.copyOf(followers)) {
         Optional<List<EpochRange>> own = batchAt(partition, follower, offset);
         allRead &= own.isPresent();
-        Optional<EpochRange> other =
-            FlawedReplica.firstDifference(own.orElse(List.of()), led.get());
-        if (other.isPresent()) {
-          found.accept(
-              FlawedReplica.diverged(
-                  partition.id(),
-                  partition.topicId(),
-                  follower,
-                  partition.leaderEpoch(),
-                  other.get()));
+        Optional<FlawedReplica> flaw =
+            flaw(partition, offset, follower, own.orElse(List.of()), led.get(), dropped);
+        if (flaw.isPresent()) {
+          found.accept(flaw.get());
           followers.remove(follower);
         }
       }
     }
     return allRead;
+  }
+
+  private static Optional<FlawedReplica> flaw(
+      PartitionHealth partition,
+      long offset,
+      int follower,
+      List<EpochRange> own,
+      List<EpochRange> led,
+      OffsetSet dropped) {
+    if (own.isEmpty() || led.isEmpty()) {
+      return Optional.empty();
+    }
+    TopicPartition id = partition.id();
+    String topicId = partition.topicId();
+    int epoch = partition.leaderEpoch();
+    Optional<EpochRange> ofLeader = FlawedReplica.firstDifference(led, own);
+    if (ofLeader.filter(batch -> dropped.contains(batch.epoch(), batch.from())).isPresent()) {
+      return Optional.of(
+          FlawedReplica.diverged(
+              id, topicId, partition.leader(), ReplicaLog.NO_EPOCH, ofLeader.get()));
+    }
+    if (led.get(0).from() <= offset && led.get(0).to() <= own.get(0).from()) {
+      // A follower that truncates within a batch drops all of it, and fetches from that offset.
+      return Optional.of(
+          new FlawedReplica(
+              id,
+              topicId,
+              follower,
+              epoch,
+              /* compacted= */ true,
+              offset,
+              own.get(0).from(),
+              OptionalInt.empty()));
+    }
+    return FlawedReplica.firstDifference(own, led)
+        .map(batch -> FlawedReplica.diverged(id, topicId, follower, epoch, batch));
   }
 
   /** Returns a replica's batch at an offset, if it has one; empty if it could not be read. */

@@ -196,28 +196,25 @@ public record LedgerUpdate(RecoveryContext context) {
         continue;
       }
       List<FlawedReplica> diverged = new ArrayList<>();
+      LeaderQuestion question = history.salvage().question(id).orElseThrow();
       boolean followersRead =
-          !log.epochsLost()
-              || followers.compare(
-                  partition, answer.following(), mayDifferAt(history, id, log), diverged::add);
+          followers.compare(
+              partition,
+              answer.following(),
+              question.doubtfulOffsets(log),
+              question.dropped(),
+              diverged::add);
       for (FlawedReplica flaw : diverged) {
         if (history.observations().hints().flawed().of(id).stream().noneMatch(flaw::samePlace)) {
           news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false));
         }
       }
-      // The leader is asked again until its followers are compared too.
-      if (followersRead) {
+      // A leader is asked again until its followers are compared, and while it is to be replaced.
+      if (followersRead
+          && diverged.stream().noneMatch(flaw -> flaw.broker() == partition.leader())) {
         news.add(new IncidentEvent.Answered(answer));
       }
     }
     return news;
-  }
-
-  /** Returns the offsets at which a follower may have kept records, in ascending order. */
-  private static Set<Long> mayDifferAt(IncidentHistory history, TopicPartition id, LeaderLog log) {
-    Set<Long> offsets = new TreeSet<>(history.salvage().question(id).orElseThrow().droppedFrom());
-    log.epochs().values().forEach(end -> offsets.add(end.endOffset()));
-    offsets.removeIf(offset -> offset < log.startOffset() || offset >= log.endOffset());
-    return offsets;
   }
 }

@@ -14,6 +14,7 @@ import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.common.BackgroundTask;
 import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.HostException;
+import dev.kafkarecovery.node.GapSearch;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.RecoveryDamage;
 import dev.kafkarecovery.plan.StartRisks;
@@ -81,7 +82,9 @@ public record RestartVerdicts(Cluster cluster, BrokerDisks disks, Duration timeL
     ClusterSnapshot seen =
         cluster.snapshot(Targets.of(ids).with(Targets.Disks.VERIFIED), timeLimit);
     long read = seen.partitions().stream().filter(partition -> wasRead(broker, partition)).count();
-    StartVerdict verdict = StartRisks.of(broker, seen, cluster.topicPolicies());
+    List<PartitionState> marked =
+        seen.partitions().stream().map(new GapSearch(cluster, broker)::withHoles).toList();
+    StartVerdict verdict = StartRisks.of(broker, seen.with(marked), cluster.topicPolicies());
     Optional<RecoveryDamage> damage =
         read < ids.size() ? Optional.empty() : damage(broker, verdict.offline());
     Optional<StartRisk> toMoveOut = verdict.risk(StartRisk.Kind.INCOMPLETE_FOLLOWER);

@@ -448,8 +448,13 @@ public final class ExternalElections {
     if (tail.epoch() == Divergence.NO_EPOCH || epoch == Divergence.NO_EPOCH) {
       return lowest <= tail.from() && tail.from() <= leaderEnd;
     }
+    // The log that replaced the tail shows where it was cut, even if a later leader has less.
+    long cut =
+        tail.droppedBefore().isPresent()
+            ? Math.max(tail.from(), tail.leaderEnd())
+            : tail.leaderEnd();
     // A leader that has deleted those offsets since answers with its log start.
-    return epoch >= tail.epoch() && lowest <= tail.leaderEnd();
+    return epoch >= tail.epoch() && lowest <= cut;
   }
 
   /** A broker that followed the new leader and stopped again has no tail either. */

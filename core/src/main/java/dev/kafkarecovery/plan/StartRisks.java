@@ -196,7 +196,7 @@ public final class StartRisks {
     TopicPolicy topic = policies.get(partition.id().topic());
     boolean mayBeCompacted = topic == null ? led.sparse().isPresent() : topic.compacted();
     for (LogFlaw flaw : own.flaws()) {
-      // A follower copies the gaps of a compacted leader before its own cleaner has run.
+      // A follower copies the gaps of a compacted leader. One that the leader fills is a hole too.
       if (flaw.kind() != LogFlaw.Kind.GAP || !mayBeCompacted) {
         boolean stays =
             flaw.kind() != LogFlaw.Kind.FOLDER

@@ -62,6 +62,21 @@ public final class Truncation {
         : OptionalLong.empty();
   }
 
+  /**
+   * Whether two logs may part at any offset before the one that {@link #offset} gives. A leader
+   * that has deleted the start of an epoch tells only that the earlier ones ended by its log start.
+   */
+  public static boolean mayPartEarlier(ReplicaLog leader, ReplicaLog follower) {
+    OptionalLong offset = offset(leader, follower);
+    if (offset.isEmpty()) {
+      return true;
+    }
+    boolean comparedByEpochs = !leader.epochs().isEmpty() && !follower.epochs().isEmpty();
+    return comparedByEpochs
+        && offset.getAsLong() < follower.endOffset()
+        && ReplicaDifferences.sharedEnd(leader, follower) < offset.getAsLong();
+  }
+
   /** How many of the offsets that a follower removes are only in tiered storage. */
   public static long offloaded(PartitionState partition, int leader, int follower) {
     OptionalLong localStart =

@@ -105,6 +105,35 @@ final class RecordLedgerTest {
   }
 
   @Test
+  void a_log_that_lost_its_end_stays_in_doubt_beside_the_new_leader() {
+    LogFlaw cut = LogFlaw.onwards(130, LogFlaw.Kind.DAMAGE, "a checkpoint has 150");
+    elect(pay().alive(1, "0:100").damagedDisk(3, "0:130").isr(3).build(), 1);
+    PartitionState led =
+        pay()
+            .alive(1, "0:100")
+            .killed(3, "0:130")
+            .with(disk -> disk.withFlaw(cut))
+            .isr(3)
+            .build()
+            .ledBy(1);
+    seen.add(PartitionReading.besideLeader(led, ElectionSources.NONE));
+
+    assertThat(ledger().cut(changes.get(0)).unread())
+        .isEqualTo(Map.of(3, UnknownLoss.Cause.LOG_DAMAGED));
+  }
+
+  @Test
+  void dropped_records_that_return_without_an_outage_leave_the_loss_unknown() {
+    elect(pay().alive(1, "0:100").onDisk(3, "0:150").isr(3).build(), 1);
+    answer(2, 0, Map.of(0, new EpochEnd(0, 100), 1, new EpochEnd(0, 100)));
+    assertThat(ledger().notCompared(OffsetSet.EMPTY)).isEmpty();
+
+    answer(5, 0, Map.of(0, new EpochEnd(0, 150), 1, new EpochEnd(0, 150)));
+
+    assertThat(ledger().notCompared(OffsetSet.EMPTY)).hasValue(UnknownLoss.Cause.NOT_COUNTED);
+  }
+
+  @Test
   void a_reading_does_not_stand_for_a_later_outage() {
     seen.add(
         PartitionReading.ofOffline(

@@ -100,6 +100,22 @@ final class ExternalElectionsTest {
   }
 
   @Test
+  void a_tail_stays_with_its_election_after_a_later_leader_has_less() {
+    List<ExternalElection> first =
+        find(
+            List.of(),
+            List.of(),
+            found -> {
+              found.add(elected(Source.METADATA_LOG, List.of()));
+              found.add(disk(4, 100, 150, 150), STOPPED);
+            });
+    Tail later = new Tail(3, Source.DISK, 4, 60, 100, 150, 150, true, false, OptionalInt.of(6));
+
+    assertThat(shown(find(List.of(), first, found -> found.add(later, STOPPED))))
+        .containsExactly("epoch 5, proven, 50 lost from 100, unread []");
+  }
+
+  @Test
   void a_later_record_of_the_election_joins_what_the_disk_showed() {
     List<ExternalElection> first =
         find(List.of(), List.of(), found -> found.add(disk(4, 80, 150, 100), STOPPED));

@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Broker 1 says that every earlier epoch ends at its log end. */
+/** Broker 1 no longer knows where its earlier epochs end. */
 final class LostEpochsTest {
   private static Partitions beside(String disk) {
     return Partitions.partition("pay", 0)
@@ -36,6 +36,24 @@ final class LostEpochsTest {
         StartRisks.of(3, snapshot(beside(disk).leader(1).isr(1).build()), Map.of());
 
     assertThat(verdict.has(StartRisk.Kind.INCOMPLETE_FOLLOWER)).isEqualTo(diverged);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"120, 0:150, true", "90, 0:150, false", "120, 0:110, false"})
+  void a_diverged_log_is_saved_whole_if_the_leader_has_deleted_where_they_part(
+      long leaderStart, String follower, boolean whole) {
+    PartitionState offline =
+        Partitions.partition("pay", 0)
+            .alive(1, leaderStart, "0:120 2:200")
+            .alive(2, follower)
+            .dead(3)
+            .isr(3)
+            .build();
+    PlannedElection election =
+        new PlannedElection(offline.id(), 1, Optional.empty(), /* note= */ "");
+
+    assertThat(RecordSaver.Removal.of(offline, election).differences())
+        .isEqualTo(whole ? Map.of(2, 0L) : Map.of());
   }
 
   @ParameterizedTest

@@ -26,7 +26,7 @@ public final class BalanceText {
       case RESENT -> "resent by their producer";
       case DUPLICATE -> "duplicated on another replica";
       case ABORTED -> "of aborted transactions";
-      case OPEN_TRANSACTION -> "of transactions without a known end";
+      case OPEN_TRANSACTION -> "of undecided transactions";
       case ABANDONED -> "abandoned by an earlier election";
       case POSSIBLY_RESENT -> "possibly resent or purged";
       case NEWER_VALUE -> "of keys with a newer value";

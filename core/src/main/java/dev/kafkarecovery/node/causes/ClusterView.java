@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -22,25 +23,29 @@ import java.util.stream.Collectors;
  * @param partitions those of the snapshot, by name
  * @param sameRecords whether the node's log and a live replica have the same batch at an offset
  *     that both hold; empty if they cannot be compared
+ * @param withHoles adds to the node's log the holes that its leader's records show
  */
 public record ClusterView(
     ClusterSnapshot snapshot,
     Map<TopicPartition, PartitionState> partitions,
     Map<String, TopicPolicy> topicPolicies,
     Optional<Controllers> controllers,
-    Function<PartitionState, Optional<Boolean>> sameRecords) {
+    Function<PartitionState, Optional<Boolean>> sameRecords,
+    UnaryOperator<PartitionState> withHoles) {
   public ClusterView(
       ClusterSnapshot snapshot,
       Map<String, TopicPolicy> topicPolicies,
       Optional<Controllers> controllers,
-      Function<PartitionState, Optional<Boolean>> sameRecords) {
+      Function<PartitionState, Optional<Boolean>> sameRecords,
+      UnaryOperator<PartitionState> withHoles) {
     this(
         snapshot,
         snapshot.partitions().stream()
             .collect(Collectors.toMap(PartitionState::id, partition -> partition)),
         topicPolicies,
         controllers,
-        sameRecords);
+        sameRecords,
+        withHoles);
   }
 
   /** The partition of a log, if the log has the topic's present ID. */
@@ -72,6 +77,6 @@ public record ClusterView(
       kept.add(left.isEmpty() ? partition : partition.withReplicas(left));
     }
     return new ClusterView(
-        snapshot.with(kept), topicPolicies, controllers, any -> Optional.empty());
+        snapshot.with(kept), topicPolicies, controllers, any -> Optional.empty(), withHoles);
   }
 }

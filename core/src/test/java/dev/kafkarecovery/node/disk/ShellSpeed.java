@@ -156,7 +156,8 @@ final class ShellSpeed {
                       1,
                       List.of(new Controllers.Member(100, "", "", 0, /* following= */ true)),
                       List.of())),
-              any -> Optional.empty());
+              any -> Optional.empty(),
+              partition -> partition);
       advising[round] =
           seconds(
               () -> {

@@ -1,0 +1,105 @@
+package dev.kafkarecovery.node;
+
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.LogChunk;
+import dev.kafkarecovery.cluster.LogFlaw;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.plan.Truncation;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * Asks the leaders for the offsets that a node's disk lacks between its segments. A follower copies
+ * the gaps of a compacted leader, so in such a topic only the leader's records show a lost segment.
+ */
+public final class GapSearch {
+  private static final Duration LIMIT = Duration.ofSeconds(3);
+
+  /**
+   * A cleaner works from the log start on, so the last gaps are the least likely to be its work.
+   */
+  private static final int GAPS_OF_A_LOG = 4;
+
+  private final Cluster cluster;
+  private final int node;
+
+  /** The leaders that are not asked again, so that one of them delays a verdict only once. */
+  private final Set<Integer> silent = ConcurrentHashMap.newKeySet();
+
+  public GapSearch(Cluster cluster, int node) {
+    this.cluster = cluster;
+    this.node = node;
+  }
+
+  /**
+   * Returns a partition with a hole for each of the node's gaps in which the leader has a batch.
+   * Blocks.
+   */
+  public PartitionState withHoles(PartitionState partition) {
+    PartitionState marked = partition;
+    for (LogFlaw gap : keptGaps(partition)) {
+      Optional<LogFlaw> flaw = judge(partition, gap);
+      if (flaw.isPresent()) {
+        marked =
+            marked.mapReplicas(
+                replica -> replica.broker() == node ? replica.withFlaw(flaw.get()) : replica);
+      }
+    }
+    return marked;
+  }
+
+  /** Returns the last of the gaps that the node would keep as a follower. */
+  private List<LogFlaw> keptGaps(PartitionState partition) {
+    List<LogFlaw> flaws = partition.replica(node).map(Replica::flaws).orElse(List.of());
+    if (flaws.isEmpty() || partition.leader().isEmpty()) {
+      return List.of();
+    }
+    long truncation = Truncation.offset(partition, partition.leader().getAsInt(), node).orElse(0);
+    List<LogFlaw> gaps = new ArrayList<>(flaws);
+    gaps.removeIf(flaw -> flaw.kind() != LogFlaw.Kind.GAP || flaw.from() >= truncation);
+    return gaps.subList(Math.max(0, gaps.size() - GAPS_OF_A_LOG), gaps.size());
+  }
+
+  /** Empty if the leader has that gap too. */
+  private Optional<LogFlaw> judge(PartitionState partition, LogFlaw gap) {
+    Optional<LogChunk> chunk = read(partition, gap.from());
+    if (chunk.isEmpty()) {
+      return Optional.of(
+          LogFlaw.unread(gap.description() + ", and its leader has not shown whether it has them"));
+    }
+    // In every message format, a batch begins with an offset of its own.
+    ByteBuffer batches = chunk.get().batches();
+    boolean filled =
+        batches.remaining() >= Long.BYTES
+            ? batches.getLong(batches.position()) < gap.to()
+            : gap.from() < chunk.get().startOffset() && chunk.get().startOffset() < gap.to();
+    return filled
+        ? Optional.of(new LogFlaw(LogFlaw.Kind.HOLE, gap.from(), gap.to(), gap.description()))
+        : Optional.empty();
+  }
+
+  private Optional<LogChunk> read(PartitionState partition, long offset) {
+    int leader = partition.leader().orElseThrow();
+    if (silent.contains(leader)) {
+      return Optional.empty();
+    }
+    try {
+      Observed<LogChunk> answer =
+          cluster.readLog(partition.id(), partition.topicId(), leader, offset, 1, LIMIT);
+      if (answer.isUnknown(Observed.Reason.NOT_RESPONDING)) {
+        silent.add(leader);
+      }
+      return answer.asOptional();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    }
+  }
+}
