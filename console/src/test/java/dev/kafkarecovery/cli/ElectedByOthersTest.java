@@ -12,6 +12,7 @@ import dev.kafkarecovery.salvage.FakeLogs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,5 +116,24 @@ final class ElectedByOthersTest {
         rig.tools.verb("check --broker-log=1=@1.log --output json").tree().get("netResult");
 
     assertThat(net.findValuesAsText("cause")).containsExactly("READ_TOO_LATE");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 1", "100, 2"})
+  void a_report_warns_of_remote_reads_in_a_topic_whose_name_the_journal_may_lack(
+      int partitions, int warnings) {
+    rig.cluster.repairs().tieredTopics = Set.of("many", "tiered");
+    for (int i = 0; i < partitions; i++) {
+      rig.cluster.put(partition("many", i).alive(2, "0:5").onDisk(4, "0:9").isr(4));
+    }
+    String last = warnings == 2 ? "tiered" : "untiered";
+    rig.cluster.put(partition(last, 0).alive(2, "0:5").onDisk(4, "0:9").isr(4));
+    rig.tools.verb("elect --all-offline-partitions --yes --salvage-dir none --lost-brokers 4");
+    rig.tools.verb("check");
+
+    String report =
+        rig.tools.run(RepairCommand::new, "report", "--from-journals", "--output=markdown").out();
+
+    assertThat(report.lines().filter(line -> line.contains("uploaded segment"))).hasSize(warnings);
   }
 }

@@ -195,25 +195,42 @@ public record LedgerUpdate(RecoveryContext context) {
       if (!whole || !history.observations().isNews(answer)) {
         continue;
       }
-      List<FlawedReplica> diverged = new ArrayList<>();
-      LeaderQuestion question = history.salvage().question(id).orElseThrow();
-      boolean followersRead =
-          followers.compare(
-              partition,
-              answer.following(),
-              question.doubtfulOffsets(log),
-              question.dropped(),
-              diverged::add);
-      for (FlawedReplica flaw : diverged) {
-        if (history.observations().hints().flawed().of(id).stream().noneMatch(flaw::samePlace)) {
-          news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false));
-        }
+      news.addAll(compared(history, partition, log, answer, followers));
+    }
+    return news;
+  }
+
+  /**
+   * Returns the new flaws of a partition's live replicas, and its leader's answer if that is final.
+   * A leader is asked again until its followers are compared, and while it is to be replaced.
+   */
+  private static List<IncidentEvent> compared(
+      IncidentHistory history,
+      PartitionHealth partition,
+      LeaderLog log,
+      LeaderAnswer answer,
+      DivergedFollowers followers)
+      throws InterruptedException {
+    LeaderQuestion question = history.salvage().question(partition.id()).orElseThrow();
+    List<FlawedReplica> diverged = new ArrayList<>();
+    boolean followersRead =
+        followers.compare(
+            partition,
+            answer.following(),
+            question.doubtfulOffsets(log),
+            question.dropped(),
+            diverged::add);
+    List<IncidentEvent> news = new ArrayList<>();
+    for (FlawedReplica flaw : diverged) {
+      if (history.observations().hints().flawed().of(flaw.id()).stream()
+          .noneMatch(flaw::samePlace)) {
+        news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false));
       }
-      // A leader is asked again until its followers are compared, and while it is to be replaced.
-      if (followersRead
-          && diverged.stream().noneMatch(flaw -> flaw.broker() == partition.leader())) {
-        news.add(new IncidentEvent.Answered(answer));
-      }
+    }
+    boolean leaderDiverged =
+        diverged.stream().anyMatch(flaw -> flaw.broker() == partition.leader());
+    if (followersRead && !leaderDiverged) {
+      news.add(new IncidentEvent.Answered(answer));
     }
     return news;
   }
