@@ -35,6 +35,9 @@ final class LeaderScreen extends Screen {
   private static final int WIDTH = 112;
   private static final int COST_COLUMN = 11;
 
+  /** The lines of the two borders, the column heads and the gap above the picture. */
+  private static final int MARGINS = 4;
+
   private final App app;
   private final ConsoleState state;
   private final List<Decision> decisions;
@@ -156,8 +159,12 @@ final class LeaderScreen extends Screen {
       below.addAll(Text.wrap(warning(decisions.get(0)), width));
     }
     int warnings = below.size();
-    if (single && below.isEmpty() && recommendedLoss.abandoned() > 0) {
-      below.addAll(Text.wrap(OverrideText.ABANDONED, width));
+    if (single && recommendedLoss.abandoned() > 0) {
+      List<String> explanation = Text.wrap(OverrideText.ABANDONED, width);
+      int room = canvas.height() - 1 - MARGINS - brokers.size() - pictureLines - warnings;
+      if (warnings == 0 || explanation.size() <= room) {
+        below.addAll(explanation);
+      }
     }
     if (!single && decisions.stream().anyMatch(decision -> decision.leader().isPresent())) {
       below.addAll(
@@ -166,9 +173,9 @@ final class LeaderScreen extends Screen {
                   .formatted(LossText.truncated(recommendedLoss)),
               width));
     }
-    int rest = pictureLines + Math.max(2, below.size()) + 1;
-    Canvas inside = Frame.dialog(canvas, WIDTH, brokers.size() + rest + 3, title);
-    int height = Math.max(Math.min(2, brokers.size()), inside.height() - rest - 1);
+    int rest = pictureLines + Math.max(2, below.size());
+    Canvas inside = Frame.dialog(canvas, WIDTH, brokers.size() + rest + MARGINS, title);
+    int height = Math.max(Math.min(2, brokers.size()), inside.height() - rest - 2);
     drawBrokers(inside, height);
     // The picture's notes give way to the warning.
     int shown = Math.max(0, Math.min(pictureLines, inside.height() - height - 2 - below.size()));

@@ -16,6 +16,7 @@ import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.plan.OfflineCase;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.text.results.OverrideText;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -246,5 +247,19 @@ final class MainScreenTest {
     console.text();
     assertThat(console.text()).contains("▲", "here:");
     assertThat(console.cluster.elections()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0:150,true", "0:100,false"})
+  void the_choice_of_a_leader_explains_abandoned_records_only_beside_some(
+      String log, boolean explained) {
+    ConsoleRig console = show(Scene.ALL_LED).window(200, 50);
+    console.cluster.put(
+        partition("pay", 0).alive(1, log).alive(2, "0:100 2:105").onDisk(4, "0:100 2:110").isr(4));
+    console.refresh();
+
+    assertThat(
+            console.press("@pay-0", "o").text().contains(OverrideText.ABANDONED.split("\\.", 2)[0]))
+        .isEqualTo(explained);
   }
 }
