@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.tui.screen.Golden;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
@@ -17,6 +18,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -162,7 +165,7 @@ final class SalvageConsoleTest {
   void the_sum_does_not_pass_for_safe_once_the_salvage_folder_is_gone() throws IOException {
     incident.lose(plain(0, 10, "a"));
     HeadlessConsole console = incident.rig.console();
-    assertThat(console.settled()).contains("1 saved that leaders lack ─");
+    assertThat(console.settled()).contains("1 saved from truncation ─");
 
     Files.move(folder.resolve("saved"), folder.resolve("elsewhere"));
 
@@ -205,5 +208,33 @@ final class SalvageConsoleTest {
 
       assertThat(console.advice().unsaved().open()).isEmpty();
     }
+  }
+
+  @Test
+  void a_configured_directory_that_was_not_named_is_read_before_the_election() throws Exception {
+    Partitions offline = pay().alive(1, "0:10").dead(3).isr(3);
+    incident.rig.cluster.put(offline);
+    new DiskFolder(folder.resolve("host/first"), 3, FakeCluster.ID)
+        .log(Partitions.partition("other", 0).dead(3).isr(3).build())
+        .fill(0, 1);
+    new DiskFolder(folder.resolve("host/second"), 3, FakeCluster.ID)
+        .log(offline.build())
+        .fill(0, 12);
+    incident.rig.tools.file("host/second/recovery-point-offset-checkpoint", "0\n0\n");
+    incident.rig.tools.file(
+        "host/server.properties",
+        "node.id=3\nprocess.roles=broker\nlog.dirs=@host/first,@host/second\n");
+
+    List<BrokerDisks> opened = new ArrayList<>();
+    incident.rig.tools.clusters =
+        (properties, addOns, disks, time) -> {
+          opened.add(disks);
+          return incident.rig.cluster;
+        };
+
+    incident.rig.console("--log-dirs", "@host/first").settled();
+
+    assertThat(opened.get(0).listing().contents().get(3).folders())
+        .containsKey(offline.build().id());
   }
 }

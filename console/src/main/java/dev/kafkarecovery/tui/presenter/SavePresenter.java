@@ -80,6 +80,9 @@ public final class SavePresenter {
   /** The stopped brokers whose disks can be compared, also while elections come first. */
   private Set<Integer> withDisks = Set.of();
 
+  /** The disks beside which the configured directories were last looked for. */
+  private Map<Integer, DiskContents> completed = Map.of();
+
   private Optional<Basis> basis = Optional.empty();
   private Instant due = Instant.MIN;
   private Optional<Compared> compared = Optional.empty();
@@ -121,6 +124,9 @@ public final class SavePresenter {
         !console.state().decisions().isEmpty()
             && !anyStepAsksForSave()
             && checks.findings().filter(found -> found.history().anyElection()).isEmpty();
+    if (early) {
+      complete(stopped);
+    }
     if (stopped.isEmpty() || early || operations.running(LeaderOperation.class)) {
       basis = Optional.empty();
     } else {
@@ -144,6 +150,21 @@ public final class SavePresenter {
       compare();
     }
     segments.see(current().filter(comparison -> comparison.proposal().offloaded()).isPresent());
+  }
+
+  /** Adds the directories that a comparison would add, so that the elections count them too. */
+  private void complete(Map<Integer, DiskContents> stopped) {
+    if (stopped.isEmpty() || stopped.equals(completed)) {
+      return;
+    }
+    completed = stopped;
+    DiskComparison comparison = new DiskComparison(console.context());
+    console
+        .jobs()
+        .start(
+            () -> comparison.addConfiguredDirectories(disks, stopped.keySet()),
+            unlisted -> {},
+            failure -> completed = Map.of());
   }
 
   /** Whether a verdict or the journals ask for this save in a step. */

@@ -42,7 +42,7 @@ record RecordBar(RecordSum sum) {
   /** A save can hold more records, which the present or the next leaders have. */
   private static String label(RecordTotalsText.Part term) {
     return term.brief()
-        + (term.kind() == RecordTotalsText.Part.Kind.SAVED ? " that leaders lack" : "");
+        + (term.kind() == RecordTotalsText.Part.Kind.SAVED ? " from truncation" : "");
   }
 
   private List<RecordTotalsText.Part> counted() {

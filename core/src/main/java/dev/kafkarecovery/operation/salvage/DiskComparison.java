@@ -104,7 +104,7 @@ public final class DiskComparison {
    *
    * @return why that failed, by broker
    */
-  private Map<Integer, String> addConfiguredDirectories(BrokerDisks disks, Set<Integer> brokers)
+  public Map<Integer, String> addConfiguredDirectories(BrokerDisks disks, Set<Integer> brokers)
       throws InterruptedException {
     ClusterSnapshot snapshot = context.cluster().snapshot(Targets.of(Set.of()), READ_TIMEOUT);
     Map<Integer, String> failures = new TreeMap<>();
