@@ -17,6 +17,8 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Broker 1 is elected without its epochs, so broker 2 keeps offsets 10 and 11 of epoch 1. */
 final class DivergedFollowerTest {
@@ -98,8 +100,10 @@ final class DivergedFollowerTest {
     assertThat(findings()).contains("REPLICAS_FLAWED");
   }
 
-  @Test
-  void a_follower_that_leads_before_it_was_compared_is_the_one_to_replace() {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_follower_that_leads_before_it_was_compared_is_the_one_to_replace(boolean withHole) {
+    hole = withHole;
     rig.cluster.put(partition("pay", 0).alive(1, "0:10 2:15").alive(2, "0:10 1:12").dead(3).isr(3));
     elect();
     rig.cluster.put(

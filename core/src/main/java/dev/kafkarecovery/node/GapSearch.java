@@ -22,10 +22,8 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class GapSearch {
   private static final Duration LIMIT = Duration.ofSeconds(3);
 
-  /**
-   * A cleaner works from the log start on, so the last gaps are the least likely to be its work.
-   */
-  private static final int GAPS_OF_A_LOG = 4;
+  /** Each gap costs a fetch. A log with more is said not to be compared in full. */
+  private static final int GAPS_OF_A_LOG = 32;
 
   private final Cluster cluster;
   private final int node;
@@ -43,19 +41,29 @@ public final class GapSearch {
    * Blocks.
    */
   public PartitionState withHoles(PartitionState partition) {
+    List<LogFlaw> gaps = keptGaps(partition);
+    int skipped = Math.max(0, gaps.size() - GAPS_OF_A_LOG);
+    List<LogFlaw> found = new ArrayList<>();
+    // A cleaner works from the log start on, so the last gaps are the least likely to be its work.
+    for (LogFlaw gap : gaps.subList(skipped, gaps.size())) {
+      judge(partition, gap).ifPresent(found::add);
+    }
+    if (skipped > 0) {
+      found.add(
+          LogFlaw.unread(
+              "only the last %d of its %d gaps were compared with its leader"
+                  .formatted(GAPS_OF_A_LOG, gaps.size())));
+    }
     PartitionState marked = partition;
-    for (LogFlaw gap : keptGaps(partition)) {
-      Optional<LogFlaw> flaw = judge(partition, gap);
-      if (flaw.isPresent()) {
-        marked =
-            marked.mapReplicas(
-                replica -> replica.broker() == node ? replica.withFlaw(flaw.get()) : replica);
-      }
+    for (LogFlaw flaw : found) {
+      marked =
+          marked.mapReplicas(
+              replica -> replica.broker() == node ? replica.withFlaw(flaw) : replica);
     }
     return marked;
   }
 
-  /** Returns the last of the gaps that the node would keep as a follower. */
+  /** Returns the gaps that the node would keep as a follower. */
   private List<LogFlaw> keptGaps(PartitionState partition) {
     List<LogFlaw> flaws = partition.replica(node).map(Replica::flaws).orElse(List.of());
     if (flaws.isEmpty() || partition.leader().isEmpty()) {
@@ -64,7 +72,7 @@ public final class GapSearch {
     long truncation = Truncation.offset(partition, partition.leader().getAsInt(), node).orElse(0);
     List<LogFlaw> gaps = new ArrayList<>(flaws);
     gaps.removeIf(flaw -> flaw.kind() != LogFlaw.Kind.GAP || flaw.from() >= truncation);
-    return gaps.subList(Math.max(0, gaps.size() - GAPS_OF_A_LOG), gaps.size());
+    return gaps;
   }
 
   /** Empty if the leader has that gap too. */

@@ -96,21 +96,37 @@ final class DivergedFollowers {
           FlawedReplica.diverged(
               id, topicId, partition.leader(), ReplicaLog.NO_EPOCH, ofLeader.get()));
     }
-    if (led.get(0).from() <= offset && led.get(0).to() <= own.get(0).from()) {
-      // A follower that truncates within a batch drops all of it, and fetches from that offset.
+    if (skips(own.get(0), led.get(0), offset)) {
+      return Optional.of(hole(partition, follower, epoch, offset, own.get(0)));
+    }
+    if (skips(led.get(0), own.get(0), offset) && !dropped.contains(own.get(0).epoch(), offset)) {
       return Optional.of(
-          new FlawedReplica(
-              id,
-              topicId,
-              follower,
-              epoch,
-              /* compacted= */ true,
-              offset,
-              own.get(0).from(),
-              OptionalInt.empty()));
+          hole(partition, partition.leader(), ReplicaLog.NO_EPOCH, offset, led.get(0)));
     }
     return FlawedReplica.firstDifference(own, led)
         .map(batch -> FlawedReplica.diverged(id, topicId, follower, epoch, batch));
+  }
+
+  /**
+   * Whether a replica's next batch begins behind the one that another has at this offset. A
+   * follower that truncates within a batch drops all of it, and still fetches from the truncation
+   * offset.
+   */
+  private static boolean skips(EpochRange next, EpochRange other, long offset) {
+    return other.from() <= offset && other.to() <= next.from();
+  }
+
+  private static FlawedReplica hole(
+      PartitionHealth partition, int broker, int intactIn, long offset, EpochRange next) {
+    return new FlawedReplica(
+        partition.id(),
+        partition.topicId(),
+        broker,
+        intactIn,
+        /* compacted= */ true,
+        offset,
+        next.from(),
+        OptionalInt.empty());
   }
 
   /** Returns a replica's batch at an offset, if it has one; empty if it could not be read. */

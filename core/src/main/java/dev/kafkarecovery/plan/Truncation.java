@@ -72,8 +72,11 @@ public final class Truncation {
       return true;
     }
     boolean comparedByEpochs = !leader.epochs().isEmpty() && !follower.epochs().isEmpty();
+    // A log that ends just where the leader's begins is kept, although they share no record.
+    boolean mayDiffer =
+        offset.getAsLong() < follower.endOffset() || (!follower.empty() && !leader.empty());
     return comparedByEpochs
-        && offset.getAsLong() < follower.endOffset()
+        && mayDiffer
         && ReplicaDifferences.sharedEnd(leader, follower) < offset.getAsLong();
   }
 

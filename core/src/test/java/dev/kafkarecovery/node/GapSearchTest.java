@@ -23,7 +23,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The disk of broker 3 lacks offsets 50 to 79 of a compacted topic. */
+/** The disk of broker 3 lacks offsets of a compacted topic. */
 final class GapSearchTest {
   @ParameterizedTest
   @CsvSource({"50, KEEP_DOWN", "79, KEEP_DOWN", "80, SAFE", ", UNKNOWN"})
@@ -45,15 +45,33 @@ final class GapSearchTest {
 
     PartitionState marked = new GapSearch(cluster, 3).withHoles(state.build());
 
+    assertThat(verdict(marked)).isEqualTo(verdict);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"32, KEEP_DOWN", "33, UNKNOWN"})
+  void a_lost_segment_before_many_copied_gaps_is_never_safe(int gaps, StartVerdict.Kind verdict) {
+    Partitions state = Partitions.partition("state", 0).alive(1, "0:100").killed(3, "0:100");
+    for (int i = 0; i < gaps; i++) {
+      LogFlaw gap = new LogFlaw(LogFlaw.Kind.GAP, 2L * i, 2L * i + 1, "gap " + i);
+      state = state.with(disk -> disk.withFlaw(gap));
+    }
+    state = state.leader(1).isr(1);
+    FakeCluster cluster = new FakeCluster(Clock.systemUTC()).put(state);
+    cluster.logs(
+        (id, broker, offset, bytes) -> Observed.known(batchAt(offset == 0 ? 0 : offset + 1)));
+
+    assertThat(verdict(new GapSearch(cluster, 3).withHoles(state.build()))).isEqualTo(verdict);
+  }
+
+  private static StartVerdict.Kind verdict(PartitionState marked) {
     TopicPolicy compacted =
         new TopicPolicy(true, false, false, OptionalLong.empty(), OptionalLong.empty());
-    assertThat(
-            StartRisks.of(
-                    3,
-                    Snapshots.of("c", Instant.EPOCH, List.of(), 1, List.of(marked), List.of()),
-                    Map.of("state", compacted))
-                .kind())
-        .isEqualTo(verdict);
+    return StartRisks.of(
+            3,
+            Snapshots.of("c", Instant.EPOCH, List.of(), 1, List.of(marked), List.of()),
+            Map.of("state", compacted))
+        .kind();
   }
 
   private static LogChunk batchAt(long offset) {
