@@ -1,7 +1,9 @@
 package dev.kafkarecovery.tui.presenter;
 
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.operation.salvage.DiskComparison;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.tui.widget.Binding;
 import dev.kafkarecovery.tui.widget.PromptScreen;
@@ -11,6 +13,8 @@ import java.nio.file.InvalidPathException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Asks for log directories of stopped brokers, and reads them from then on. */
 public record DiskPrompt(ConsoleContext console, BrokerDisks disks, ResumePresenter resume) {
@@ -52,26 +56,32 @@ public record DiskPrompt(ConsoleContext console, BrokerDisks disks, ResumePresen
                   if (typed.isEmpty()) {
                     return Optional.of("Type a directory, or press esc.");
                   }
-                  String clusterId = console.state().snapshot().orElseThrow().clusterId();
-                  console.jobs().start(() -> add(typed, clusterId), this::added);
+                  ClusterSnapshot snapshot = console.state().snapshot().orElseThrow();
+                  console.jobs().start(() -> add(typed, snapshot), this::added);
                   return Optional.empty();
                 }));
   }
 
-  private Added add(String typed, String clusterId) {
+  private Added add(String typed, ClusterSnapshot snapshot) throws InterruptedException {
+    Set<Integer> mounted = new TreeSet<>();
     Added added = new Added(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     for (String directory :
         new File(Words.withHome(typed)).exists()
             ? List.of(typed)
             : List.of(typed.split(" *, *", -1))) {
       try {
-        int broker = disks.add(Words.withHome(directory), clusterId);
+        int broker = disks.add(Words.withHome(directory), snapshot.clusterId());
+        if (!disks.hasShell(broker)) {
+          mounted.add(broker);
+        }
         added.accepted().add("%s (broker %d%s)".formatted(directory, broker, remark(broker)));
       } catch (ClusterException | InvalidPathException | UncheckedIOException e) {
         added.refused().add(directory);
         added.problems().add(e.getMessage() + ".");
       }
     }
+    // A step asks for the directories that cannot be added.
+    var unused = DiskComparison.addConfiguredDirectories(disks, mounted, snapshot);
     return added;
   }
 

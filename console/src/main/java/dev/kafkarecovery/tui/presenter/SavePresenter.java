@@ -125,7 +125,7 @@ public final class SavePresenter {
             && !anyStepAsksForSave()
             && checks.findings().filter(found -> found.history().anyElection()).isEmpty();
     if (early) {
-      complete(stopped);
+      complete(stopped, snapshot);
     }
     if (stopped.isEmpty() || early || operations.running(LeaderOperation.class)) {
       basis = Optional.empty();
@@ -153,18 +153,16 @@ public final class SavePresenter {
   }
 
   /** Adds the directories that a comparison would add, so that the elections count them too. */
-  private void complete(Map<Integer, DiskContents> stopped) {
+  private void complete(Map<Integer, DiskContents> stopped, ClusterSnapshot snapshot) {
     if (stopped.isEmpty() || stopped.equals(completed)) {
       return;
     }
     completed = stopped;
-    DiskComparison comparison = new DiskComparison(console.context());
     console
         .jobs()
         .start(
-            () -> comparison.addConfiguredDirectories(disks, stopped.keySet()),
-            unlisted -> {},
-            failure -> completed = Map.of());
+            () -> DiskComparison.addConfiguredDirectories(disks, stopped.keySet(), snapshot),
+            unlisted -> {});
   }
 
   /** Whether a verdict or the journals ask for this save in a step. */

@@ -79,7 +79,9 @@ public final class DiskComparison {
   public SaveProposal propose(BrokerDisks disks, Set<Integer> brokers, Set<Integer> lost)
       throws InterruptedException {
 
-    Map<Integer, String> unlisted = addConfiguredDirectories(disks, brokers);
+    ClusterSnapshot nodes = context.cluster().snapshot(Targets.of(Set.of()), READ_TIMEOUT);
+    Map<Integer, String> unlisted = addConfiguredDirectories(disks, brokers, nodes);
+    disks.locate(nodes.brokers(), DiskWait.of(READ_TIMEOUT));
     IncidentHistory history = context.log().history();
 
     Set<TopicPartition> partitions = new HashSet<>();
@@ -104,9 +106,9 @@ public final class DiskComparison {
    *
    * @return why that failed, by broker
    */
-  public Map<Integer, String> addConfiguredDirectories(BrokerDisks disks, Set<Integer> brokers)
+  public static Map<Integer, String> addConfiguredDirectories(
+      BrokerDisks disks, Set<Integer> brokers, ClusterSnapshot snapshot)
       throws InterruptedException {
-    ClusterSnapshot snapshot = context.cluster().snapshot(Targets.of(Set.of()), READ_TIMEOUT);
     Map<Integer, String> failures = new TreeMap<>();
     for (Broker broker : snapshot.down()) {
       if (!brokers.contains(broker.id())) {
@@ -120,7 +122,6 @@ public final class DiskComparison {
         failures.put(broker.id(), String.valueOf(e.getMessage()));
       }
     }
-    disks.locate(snapshot.brokers(), DiskWait.of(READ_TIMEOUT));
     return failures;
   }
 
