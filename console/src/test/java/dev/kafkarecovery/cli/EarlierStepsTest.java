@@ -89,4 +89,23 @@ final class EarlierStepsTest {
     assertThat(advice.steps()).map(Step::stage).containsExactly(Stage.RESTORE, Stage.FOLLOWERS);
     assertThat(advice.before(Stage.RESTORE)).isEmpty();
   }
+
+  @Test
+  void the_election_that_a_verdict_asks_for_does_not_wait_for_that_verdict() {
+    rig.cluster.put(
+        partition("orders", 0).alive(2, "0:100").onDisk(3, "0:100").leader(2).isr(2),
+        partition("shrunk", 0).alive(2, "0:100").onDisk(4, "0:50").isr(4).highWatermark(2, 100),
+        partition("longer", 0).alive(2, "0:100").onDisk(4, "0:150").isr(4));
+
+    assertThat(
+            warnings(
+                rig.tools.elect(
+                    "--topic=longer", "--partition=0", "--designated-leader=2", "--dry-run")))
+        .anyMatch(warning -> warning.contains("broker 4 down"));
+    assertThat(
+            warnings(
+                rig.tools.elect(
+                    "--topic=shrunk", "--partition=0", "--designated-leader=2", "--dry-run")))
+        .noneMatch(warning -> warning.contains("broker 4"));
+  }
 }

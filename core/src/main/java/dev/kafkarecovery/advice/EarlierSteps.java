@@ -119,7 +119,11 @@ final class EarlierSteps {
       if (!comesFirst || step.action() == Action.ELECT || step.action() == Action.HOLD_POD) {
         continue;
       }
-      List<OfflineGroup> concerned = OfflineGroup.only(lossy, step.groups());
+      List<OfflineGroup> concerned = new ArrayList<>(OfflineGroup.only(lossy, step.groups()));
+      if (step.action() == Action.KEEP_DOWN) {
+        // The elections that a verdict asks for do not wait for that verdict.
+        concerned.removeIf(group -> group.isElectedBeforeStartOf(step.nodes()));
+      }
       if (!concerned.isEmpty()) {
         earlier.add(Step.of(step.stage(), step.action(), step.nodes(), concerned));
       } else if (step.stage().compareTo(Stage.SAFE_STARTS) < 0) {

@@ -75,4 +75,10 @@ public record OfflineGroup(
     }
     return parts;
   }
+
+  /** Whether its step is an election while these brokers are kept down. */
+  public boolean isElectedBeforeStartOf(List<Integer> brokers) {
+    return offlineCase().step() == OfflineCase.Recommendation.KEEP_DOWN_AND_ELECT
+        && offlineCase().actOn().containsAll(brokers);
+  }
 }

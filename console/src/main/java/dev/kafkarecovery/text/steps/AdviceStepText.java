@@ -337,7 +337,10 @@ public record AdviceStepText(Advice advice, Step step) {
               : "inspect " + partitions + " before electing";
       case COPY_SEGMENTS -> SegmentText.STEP;
       case ELECT -> election(Words.count(step.partitionCount(), "leader"));
-      case KEEP_DOWN -> "keep %s down, and do what %s verdict asks for".formatted(brokers, its());
+      case KEEP_DOWN ->
+          step.groups().stream().anyMatch(group -> group.isElectedBeforeStartOf(step.nodes()))
+              ? "wait for a verdict that lets %s start".formatted(brokers)
+              : "keep %s down, and do what %s verdict asks for".formatted(brokers, its());
       case DECLARE_LOST ->
           "only if %s will not come back, declare it lost".formatted(one("", "one of ") + brokers);
       case RECREATE -> "create empty replicas for " + partitions;
