@@ -136,4 +136,27 @@ final class ElectedByOthersTest {
 
     assertThat(report.lines().filter(line -> line.contains("uploaded segment"))).hasSize(warnings);
   }
+
+  @Test
+  void a_second_election_that_cuts_deeper_does_not_count_the_same_disk_again() throws IOException {
+    Partitions first = partition("theirs", 0).alive(2, "0:100").onDisk(3, "0:150").leader(2).isr(2);
+    rig.cluster.put(first);
+    rig.cluster.change(THEIRS, state -> ScenarioState.inEpoch(state, 2));
+    new DiskFolder(folder.resolve("host/disk"), 3, FakeCluster.ID).log(first.build()).fill(0, 150);
+    ask("check --log-dirs @host/disk", "2026-11-29 11:58:00");
+    rig.cluster.put(
+        partition("theirs", 0).alive(1, "0:60 4:260").dead(2).onDisk(3, "0:150").leader(1).isr(1));
+    rig.cluster.change(THEIRS, state -> ScenarioState.inEpoch(state, 4));
+    rig.tools.file(
+        "later.log",
+        "[2026-11-29 11:59:00,000] INFO [QuorumController id=1] UNCLEAN partition change for theirs-0 with topic ID %s: isr: [2] -> [1], leader: -1 -> 1, leaderRecoveryState: RECOVERED -> RECOVERING, leaderEpoch: 3 -> 4, partitionEpoch: 6 -> 7%n"
+            .formatted(rig.cluster.state(THEIRS).topicId()));
+
+    JsonNode check =
+        ask("check --log-dirs @host/disk --broker-log=1=@later.log", "2026-11-29 11:58:00");
+
+    assertThat(check.at("/netResult/counted/atRisk").asInt())
+        .as("%s", check.get("netResult"))
+        .isEqualTo(90);
+  }
 }

@@ -74,7 +74,7 @@ final class CountedLosses {
               : impact.toOffset().getAsLong();
       located.addAll(
           Offsets.listOf(
-              OffsetSet.plain(from, end).minusOffsets(own).minusOffsets(countedFromSaves(outage))));
+              OffsetSet.plain(from, end).minusOffsets(own).minusOffsets(countedFromFiles(outage))));
       unlocated += loss.older();
       ofEarlierOutages = ofEarlierOutages.union(own.inEpochs(written -> written >= 0).from(from));
     } else if (own.isEmpty()) {
@@ -94,16 +94,20 @@ final class CountedLosses {
   }
 
   /**
-   * Returns the known records from whose files an election by others has its count. An earlier
-   * outage may have counted them too.
+   * Returns the known records from which an election by others has its count: those of a save, or
+   * of the last epoch of a disk. An earlier outage may have counted them too.
    */
-  private OffsetSet countedFromSaves(Outage outage) {
-    return outage
-        .external()
-        .flatMap(ExternalElection::newest)
-        .filter(ExternalElection.Tail::salvaged)
-        .map(tail -> known.from(tail.from()).before(tail.to()))
-        .orElse(OffsetSet.EMPTY);
+  private OffsetSet countedFromFiles(Outage outage) {
+    ExternalElection.Tail tail = outage.external().flatMap(ExternalElection::newest).orElse(null);
+    if (tail == null) {
+      return OffsetSet.EMPTY;
+    }
+    OffsetSet inTail = known.from(tail.from()).before(tail.to());
+    if (tail.salvaged()) {
+      return inTail;
+    }
+    boolean readWhole = tail.whole() && !tail.truncated();
+    return readWhole ? inTail.inEpochs(written -> written == tail.epoch()) : OffsetSet.EMPTY;
   }
 
   /**
