@@ -417,4 +417,24 @@ final class UnknownLossTest extends RestoreFixture {
         .containsExactly(10, 0);
     assertThat(returned.at("/counted/lost").asInt()).isEqualTo(10);
   }
+
+  @ParameterizedTest
+  @CsvSource({"false, 5 records", "true, up to 5 records"})
+  void what_a_return_cuts_from_a_compacted_log_is_an_upper_bound(boolean compacted, String cell) {
+    rig.cluster.put(
+        pay()
+            .alive(1, "0:15")
+            .with(live -> live.withLog(live.log().map(log -> log.sparseIf(compacted))))
+            .dead(3)
+            .isr(3));
+    sum("partitions");
+    rig.cluster.put(pay().alive(3, "0:10").alive(1, "0:10").leader(3).isr(1, 3).passedOn(3));
+    sum("check");
+
+    assertThat(
+            rig.tools
+                .run(RepairCommand::new, "report", "--from-journals", "--output=markdown")
+                .out())
+        .contains("| " + cell + " + unknown");
+  }
 }

@@ -167,9 +167,12 @@ public record Outage(
         impact
             .filter(known -> !known.loss().none() && known.loss().lost().orElse(-1) == lost)
             .isPresent();
+    Optional<Boolean> upperBound = cut.sparse() && lost > 0 ? Optional.of(true) : Optional.empty();
     return counted
         ? this
-        : with(result, Impact.of(new DataLoss(OptionalLong.of(lost), 0, 0, 0, unread, List.of())));
+        : with(
+            result,
+            Impact.of(new DataLoss(OptionalLong.of(lost), 0, 0, 0, unread, List.of(), upperBound)));
   }
 
   /** Returns an outage as electing this broker would leave it. */

@@ -40,13 +40,15 @@ public final class RecordLedger {
    * @param dropped the records of the current history that it has cost
    * @param unread the brokers that may have had more
    * @param stillStopped those of them that were not seen to follow a leader since
+   * @param sparse whether the dropped offsets may hold fewer records
    */
   public record Cut(
       boolean read,
       boolean compared,
       OffsetSet dropped,
       Map<Integer, UnknownLoss.Cause> unread,
-      Set<Integer> stillStopped) {
+      Set<Integer> stillStopped,
+      boolean sparse) {
     /** Returns how many offsets it has cost; empty while it may have cost more. */
     public OptionalLong count() {
       return read && compared && unread.isEmpty()
@@ -484,7 +486,8 @@ public final class RecordLedger {
             ? period.dropped
             : period.dropped.minus(abandoned()).minus(unacknowledged()),
         unread,
-        stopped);
+        stopped,
+        sparse);
   }
 
   /** Returns the offsets that a full read has found any leader not to serve. */
