@@ -1,9 +1,9 @@
 package dev.kafkarecovery.node;
 
+import dev.kafkarecovery.cluster.BatchFetcher;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.LogFlaw;
-import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.plan.Truncation;
@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Asks the leaders for the offsets that a node's disk lacks between its segments. A follower copies
@@ -25,14 +24,11 @@ public final class GapSearch {
   /** Each gap costs a fetch. A log with more is said not to be compared in full. */
   private static final int GAPS_OF_A_LOG = 32;
 
-  private final Cluster cluster;
+  private final BatchFetcher fetcher;
   private final int node;
 
-  /** The leaders that are not asked again, so that one of them delays a verdict only once. */
-  private final Set<Integer> silent = ConcurrentHashMap.newKeySet();
-
   public GapSearch(Cluster cluster, int node) {
-    this.cluster = cluster;
+    fetcher = new BatchFetcher(cluster, Set.of());
     this.node = node;
   }
 
@@ -95,16 +91,8 @@ public final class GapSearch {
 
   private Optional<LogChunk> read(PartitionState partition, long offset) {
     int leader = partition.leader().orElseThrow();
-    if (silent.contains(leader)) {
-      return Optional.empty();
-    }
     try {
-      Observed<LogChunk> answer =
-          cluster.readLog(partition.id(), partition.topicId(), leader, offset, 1, LIMIT);
-      if (answer.isUnknown(Observed.Reason.NOT_RESPONDING)) {
-        silent.add(leader);
-      }
-      return answer.asOptional();
+      return fetcher.fetch(partition.id(), partition.topicId(), leader, offset, LIMIT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return Optional.empty();

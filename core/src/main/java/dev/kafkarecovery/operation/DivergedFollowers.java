@@ -1,10 +1,9 @@
 package dev.kafkarecovery.operation;
 
+import dev.kafkarecovery.cluster.BatchFetcher;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.FlawedReplica;
-import dev.kafkarecovery.cluster.LogChunk;
-import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.ReplicaLog;
@@ -14,7 +13,6 @@ import dev.kafkarecovery.salvage.HoleSearch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -29,16 +27,12 @@ import java.util.function.Consumer;
 final class DivergedFollowers {
   private static final Duration SILENCE = Duration.ofSeconds(3);
 
-  private final Cluster cluster;
+  private final BatchFetcher fetcher;
   private final Deadline deadline;
 
-  /** The brokers that are not asked again, so that they leave time for the others. */
-  private final Set<Integer> silent;
-
   DivergedFollowers(Cluster cluster, Deadline deadline, Set<Integer> silent) {
-    this.cluster = cluster;
+    fetcher = new BatchFetcher(cluster, silent);
     this.deadline = deadline;
-    this.silent = new HashSet<>(silent);
   }
 
   /**
@@ -132,15 +126,12 @@ final class DivergedFollowers {
   /** Returns a replica's batch at an offset, if it has one; empty if it could not be read. */
   private Optional<List<EpochRange>> batchAt(PartitionHealth partition, int broker, long offset)
       throws InterruptedException {
-    if (silent.contains(broker) || deadline.passed()) {
+    if (deadline.passed()) {
       return Optional.empty();
     }
     Duration limit = deadline.atMost(SILENCE).remaining();
-    Observed<LogChunk> answer =
-        cluster.readLog(partition.id(), partition.topicId(), broker, offset, 1, limit);
-    if (answer.isUnknown(Observed.Reason.NOT_RESPONDING)) {
-      silent.add(broker);
-    }
-    return answer.asOptional().map(chunk -> HoleSearch.firstBatch(chunk).stream().toList());
+    return fetcher
+        .fetch(partition.id(), partition.topicId(), broker, offset, limit)
+        .map(chunk -> HoleSearch.firstBatch(chunk).stream().toList());
   }
 }

@@ -325,15 +325,20 @@ final class StartingBrokersTest {
     assertThat(advice.toStop()).isEmpty();
   }
 
-  @Test
-  void records_that_its_start_leaves_alone_get_no_save_from_a_check(@TempDir Path folder)
-      throws InterruptedException {
+  private Collector checkedBesideStaleDisk(RepairRig rig) throws InterruptedException {
     Partitions stale = partition("other", 0).alive(1, "0:10").onDisk(3, "0:15").dead(4).isr(4);
-    RepairRig rig = new RepairRig(folder);
     rig.cluster.put(stale);
     Collector collector = Advised.collector(rig.context());
     collector.takeNodes(advise(LONG, stale).recovery());
     collector.readAll(null, Collector.Scope.ONCE);
+    return collector;
+  }
+
+  @Test
+  void records_that_its_start_leaves_alone_get_no_save_from_a_check(@TempDir Path folder)
+      throws InterruptedException {
+    RepairRig rig = new RepairRig(folder);
+    Collector collector = checkedBesideStaleDisk(rig);
 
     Advice advice = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(Set.of()));
 
@@ -344,12 +349,8 @@ final class StartingBrokersTest {
   @Test
   void a_broker_that_has_returned_since_the_check_gets_no_save(@TempDir Path folder)
       throws InterruptedException {
-    Partitions stale = partition("other", 0).alive(1, "0:10").onDisk(3, "0:15").dead(4).isr(4);
     RepairRig rig = new RepairRig(folder);
-    rig.cluster.put(stale);
-    Collector collector = Advised.collector(rig.context());
-    collector.takeNodes(advise(LONG, stale).recovery());
-    collector.readAll(null, Collector.Scope.ONCE);
+    Collector collector = checkedBesideStaleDisk(rig);
 
     rig.cluster.put(partition("other", 0).alive(1, "0:10").alive(3, "0:15").dead(4).isr(4));
     collector.takeNodes(Map.of());
