@@ -45,13 +45,11 @@ record ClosingSteps(Evidence evidence, Set<Integer> lost) {
       steps.add(Step.of(Stage.UNREAD, Action.READ_DISK, unread));
       steps.add(Step.of(Stage.UNREAD, Action.DECLARE_LOST, unread));
     }
+    boolean findingsHold = steps.stream().noneMatch(step -> step.action() == Action.CHECK);
     if (!failedSources().isEmpty()) {
       steps.add(Step.of(Stage.UNREAD, Action.READ_SOURCES, List.of()));
-    } else if (evidence
-        .findings()
-        .asOptional()
-        .filter(ElectionCheck::mayHideElections)
-        .isPresent()) {
+    } else if (findingsHold
+        && evidence.findings().asOptional().filter(ElectionCheck::mayHideElections).isPresent()) {
       steps.add(Step.of(Stage.UNREAD, Action.SEARCH_ELECTIONS, List.of()));
     }
     if (steps.isEmpty() && evidence.findings().asOptional().filter(Findings::finished).isEmpty()) {

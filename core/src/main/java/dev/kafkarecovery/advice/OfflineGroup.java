@@ -78,7 +78,6 @@ public record OfflineGroup(
 
   /** Whether its step is an election while these brokers are kept down. */
   public boolean isElectedBeforeStartOf(List<Integer> brokers) {
-    return offlineCase().step() == OfflineCase.Recommendation.KEEP_DOWN_AND_ELECT
-        && offlineCase().actOn().containsAll(brokers);
+    return offlineCase().electsBeforeStart() && offlineCase().actOn().containsAll(brokers);
   }
 }

@@ -15,4 +15,12 @@ public record LogChunk(ByteBuffer batches, long startOffset, long endOffset) {
   /** The answer of a broker that finds no batch where its index has one. */
   public static final Observed<LogChunk> CORRUPT =
       Observed.unknown(Observed.Reason.FAILED, "the broker returned CORRUPT_MESSAGE");
+
+  /** Whether the log has any of a gap's offsets, if this chunk was read from the first of them. */
+  public boolean fills(LogFlaw gap) {
+    // In every message format, a batch begins with an offset of its own.
+    return batches.remaining() >= Long.BYTES
+        ? batches.getLong(batches.position()) < gap.to()
+        : gap.from() < startOffset && startOffset < gap.to();
+  }
 }

@@ -180,16 +180,21 @@ public record Replica(
 
   /** For a replica whose storage is known. */
   public Replica withFlaw(LogFlaw flaw) {
-    Storage place = storage.orElseThrow();
     List<LogFlaw> all = new ArrayList<>(flaws());
     all.add(flaw);
+    return withFlaws(all);
+  }
+
+  /** For a replica whose storage is known. */
+  public Replica withFlaws(List<LogFlaw> all) {
+    Storage place = storage.orElseThrow();
     return withStorage(
         Optional.of(
             new Storage(
                 place.logDir,
                 place.sizeBytes,
                 place.notLoadable,
-                Optional.of(List.copyOf(all)),
+                all.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(all)),
                 place.guessed,
                 place.deletedTimestampMs,
                 place.closedCleanly,

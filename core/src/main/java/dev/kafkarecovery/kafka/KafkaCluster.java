@@ -18,6 +18,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.kafka.MetadataReader.ClusterMetadata;
+import dev.kafkarecovery.node.CopiedGaps;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import java.nio.channels.spi.SelectorProvider;
 import java.time.Clock;
@@ -56,6 +57,7 @@ public final class KafkaCluster implements Cluster {
   private final KafkaRepairs repairs;
   private final BrokerDisks disks;
   private final TrimmedLogs trimmedLogs = new TrimmedLogs(this);
+  private final CopiedGaps copiedGaps = new CopiedGaps(this);
 
   private volatile Map<Integer, Node> live = Map.of();
   private volatile int controllerId = -1;
@@ -119,8 +121,9 @@ public final class KafkaCluster implements Cluster {
   @Override
   public ClusterSnapshot snapshot(Targets targets, Duration timeLimit) throws InterruptedException {
     ClusterSnapshot snapshot = snapshots.read(targets, timeLimit);
-    return snapshot.with(
-        trimmedLogs.mark(snapshot.partitions(), topicPolicies(), snapshot.takenAt()));
+    Map<String, TopicPolicy> policies = topicPolicies();
+    List<PartitionState> cleared = copiedGaps.clear(snapshot.partitions(), policies);
+    return snapshot.with(trimmedLogs.mark(cleared, policies, snapshot.takenAt()));
   }
 
   @Override

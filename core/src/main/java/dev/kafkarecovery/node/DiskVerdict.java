@@ -248,8 +248,7 @@ final class DiskVerdict {
     add(Kind.LOGS_NOT_FOUND, inOtherDirectories(seen.partitions()));
     RecoveryDamage damage = damage(offline);
     List<PartitionState> verified =
-        described.stream()
-            .map(cluster.withHoles())
+        cluster.withHoles().apply(described).stream()
             .map(partition -> damage.mark(disk.node(), partition))
             .toList();
     StartVerdict verdict = StartRisks.of(disk.node(), seen.with(verified), cluster.topicPolicies());

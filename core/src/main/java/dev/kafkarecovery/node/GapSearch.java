@@ -7,7 +7,6 @@ import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.plan.Truncation;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,19 +23,31 @@ public final class GapSearch {
   /** Each gap costs a fetch. A log with more is said not to be compared in full. */
   private static final int GAPS_OF_A_LOG = 32;
 
+  private final Cluster cluster;
   private final BatchFetcher fetcher;
   private final int node;
 
   public GapSearch(Cluster cluster, int node) {
+    this.cluster = cluster;
     fetcher = new BatchFetcher(cluster, Set.of());
     this.node = node;
   }
 
   /**
-   * Returns a partition with a hole for each of the node's gaps in which the leader has a batch.
-   * Blocks.
+   * Returns the partitions with a hole for each of the node's gaps in which the leader has a batch.
+   * Those without a leader lose their {@link CopiedGaps}. Blocks.
    */
-  public PartitionState withHoles(PartitionState partition) {
+  public List<PartitionState> withHoles(List<PartitionState> partitions) {
+    List<PartitionState> cleared = partitions;
+    try {
+      cleared = new CopiedGaps(cluster).clear(partitions, cluster.topicPolicies());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return cleared.stream().map(this::withHoles).toList();
+  }
+
+  private PartitionState withHoles(PartitionState partition) {
     List<LogFlaw> gaps = keptGaps(partition);
     int skipped = Math.max(0, gaps.size() - GAPS_OF_A_LOG);
     List<LogFlaw> found = new ArrayList<>();
@@ -78,13 +89,7 @@ public final class GapSearch {
       return Optional.of(
           LogFlaw.unread(gap.description() + ", and its leader has not shown whether it has them"));
     }
-    // In every message format, a batch begins with an offset of its own.
-    ByteBuffer batches = chunk.get().batches();
-    boolean filled =
-        batches.remaining() >= Long.BYTES
-            ? batches.getLong(batches.position()) < gap.to()
-            : gap.from() < chunk.get().startOffset() && chunk.get().startOffset() < gap.to();
-    return filled
+    return chunk.get().fills(gap)
         ? Optional.of(new LogFlaw(LogFlaw.Kind.HOLE, gap.from(), gap.to(), gap.description()))
         : Optional.empty();
   }

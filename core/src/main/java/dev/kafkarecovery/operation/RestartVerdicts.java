@@ -82,8 +82,7 @@ public record RestartVerdicts(Cluster cluster, BrokerDisks disks, Duration timeL
     ClusterSnapshot seen =
         cluster.snapshot(Targets.of(ids).with(Targets.Disks.VERIFIED), timeLimit);
     long read = seen.partitions().stream().filter(partition -> wasRead(broker, partition)).count();
-    List<PartitionState> marked =
-        seen.partitions().stream().map(new GapSearch(cluster, broker)::withHoles).toList();
+    List<PartitionState> marked = new GapSearch(cluster, broker).withHoles(seen.partitions());
     StartVerdict verdict = StartRisks.of(broker, seen.with(marked), cluster.topicPolicies());
     Optional<RecoveryDamage> damage =
         read < ids.size() ? Optional.empty() : damage(broker, verdict.offline());

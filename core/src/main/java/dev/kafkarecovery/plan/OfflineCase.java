@@ -134,6 +134,11 @@ public record OfflineCase(
         || step == Recommendation.KEEP_DOWN_AND_ELECT;
   }
 
+  /** Whether its step is an election while the brokers of {@link #actOn} are kept down. */
+  public boolean electsBeforeStart() {
+    return step == Recommendation.KEEP_DOWN_AND_ELECT;
+  }
+
   /** Whether no step is known that is better than an election. */
   public boolean allowsElection() {
     boolean mayFail = step == Recommendation.START_IF_INTACT || step == Recommendation.REPAIR;

@@ -43,7 +43,7 @@ final class GapSearchTest {
                 ? Observed.unknown(Observed.Reason.NOT_RESPONDING, "")
                 : Observed.known(batchAt(nextOfLeader)));
 
-    PartitionState marked = new GapSearch(cluster, 3).withHoles(state.build());
+    PartitionState marked = new GapSearch(cluster, 3).withHoles(List.of(state.build())).get(0);
 
     assertThat(verdict(marked)).isEqualTo(verdict);
   }
@@ -61,7 +61,8 @@ final class GapSearchTest {
     cluster.logs(
         (id, broker, offset, bytes) -> Observed.known(batchAt(offset == 0 ? 0 : offset + 1)));
 
-    assertThat(verdict(new GapSearch(cluster, 3).withHoles(state.build()))).isEqualTo(verdict);
+    assertThat(verdict(new GapSearch(cluster, 3).withHoles(List.of(state.build())).get(0)))
+        .isEqualTo(verdict);
   }
 
   private static StartVerdict.Kind verdict(PartitionState marked) {

@@ -352,7 +352,11 @@ public final class VerdictText {
               default ->
                   "would lose records" + (risk.partitions().isEmpty() ? "" : " of " + partitions);
             };
-        return (starting ? "STOP IT: " : "KEEP IT DOWN: ") + harm;
+        if (starting) {
+          return "STOP IT: " + harm;
+        }
+        boolean outOfDate = verdict.has(StartRisk.Kind.BEING_READ);
+        return "KEEP IT DOWN: " + (outOfDate ? "a new verdict follows" : harm);
       }
     }
     return "";

@@ -7,9 +7,12 @@ import dev.kafkarecovery.text.TextTable;
 import dev.kafkarecovery.text.TextTable.Align;
 import dev.kafkarecovery.text.Words;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** The report's account of a topic's lost records: saved, restored and gone. */
 public final class BalanceText {
@@ -103,24 +106,41 @@ public final class BalanceText {
             Words.number(range.records()),
             status(range.status()));
       }
+      Set<Integer> unread = new TreeSet<>();
       for (SalvageBalance.Gone gone : balance.gone()) {
-        table.row(
-            partition,
-            "-",
-            offsets(gone),
-            gone.offsets().isPresent()
-                ? "up to " + Words.number(gone.offsets().getAsLong())
-                : "unknown",
-            balance.remote(gone) > 0
-                ? "not salvaged; may still be in remote storage"
-                : balance.untracked().isPresent()
-                    ? "not journalled"
-                    : gone.unreadBrokers().isEmpty()
-                        ? "not salvaged"
-                        : "lost unless collected from " + Words.brokers(gone.unreadBrokers()));
+        boolean onlyNamesBrokers = gone.fromOffset().isEmpty() && !gone.unreadBrokers().isEmpty();
+        if (onlyNamesBrokers && balance.untracked().isEmpty()) {
+          unread.addAll(gone.unreadBrokers());
+        } else {
+          table.row(
+              partition,
+              "-",
+              offsets(gone),
+              gone.offsets().isPresent()
+                  ? "up to " + Words.number(gone.offsets().getAsLong())
+                  : "unknown",
+              outcome(balance, gone));
+        }
+      }
+      if (!unread.isEmpty()) {
+        table.row(partition, "-", "unknown", "unknown", unread(unread));
       }
     }
     return table;
+  }
+
+  private static String outcome(SalvageBalance balance, SalvageBalance.Gone gone) {
+    if (balance.remote(gone) > 0) {
+      return "not salvaged; may still be in remote storage";
+    }
+    if (balance.untracked().isPresent()) {
+      return "not journalled";
+    }
+    return gone.unreadBrokers().isEmpty() ? "not salvaged" : unread(gone.unreadBrokers());
+  }
+
+  private static String unread(Collection<Integer> brokers) {
+    return "not read: %s may have had more".formatted(Words.brokers(brokers));
   }
 
   public static String offsets(StatusRange range) {

@@ -138,7 +138,7 @@ public final class DecisionText {
                       replica.storage().flatMap(Replica.Storage::notLoadable).orElseThrow()));
       case KEEP_DOWN_AND_ELECT ->
           sentences.add(
-              "Broker %d was in sync and lost records. Keep it down and %s first: Kafka may elect it when it starts, and the other replicas would truncate to its log%s."
+              "Broker %d was in sync and lacks committed records. Keep it down and %s first: Kafka may elect it when it starts, and the other replicas would truncate to its log%s."
                   .formatted(
                       broker,
                       decision.leader().isPresent() ? "elect" : "bring another replica online",

@@ -27,13 +27,9 @@ public final class ExternalElectionText {
    * @param anyLater whether the log that it was compared with may have been cut again
    */
   public static String election(ExternalElection election, Instant day, boolean anyLater) {
-    return election(election, day)
-        + (anyLater && election.lostAtLeast() > 0 ? ", some perhaps only by a later election" : "");
-  }
-
-  private static String election(ExternalElection election, Instant day) {
+    String loss = anyLater ? lossBeforeAnother(election) : loss(election);
     if (election.elected().isEmpty()) {
-      return loss(election);
+      return loss;
     }
     Elected record = election.elected().get();
     String when = record.at().map(at -> " at " + time(at, day)).orElse("");
@@ -42,8 +38,17 @@ public final class ExternalElectionText {
       when += " while %s %s last in sync".formatted(Words.brokers(record.lastInSync()), were);
     }
     String source = record.source() == Source.LOG ? "controller's log" : name(record.source());
-    return "broker %d was elected%s (by the %s); %s"
-        .formatted(record.leader(), when, source, loss(election));
+    return "broker %d was elected%s (by the %s); %s".formatted(record.leader(), when, source, loss);
+  }
+
+  /** The present leader's log may not continue the elected one, so its end proves nothing. */
+  private static String lossBeforeAnother(ExternalElection election) {
+    if (election.lostAtLeast() > 0) {
+      return loss(election) + ", some perhaps only by a later election";
+    }
+    return election.exact()
+        ? loss(election)
+        : "what that dropped is unknown, and a later election may have undone it";
   }
 
   private static String loss(ExternalElection election) {

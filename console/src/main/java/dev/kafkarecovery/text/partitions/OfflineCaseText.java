@@ -34,7 +34,10 @@ public final class OfflineCaseText {
                           ? "with"
                           : "and may have");
           case LIVE_HAVE_ALL -> "Live replicas have all records";
-          case RECORDS_LOST -> brokers + " lost records";
+          case RECORDS_LOST ->
+              brokers
+                  + (offlineCase.about().size() == 1 ? " lacks" : " lack")
+                  + " committed records";
           case UNREADABLE -> brokers + " cannot be read";
           case DECLARED_LOST -> "%s %s lost".formatted(brokers, are);
           case NO_IN_SYNC -> "No in-sync replica is up";

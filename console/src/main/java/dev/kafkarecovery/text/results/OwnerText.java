@@ -13,6 +13,7 @@ import dev.kafkarecovery.text.partitions.BalanceText;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -116,21 +117,17 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
     if (topic.internal() || topic.partings().isEmpty()) {
       return Optional.empty();
     }
-    List<String> places = new ArrayList<>();
+    Map<String, List<IncidentReport.Parting>> byPlace = new LinkedHashMap<>();
     Set<String> uncertain = new LinkedHashSet<>();
     for (IncidentReport.Parting parting : topic.partings()) {
       if (parting.orLower()) {
         uncertain.add(topic.topic() + "-" + parting.partition());
       }
-      places.add(
-          "offset %d in partition %d%s"
-              .formatted(
-                  parting.offset(),
-                  parting.partition(),
-                  parting.current()
-                      ? parting.at().map(at -> " (by " + time(at) + ")").orElse("")
-                      : " (a clean election may explain this one, and going back then only repeats records)"));
+      String place = "offset %d in partition %d".formatted(parting.offset(), parting.partition());
+      byPlace.computeIfAbsent(place, any -> new ArrayList<>()).add(parting);
     }
+    List<String> places = new ArrayList<>();
+    byPlace.forEach((place, partings) -> places.add(place + when(partings)));
     return Optional.of(
         "A consumer that stores its offsets outside Kafka must go back to the lowest of these that it had passed when that leader changed: %s.%s%s%s"
             .formatted(
@@ -143,6 +140,23 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
                 net.unknown()
                     ? " If there was an earlier unclean election, a log that was not read may have parted before that."
                     : ""));
+  }
+
+  /** When the leader changed, for the elections that parted the logs at one offset. */
+  private String when(List<IncidentReport.Parting> partings) {
+    if (partings.stream().noneMatch(IncidentReport.Parting::current)) {
+      return " (a clean election may explain this one, and going back then only repeats records)";
+    }
+    Set<String> times = new LinkedHashSet<>();
+    for (IncidentReport.Parting parting : partings) {
+      times.add(
+          parting
+              .at()
+              .filter(at -> parting.current())
+              .map(at -> "by " + time(at))
+              .orElse("at another time"));
+    }
+    return times.equals(Set.of("at another time")) ? "" : " (" + String.join(", ", times) + ")";
   }
 
   /** The bounds of all that the partition's last election truncated. */

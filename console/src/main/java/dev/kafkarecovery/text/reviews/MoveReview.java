@@ -8,7 +8,6 @@ import dev.kafkarecovery.check.transactions.TransactionCheck;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.ReplicaMove;
-import dev.kafkarecovery.journal.repairs.Rewind;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.findings.GroupFindingText;
 import dev.kafkarecovery.text.nodes.LostBrokerText;
@@ -127,8 +126,7 @@ final class MoveReview {
   }
 
   private void warnOfClients() {
-    List<String> groups =
-        GroupCheck.rewinds(findings).stream().map(Rewind::group).distinct().toList();
+    List<String> groups = GroupCheck.toRewind(findings);
     if (overtakesRewinds && !groups.isEmpty()) {
       warnings.add(
           "Keep these groups stopped until they are rewound, or they skip new records: %s."

@@ -1,6 +1,8 @@
 package dev.kafkarecovery.text.reviews;
 
+import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.MissingEvidence;
@@ -36,7 +38,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -59,7 +63,36 @@ public final class ProposalNotices {
   private List<Notice> earlierSteps() {
     List<Notice> notices = new RecoveringText(advice).notices(proposal);
     notices.addAll(AdviceStepText.notices(advice, advice.before(proposal)));
+    staysDown().ifPresent(notices::add);
     return notices;
+  }
+
+  /** For the elections that the verdict on a broker asks for. */
+  private Optional<Notice> staysDown() {
+    Set<Integer> brokers = new TreeSet<>();
+    List<TopicPartition> ids = new ArrayList<>();
+    for (Step step : advice.steps()) {
+      List<TopicPartition> concerned = new ArrayList<>();
+      if (step.action() == Action.ELECT && step.offlineCase().orElseThrow().electsBeforeStart()) {
+        concerned.addAll(step.partitions());
+        concerned.retainAll(proposal.decisions().keySet());
+      }
+      if (!concerned.isEmpty()) {
+        brokers.addAll(step.offlineCase().orElseThrow().actOn());
+        ids.addAll(concerned);
+      }
+    }
+    if (ids.isEmpty()) {
+      return Optional.empty();
+    }
+    String headline =
+        "Keep %s down until a verdict allows a start".formatted(Words.brokers(brokers));
+    return Optional.of(
+        new Notice(
+            headline,
+            headline
+                + ". Before these elections it could lead without all records, and the other replicas would truncate theirs.",
+            ids));
   }
 
   /** What needs attention besides the loss. */

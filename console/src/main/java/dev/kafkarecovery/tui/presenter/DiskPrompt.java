@@ -81,7 +81,17 @@ public record DiskPrompt(ConsoleContext console, BrokerDisks disks, ResumePresen
       }
     }
     // A step asks for the directories that cannot be added.
+    Set<String> typedOrEarlier = disks.listing().localDirectories().keySet();
     var unused = DiskComparison.addConfiguredDirectories(disks, mounted, snapshot);
+    for (var directory : disks.listing().localDirectories().entrySet()) {
+      if (!typedOrEarlier.contains(directory.getKey())) {
+        added
+            .accepted()
+            .add(
+                "%s (configured for broker %d)"
+                    .formatted(directory.getKey(), directory.getValue()));
+      }
+    }
     return added;
   }
 

@@ -4,6 +4,7 @@ import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.check.FindingAction;
 import dev.kafkarecovery.check.FindingKind;
 import dev.kafkarecovery.check.FindingStep;
+import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.MoveProgress;
 import dev.kafkarecovery.check.Repair;
 import dev.kafkarecovery.check.groups.GroupCheck;
@@ -50,6 +51,9 @@ public final class RepairPresenter {
    */
   private final Map<FindingKind<?>, Set<Integer>> lastMoves = new HashMap<>();
 
+  /** The groups that needed a rewind at the last check. */
+  private List<String> toRewind = List.of();
+
   private Optional<FollowUp> waiting = Optional.empty();
   private Optional<FollowUp> proposing = Optional.empty();
 
@@ -69,8 +73,25 @@ public final class RepairPresenter {
           checks.steps().forEach(step -> gone.remove(step.kind()));
           gone.remove(UnfinishedCheck.NOT_RESTORED);
           gone.forEach(kind -> operations.resolved(kind.code()));
+          tellOfSettledGroups(checks.findings().orElseThrow());
           goOn();
         });
+  }
+
+  /** A rewind that the operator was asked for must not leave the list without a word. */
+  private void tellOfSettledGroups(Findings findings) {
+    boolean hasLeaders = !findings.has(ReplicaCheck.OFFLINE);
+    List<String> settled = hasLeaders ? GroupCheck.settled(toRewind, findings) : List.of();
+    toRewind = GroupCheck.toRewind(findings);
+    if (!settled.isEmpty() && !operations.running(OffsetsRepair.class)) {
+      operations.finish(
+          StepRow.State.FINISHED,
+          "No rewind is left for " + Words.count(settled.size(), "group"),
+          "the commits have changed meanwhile",
+          List.of(
+              "The consumers went back by themselves, or somebody else has changed the offsets: %s."
+                  .formatted(Words.few(settled, 200))));
+    }
   }
 
   /** Those that run come first. */

@@ -245,8 +245,9 @@ final class StepList {
         StepRow row = rows.remove(i);
         boolean saves = row.review().isEmpty() || row.key().equals(SavePresenter.KEY);
         boolean namesBrokers = step.movesReplicas() || (step.action() == Action.SAVE && saves);
+        boolean prepares = step.action() == Action.SAVE && row.review().isEmpty();
         return new Item(
-            namesBrokers && row.state() != StepRow.State.RUNNING
+            namesBrokers && (prepares || row.state() != StepRow.State.RUNNING)
                 ? row.titled(item.row().title())
                 : row,
             item.step(),

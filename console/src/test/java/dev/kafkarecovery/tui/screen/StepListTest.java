@@ -64,6 +64,18 @@ final class StepListTest {
   }
 
   @Test
+  void a_rewind_that_has_become_needless_stays_in_the_list_as_finished() {
+    ConsoleRig console = withConfirmedMove();
+    console.refresh();
+    assertThat(console.session.operations().finished()).hasSize(2);
+    console.cluster.repairs().committed("billing", ORDERS, 0);
+
+    console.refresh();
+
+    assertThat(console.session.operations().finished().get(2).details().get(0)).contains("billing");
+  }
+
+  @Test
   void the_rest_of_a_move_is_not_sent_if_its_plan_has_grown() {
     ConsoleRig console = withConfirmedMove();
     console.cluster.put(partition("new", 0).alive(1, "0:5").dead(3).leader(1).isr(1));

@@ -21,6 +21,7 @@ import dev.kafkarecovery.cluster.ConsumerGroups.Group;
 import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.repairs.RepairChange;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.journal.repairs.RepairResult;
@@ -81,6 +82,26 @@ public final class GroupCheck implements Check {
     List<Rewind> rewinds = new ArrayList<>(findings.evidence(WILL_SKIP));
     rewinds.addAll(findings.evidence(UNCERTAIN));
     return rewinds;
+  }
+
+  /** The names of the groups with {@link #rewinds}. */
+  public static List<String> toRewind(Findings findings) {
+    return rewinds(findings).stream().map(Rewind::group).distinct().toList();
+  }
+
+  /** Returns those of these groups that are shown to need no rewind, and to have missed none. */
+  public static List<String> settled(List<String> groups, Findings findings) {
+    if (!allRead(findings)) {
+      return List.of();
+    }
+    Set<String> settled = new TreeSet<>(groups);
+    toRewind(findings).forEach(settled::remove);
+    for (RepairResult late : findings.evidence(MOVED_ON)) {
+      if (late.what() instanceof RepairChange.Reset reset) {
+        settled.remove(reset.group());
+      }
+    }
+    return List.copyOf(settled);
   }
 
   /** The partitions of {@code __consumer_offsets} whose groups may be missing from a check. */

@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
  * @param partitions those of the snapshot, by name
  * @param sameRecords whether the node's log and a live replica have the same batch at an offset
  *     that both hold; empty if they cannot be compared
- * @param withHoles adds to the node's log the holes that its leader's records show
+ * @param withHoles marks which gaps of the node's logs are holes, by the live replicas' records
  */
 public record ClusterView(
     ClusterSnapshot snapshot,
@@ -31,13 +31,13 @@ public record ClusterView(
     Map<String, TopicPolicy> topicPolicies,
     Optional<Controllers> controllers,
     Function<PartitionState, Optional<Boolean>> sameRecords,
-    UnaryOperator<PartitionState> withHoles) {
+    UnaryOperator<List<PartitionState>> withHoles) {
   public ClusterView(
       ClusterSnapshot snapshot,
       Map<String, TopicPolicy> topicPolicies,
       Optional<Controllers> controllers,
       Function<PartitionState, Optional<Boolean>> sameRecords,
-      UnaryOperator<PartitionState> withHoles) {
+      UnaryOperator<List<PartitionState>> withHoles) {
     this(
         snapshot,
         snapshot.partitions().stream()

@@ -113,6 +113,12 @@ record StoppedBroker(List<DirectoryLogs> disks) {
     }
     List<LogFlaw> flaws = folderFlaws(folder, known.value(), partition);
     flaws.addAll(folder.plain().flaws(hints.tiered().getOrDefault(partition.id().topic(), true)));
+    boolean anyGap = flaws.stream().anyMatch(flaw -> flaw.kind() == LogFlaw.Kind.GAP);
+    if (anyGap && partition.offline() && !folder.damage().isEmpty()) {
+      // A live replica can explain the gaps, and the log must count as damaged all the same.
+      String damage = folder.damage().iterator().next();
+      flaws.add(LogFlaw.onwards(known.value().endOffset(), LogFlaw.Kind.HOLE, damage));
+    }
     // A log that Kafka would not load says so in its storage, and lacks no record for that.
     boolean mayLackRecords =
         flaws.stream().filter(LogFlaw::seen).count()

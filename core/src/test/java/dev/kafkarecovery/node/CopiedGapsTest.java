@@ -1,0 +1,64 @@
+package dev.kafkarecovery.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.LogChunk;
+import dev.kafkarecovery.cluster.LogFlaw;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.TopicPolicy;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.Partitions;
+import java.nio.ByteBuffer;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Broker 3 was last in sync, and its disk lacks the offsets 50 to 79. */
+final class CopiedGapsTest {
+
+  @ParameterizedTest
+  @CsvSource({
+    "true,  0:90,      80, false, 0",
+    "true,  0:90,      79, false, 1",
+    "true,  0:90,        , false, 1",
+    "true,  0:70,      80, false, 1",
+    "true,  0:85 1:90, 80, false, 1",
+    "true,  0:90,      80, true,  1",
+    "false, 0:90,      80, false, 1"
+  })
+  void a_gap_is_cleared_only_if_no_other_log_can_have_those_records(
+      boolean compacted, String liveLog, Long nextOfLive, boolean onOtherDisk, int flaws)
+      throws InterruptedException {
+    Partitions state =
+        Partitions.partition("state", 0)
+            .alive(1, liveLog)
+            .killed(3, "0:100")
+            .with(disk -> disk.withFlaw(new LogFlaw(LogFlaw.Kind.GAP, 50, 80, "a gap")))
+            .with(disk -> disk.withLog(Replica.State.ON_DISK_DAMAGED, disk.log()));
+    state = (onOtherDisk ? state.killed(2, "0:95") : state).isr(3);
+    FakeCluster cluster = new FakeCluster(Clock.systemUTC()).put(state);
+    cluster.logs(
+        (id, broker, offset, bytes) ->
+            nextOfLive == null
+                ? Observed.unknown(Observed.Reason.NOT_RESPONDING, "")
+                : Observed.known(batchAt(nextOfLive)));
+    TopicPolicy policy =
+        new TopicPolicy(compacted, !compacted, false, OptionalLong.empty(), OptionalLong.empty());
+
+    List<PartitionState> cleared =
+        new CopiedGaps(cluster).clear(List.of(state.build()), Map.of("state", policy));
+
+    Replica disk = cleared.get(0).replica(3).orElseThrow();
+    assertThat(disk.flaws()).hasSize(flaws);
+    assertThat(disk.damaged()).isEqualTo(flaws > 0);
+  }
+
+  private static LogChunk batchAt(long offset) {
+    return new LogChunk(ByteBuffer.allocate(Long.BYTES).putLong(0, offset), 0, Long.MAX_VALUE);
+  }
+}
