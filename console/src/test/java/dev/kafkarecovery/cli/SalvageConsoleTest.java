@@ -23,6 +23,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Collecting and restoring from the console's main screen. */
 final class SalvageConsoleTest {
@@ -210,8 +212,10 @@ final class SalvageConsoleTest {
     }
   }
 
-  @Test
-  void a_configured_directory_that_was_not_named_is_read_before_the_election() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_configured_directory_that_was_not_named_is_read_before_the_election(boolean typed)
+      throws Exception {
     Partitions offline = pay().alive(1, "0:10").dead(3).isr(3);
     incident.rig.cluster.put(offline);
     new DiskFolder(folder.resolve("host/first"), 3, FakeCluster.ID)
@@ -232,7 +236,13 @@ final class SalvageConsoleTest {
           return incident.rig.cluster;
         };
 
-    incident.rig.console("--log-dirs", "@host/first").settled();
+    if (typed) {
+      HeadlessConsole console = incident.rig.console();
+      String first = folder.resolve("host/first").toString();
+      assertThat(console.press("r", first, "enter")).contains("host/second");
+    } else {
+      incident.rig.console("--log-dirs", "@host/first").settled();
+    }
 
     assertThat(opened.get(0).listing().contents().get(3).folders())
         .containsKey(offline.build().id());

@@ -38,22 +38,45 @@ public record FlawedReplica(
         OptionalInt.empty());
   }
 
-  /** Returns the flaw of a replica that has these records where another has different ones. */
-  public static FlawedReplica diverged(
-      TopicPartition id, String topicId, int broker, int leaderEpoch, EpochRange own) {
-    return new FlawedReplica(
-        id,
-        topicId,
-        broker,
-        leaderEpoch,
-        /* compacted= */ false,
-        own.from(),
-        own.to(),
-        OptionalInt.of(own.epoch()));
+  /** One live replica's batches, by epoch. */
+  public record Batches(int broker, List<EpochRange> epochs) {}
+
+  /**
+   * Returns the flaw of a follower or of its leader, if they have different records at an offset.
+   * It is on the side whose records an election has dropped, or else on that of the older epoch.
+   */
+  public static Optional<FlawedReplica> diverged(
+      TopicPartition id,
+      String topicId,
+      int leaderEpoch,
+      Batches leader,
+      Batches follower,
+      OffsetSet dropped) {
+    EpochRange followed = firstDifference(follower.epochs(), leader.epochs()).orElse(null);
+    if (followed == null) {
+      return Optional.empty();
+    }
+    EpochRange led = firstDifference(leader.epochs(), follower.epochs()).orElseThrow();
+    boolean ofLeader =
+        dropped.contains(led.epoch(), led.from())
+            || (!dropped.contains(followed.epoch(), followed.from())
+                && led.epoch() < followed.epoch());
+    EpochRange own = ofLeader ? led : followed;
+    return Optional.of(
+        new FlawedReplica(
+            id,
+            topicId,
+            (ofLeader ? leader : follower).broker(),
+            ofLeader ? ReplicaLog.NO_EPOCH : leaderEpoch,
+            /* compacted= */ false,
+            own.from(),
+            own.to(),
+            OptionalInt.of(own.epoch())));
   }
 
   /** Returns the first of a log's own records at whose offsets another log has another epoch. */
-  public static Optional<EpochRange> firstDifference(List<EpochRange> own, List<EpochRange> other) {
+  private static Optional<EpochRange> firstDifference(
+      List<EpochRange> own, List<EpochRange> other) {
     for (EpochRange mine : own) {
       for (EpochRange theirs : other) {
         long from = Math.max(mine.from(), theirs.from());

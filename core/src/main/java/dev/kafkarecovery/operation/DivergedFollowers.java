@@ -7,7 +7,6 @@ import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.ReplicaLog;
-import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.salvage.HoleSearch;
 import java.time.Duration;
@@ -81,15 +80,7 @@ final class DivergedFollowers {
     if (own.isEmpty() || led.isEmpty()) {
       return Optional.empty();
     }
-    TopicPartition id = partition.id();
-    String topicId = partition.topicId();
     int epoch = partition.leaderEpoch();
-    Optional<EpochRange> ofLeader = FlawedReplica.firstDifference(led, own);
-    if (ofLeader.filter(batch -> dropped.contains(batch.epoch(), batch.from())).isPresent()) {
-      return Optional.of(
-          FlawedReplica.diverged(
-              id, topicId, partition.leader(), ReplicaLog.NO_EPOCH, ofLeader.get()));
-    }
     if (skips(own.get(0), led.get(0), offset)) {
       return Optional.of(hole(partition, follower, epoch, offset, own.get(0)));
     }
@@ -97,8 +88,13 @@ final class DivergedFollowers {
       return Optional.of(
           hole(partition, partition.leader(), ReplicaLog.NO_EPOCH, offset, led.get(0)));
     }
-    return FlawedReplica.firstDifference(own, led)
-        .map(batch -> FlawedReplica.diverged(id, topicId, follower, epoch, batch));
+    return FlawedReplica.diverged(
+        partition.id(),
+        partition.topicId(),
+        epoch,
+        new FlawedReplica.Batches(partition.leader(), led),
+        new FlawedReplica.Batches(follower, own),
+        dropped);
   }
 
   /**

@@ -66,15 +66,17 @@ public final class PlanSummary {
   }
 
   /** What is saved in this directory first, and what cannot be; empty if nothing is removed. */
-  public Optional<String> saved(Path directory, long offloaded, long lastSeen) {
+  public Optional<String> saved(Path directory, long offloaded, long lastSeen, long uncompared) {
     List<String> saved = new ArrayList<>();
     if (removed > 0) {
       saved.add(
           LossText.records(total, Math.max(0, removed - offloaded - lastSeen), "record")
               + " on other replicas");
     }
-    if (unknown > 0) {
-      saved.add("the whole logs that cannot be compared in " + Words.count(unknown, "partition"));
+    long withWholeLogs = Math.max(unknown, uncompared);
+    if (withWholeLogs > 0) {
+      saved.add(
+          "the whole logs that cannot be compared in " + Words.count(withWholeLogs, "partition"));
     }
     if (saved.isEmpty()) {
       return Optional.empty();

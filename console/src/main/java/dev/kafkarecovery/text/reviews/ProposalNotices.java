@@ -436,12 +436,13 @@ public final class ProposalNotices {
     }
     long offloaded = proposal.offloaded();
     long lastSeen = proposal.onlyLastSeen();
+    long uncompared = proposal.uncompared().stream().map(LogTail::id).distinct().count();
     String internal =
         proposal.cost().internal() == 0
             ? ""
             : " That includes records of internal topics, which count as lost because they cannot be put back.";
     return summary
-        .saved(proposal.salvageDirectory().get(), offloaded, lastSeen)
+        .saved(proposal.salvageDirectory().get(), offloaded, lastSeen, uncompared)
         .map(sentence -> new Notice("Salvage details", sentence + internal, List.of()));
   }
 }

@@ -111,24 +111,21 @@ record FollowerComparison(
    * its epochs does not make a diverged follower truncate, and that follower may lead by now.
    */
   private Optional<FlawedReplica> diverged(int follower, List<EpochRange> epochs) {
-    Optional<EpochRange> ofFollower = FlawedReplica.firstDifference(epochs, epochsOfLeader);
-    if (ofFollower.isEmpty()) {
-      return Optional.empty();
-    }
-    for (FlawedReplica known : verification.journalled().hints().flawed().of(partition.id())) {
-      if (known.ownEpoch().isPresent()) {
-        return Optional.of(known);
-      }
-    }
-    EpochRange ofLeader = FlawedReplica.firstDifference(epochsOfLeader, epochs).orElseThrow();
-    boolean leaderIsOlder = ofLeader.epoch() < ofFollower.get().epoch();
-    return Optional.of(
+    Optional<FlawedReplica> found =
         FlawedReplica.diverged(
             partition.id(),
             partition.topicId(),
-            leaderIsOlder ? leader() : follower,
-            leaderIsOlder ? ReplicaLog.NO_EPOCH : partition.leaderEpoch(),
-            leaderIsOlder ? ofLeader : ofFollower.get()));
+            partition.leaderEpoch(),
+            new FlawedReplica.Batches(leader(), epochsOfLeader),
+            new FlawedReplica.Batches(follower, epochs),
+            OffsetSet.EMPTY);
+    // A check has judged such a difference by the records that the elections have dropped.
+    for (FlawedReplica known : verification.journalled().hints().flawed().of(partition.id())) {
+      if (found.isPresent() && known.ownEpoch().isPresent()) {
+        return Optional.of(known);
+      }
+    }
+    return found;
   }
 
   /** Returns the holes of a follower, except if it has the same gaps as its leader. */
