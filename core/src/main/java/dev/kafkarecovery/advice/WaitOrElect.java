@@ -20,8 +20,10 @@ public record WaitOrElect(int partitions, Waiting waiting, Electing electing) {
    * @param returning how many partitions then get a leader without an election
    * @param stopped the brokers that they wait for, and that are not seen to start
    * @param harms whether committed records may be truncated unsaved, unless a step is taken
+   * @param gainSeen whether no live replica can lead, or an awaited one was seen to have more
    */
-  public record Waiting(Set<Integer> awaited, int returning, Set<Integer> stopped, boolean harms) {}
+  public record Waiting(
+      Set<Integer> awaited, int returning, Set<Integer> stopped, boolean harms, boolean gainSeen) {}
 
   /**
    * What follows from elections now.
@@ -56,6 +58,7 @@ public record WaitOrElect(int partitions, Waiting waiting, Electing electing) {
     Set<Integer> stopped = new TreeSet<>();
     int returning = 0;
     boolean harms = false;
+    boolean gainSeen = false;
     for (Decision decision : decisions) {
       List<Integer> inSync = new ArrayList<>(decision.partition().lastInSync());
       inSync.retainAll(starting);
@@ -68,6 +71,10 @@ public record WaitOrElect(int partitions, Waiting waiting, Electing electing) {
           awaited.addAll(decision.better());
         }
         stopped.addAll(decision.brokers());
+        gainSeen |= decision.leader().isEmpty();
+        for (int broker : decision.better()) {
+          gainSeen |= decision.partition().replica(broker).flatMap(Replica::latestLog).isPresent();
+        }
       } else {
         returning++;
       }
@@ -75,7 +82,7 @@ public record WaitOrElect(int partitions, Waiting waiting, Electing electing) {
     }
     awaited.retainAll(starting);
     stopped.removeAll(starting);
-    return new Waiting(awaited, returning, stopped, harms);
+    return new Waiting(awaited, returning, stopped, harms, gainSeen);
   }
 
   private static Electing ifElected(Advice advice, List<Decision> elected) {

@@ -28,7 +28,7 @@ public record WaitOrElectText(WaitOrElect choice) {
           : "needs " + Words.brokers(waiting.stopped());
     }
     if (waiting.returning() == 0) {
-      return timeLeft(recovery) + ", then elect";
+      return timeLeft(recovery) + (waiting.gainSeen() ? ", then elect" : ", may not help");
     }
     boolean all = waiting.returning() == choice.partitions();
     return timeLeft(recovery) + (all ? "" : " for " + Words.number(waiting.returning()));

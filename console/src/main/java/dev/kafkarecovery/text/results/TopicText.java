@@ -16,6 +16,7 @@ import dev.kafkarecovery.journal.WriteAccess;
 import dev.kafkarecovery.journal.repairs.FindingSummary;
 import dev.kafkarecovery.journal.repairs.RepairChange;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
+import dev.kafkarecovery.journal.repairs.Rewind;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.ExternalElection;
@@ -237,9 +238,15 @@ record TopicText(IncidentReport report) {
     left.addAll(report.groups().pastTruncation(topic.topic()));
     left.removeAll(rewound);
     if (!left.isEmpty()) {
+      Set<String> wentBack = new TreeSet<>(left);
+      wentBack.retainAll(Rewind.wentBack(report.repairs(), topic.topic()));
       facts.add(
-          "Not rewound by this tool: %s. A running consumer that tracks leader epochs goes back by itself, and any other may skip records."
-              .formatted(Words.few(left, named)));
+          "Not rewound by this tool: %s. A running consumer that tracks leader epochs goes back by itself%s, and any other may skip records."
+              .formatted(
+                  Words.few(left, named),
+                  wentBack.isEmpty()
+                      ? ""
+                      : " (as was seen of %s)".formatted(Words.few(wentBack, named))));
     }
     List<String> lost = report.groups().lostCommits(topic.topic());
     if (!lost.isEmpty()) {

@@ -3,15 +3,21 @@ package dev.kafkarecovery.tui.screen;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.advice.WaitOrElect;
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.plan.Decision;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class WaitOrElectTest {
   @TempDir private Path folder;
@@ -65,6 +71,22 @@ final class WaitOrElectTest {
     console.refresh();
 
     assertThat(console.press("v").row("▸ better")).contains("2 h 10 min, ");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_gain_is_promised_only_once_the_starting_replica_was_read(boolean read) {
+    ConsoleRig console = recovery();
+    Partitions better = partition("better", 0).alive(1, "0:100").dead(4).isr(4);
+    console.cluster.put(read ? better.onDisk(3, "0:150") : better.dead(3));
+    console.refresh();
+    Decision decision = console.session.state().decision(better.build().id()).orElseThrow();
+
+    WaitOrElect.Waiting waiting =
+        WaitOrElect.of(console.session.state().advice(), List.of(decision), any -> true).waiting();
+
+    assertThat(waiting.awaited()).containsExactly(3);
+    assertThat(waiting.gainSeen()).isEqualTo(read);
   }
 
   @Test

@@ -91,6 +91,19 @@ public record Rewind(
     return groups;
   }
 
+  /** The groups that were seen to go back in a partition of this topic without a rewind. */
+  public static Set<String> wentBack(List<RepairHistory.Entry> results, String topic) {
+    Set<String> groups = new TreeSet<>();
+    for (RepairHistory.Entry entry : results) {
+      if (entry.result().status() == RepairResult.Status.NOT_NEEDED
+          && entry.result().what() instanceof RepairChange.Reset reset
+          && reset.id().topic().equals(topic)) {
+        groups.add(reset.group());
+      }
+    }
+    return groups;
+  }
+
   public RepairResult planned() {
     return planned(group, id, commit.offset(), to);
   }
