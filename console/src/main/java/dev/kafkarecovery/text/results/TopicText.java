@@ -238,15 +238,15 @@ record TopicText(IncidentReport report) {
     left.addAll(report.groups().pastTruncation(topic.topic()));
     left.removeAll(rewound);
     if (!left.isEmpty()) {
-      Set<String> wentBack = new TreeSet<>(left);
-      wentBack.retainAll(Rewind.wentBack(report.repairs(), topic.topic()));
       facts.add(
-          "Not rewound by this tool: %s. A running consumer that tracks leader epochs goes back by itself%s, and any other may skip records."
-              .formatted(
-                  Words.few(left, named),
-                  wentBack.isEmpty()
-                      ? ""
-                      : " (as was seen of %s)".formatted(Words.few(wentBack, named))));
+          "Not rewound by this tool: %s. A running consumer that tracks leader epochs goes back by itself, and any other may skip records."
+              .formatted(Words.few(left, named)));
+      left.retainAll(Rewind.needless(report.repairs(), topic.topic()));
+      if (!left.isEmpty()) {
+        facts.add(
+            "By the later commits of %s, no rewind was needed any more."
+                .formatted(Words.few(left, named)));
+      }
     }
     List<String> lost = report.groups().lostCommits(topic.topic());
     if (!lost.isEmpty()) {

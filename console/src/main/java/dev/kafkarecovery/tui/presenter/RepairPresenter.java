@@ -84,13 +84,9 @@ public final class RepairPresenter {
     List<String> settled = hasLeaders ? GroupCheck.settled(toRewind, findings) : List.of();
     toRewind = GroupCheck.toRewind(findings);
     if (!settled.isEmpty() && !operations.running(OffsetsRepair.class)) {
-      operations.finish(
-          StepRow.State.FINISHED,
-          "No rewind is left for " + Words.count(settled.size(), "group"),
-          "the commits have changed meanwhile",
-          List.of(
-              "The consumers went back by themselves, or somebody else has changed the offsets: %s."
-                  .formatted(Words.few(settled, 200))));
+      announce(
+          "No rewind is needed any more for %s: the commits have changed."
+              .formatted(Words.few(settled, 2)));
     }
   }
 
@@ -264,7 +260,7 @@ public final class RepairPresenter {
     }
     if (!next.stands().test(console.state().advice())) {
       waiting = Optional.empty();
-      notSent(
+      announce(
           "The brokers have changed since the move was confirmed, so the rest of it is not sent.");
       return;
     }
@@ -280,7 +276,7 @@ public final class RepairPresenter {
             review -> proposed(next, review),
             failure -> {
               proposing = Optional.empty();
-              notSent(RunText.nothingSent(failure));
+              announce(RunText.nothingSent(failure));
             });
   }
 
@@ -299,13 +295,13 @@ public final class RepairPresenter {
       }
       apply(next.kind(), review, Optional.empty());
     } else if (repair instanceof MoveRepair) {
-      notSent("The rest of the move differs from its review, and was not sent. Review it again.");
+      announce("The rest of the move differs from its review, and was not sent. Review it again.");
     }
   }
 
-  private void notSent(String why) {
-    console.event(why);
-    console.app().say(why);
+  private void announce(String news) {
+    console.event(news);
+    console.app().say(news);
   }
 
   private void apply(FindingKind<?> kind, RepairReview review, Optional<FollowUp> rest) {

@@ -64,15 +64,18 @@ final class StepListTest {
   }
 
   @Test
-  void a_rewind_that_has_become_needless_stays_in_the_list_as_finished() {
+  void a_rewind_that_has_become_needless_is_announced_and_leaves_no_step() {
     ConsoleRig console = withConfirmedMove();
     console.refresh();
-    assertThat(console.session.operations().finished()).hasSize(2);
     console.cluster.repairs().committed("billing", ORDERS, 0);
 
     console.refresh();
 
-    assertThat(console.session.operations().finished().get(2).details().get(0)).contains("billing");
+    assertThat(console.session.state().events())
+        .filteredOn(event -> event.contains("billing"))
+        .hasSize(1);
+    assertThat(console.session.operations().finished())
+        .noneMatch(row -> row.toString().contains("billing"));
   }
 
   @Test

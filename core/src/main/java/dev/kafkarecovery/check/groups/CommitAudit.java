@@ -157,14 +157,13 @@ public final class CommitAudit {
   private void closeSuspect(CommitSeen seen, GroupCommit now, PartitionHealth partition) {
     events.add(new RepairEvent.CommitClosed(seen.group(), seen.id(), Optional.empty()));
     RepairResult planned = Rewind.planned(seen.group(), seen.id(), seen.offset(), seen.rewindTo());
-    if (now.offset() <= seen.rewindTo()) {
-      report(planned.as(RepairResult.Status.NOT_NEEDED, "the group is at offset " + now.offset()));
-      return;
-    }
+    boolean wentBack = now.offset() <= seen.rewindTo();
     boolean committedAgain = now.offset() != seen.offset();
-    boolean cannotDetectTruncation = seen.epochless() || now.epoch().isEmpty();
+    boolean detectsTruncation = !seen.epochless() && now.epoch().isPresent();
     boolean mayBeTruncated = history.diverged(partition) || history.elections(partition).isEmpty();
-    if (committedAgain && cannotDetectTruncation && mayBeTruncated) {
+    if (wentBack || (committedAgain && detectsTruncation)) {
+      report(planned.as(RepairResult.Status.NOT_NEEDED, "the group is at offset " + now.offset()));
+    } else if (committedAgain && mayBeTruncated) {
       long lastSkipped = Math.min(seen.offset(), now.offset()) - 1;
       report(
           planned.overtaken(

@@ -91,16 +91,18 @@ public record Rewind(
     return groups;
   }
 
-  /** The groups that were seen to go back in a partition of this topic without a rewind. */
-  public static Set<String> wentBack(List<RepairHistory.Entry> results, String topic) {
+  /** The groups whose rewinds in this topic all became needless. */
+  public static Set<String> needless(List<RepairHistory.Entry> results, String topic) {
     Set<String> groups = new TreeSet<>();
+    Set<String> others = new TreeSet<>();
     for (RepairHistory.Entry entry : results) {
-      if (entry.result().status() == RepairResult.Status.NOT_NEEDED
-          && entry.result().what() instanceof RepairChange.Reset reset
+      if (entry.result().what() instanceof RepairChange.Reset reset
           && reset.id().topic().equals(topic)) {
-        groups.add(reset.group());
+        boolean needless = entry.result().status() == RepairResult.Status.NOT_NEEDED;
+        (needless ? groups : others).add(reset.group());
       }
     }
+    groups.removeAll(others);
     return groups;
   }
 

@@ -183,6 +183,20 @@ final class OffsetsRepairTest {
   }
 
   @Test
+  void a_rewind_is_reported_as_needless_after_a_commit_in_the_new_history()
+      throws InterruptedException {
+    committedBefore(150, OptionalInt.of(2));
+    rig.elect();
+    assertThat(rig.rewinds()).hasSize(1);
+    timePasses();
+    rig.kafka.committed("g", ORDERS, 180, OptionalInt.of(rig.cluster.state(ORDERS).leaderEpoch()));
+
+    assertThat(rig.rewinds()).isEmpty();
+    assertThat(Rewind.needless(rig.context().history().repairs().results(), "orders"))
+        .containsExactly("g");
+  }
+
+  @Test
   void groups_that_may_have_skipped_are_reported() throws InterruptedException {
     committedBefore(110, OptionalInt.empty());
     rig.kafka.committed("running", ORDERS, 90);
