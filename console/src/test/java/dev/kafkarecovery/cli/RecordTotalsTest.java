@@ -378,6 +378,18 @@ final class RecordTotalsTest {
   }
 
   @Test
+  void a_return_counts_the_abandoned_records_that_followers_truncate() {
+    watch(
+        pay().alive(1, "0:104").onDisk(3, "0:100 2:120").isr(3),
+        pay().alive(1, "0:100 2:120").alive(3, "0:100 2:120").leader(3).isr(1, 3));
+
+    JsonNode loss =
+        repair("report", "--output", "json").tree().at("/topics/0/outages/0/impact/loss");
+    assertThat(loss.get("lost").asText()).isEqualTo("0");
+    assertThat(loss.get("abandoned").asLong()).isEqualTo(4);
+  }
+
+  @Test
   void the_loss_of_an_unread_broker_that_returns_with_less_is_a_lower_bound() throws IOException {
     watch(
         pay().alive(1, "0:100").dead(3).isr(3),

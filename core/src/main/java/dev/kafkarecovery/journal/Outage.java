@@ -158,21 +158,30 @@ public record Outage(
     }
     List<Integer> unread = new ArrayList<>(cut.unread().keySet());
     long lost = cut.dropped().size();
-    if (lost == 0 && cut.unread().values().stream().noneMatch(UnknownLoss.Cause::alarming)) {
+    boolean anyRemoved = lost + cut.abandoned() > 0;
+    Optional<Boolean> upperBound =
+        cut.sparse() && anyRemoved ? Optional.of(true) : Optional.empty();
+    boolean noLoss =
+        lost == 0 && cut.unread().values().stream().noneMatch(UnknownLoss.Cause::alarming);
+    DataLoss loss =
+        new DataLoss(
+            OptionalLong.of(lost),
+            0,
+            cut.abandoned(),
+            0,
+            noLoss ? List.of() : unread,
+            List.of(),
+            upperBound);
+    if (noLoss) {
       return with(
           result.map(code -> code == ResultCode.CAME_BACK_WITH_LOSS ? ResultCode.CAME_BACK : code),
-          Impact.of(DataLoss.NONE, unread.stream().mapToInt(Integer::intValue).findFirst()));
+          Impact.of(loss, unread.stream().mapToInt(Integer::intValue).findFirst()));
     }
     boolean counted =
         impact
             .filter(known -> !known.loss().none() && known.loss().lost().orElse(-1) == lost)
             .isPresent();
-    Optional<Boolean> upperBound = cut.sparse() && lost > 0 ? Optional.of(true) : Optional.empty();
-    return counted
-        ? this
-        : with(
-            result,
-            Impact.of(new DataLoss(OptionalLong.of(lost), 0, 0, 0, unread, List.of(), upperBound)));
+    return counted ? this : with(result, Impact.of(loss));
   }
 
   /** Returns an outage as electing this broker would leave it. */

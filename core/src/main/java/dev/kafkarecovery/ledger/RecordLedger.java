@@ -38,6 +38,7 @@ public final class RecordLedger {
    * @param read whether the logs were read while it lasted, so that no count of its election is
    *     needed
    * @param dropped the records of the current history that it has cost
+   * @param abandoned how many offsets of other histories it has removed from replicas
    * @param unread the brokers that may have had more
    * @param stillStopped those of them that were not seen to follow a leader since
    * @param sparse whether the dropped offsets may hold fewer records
@@ -46,6 +47,7 @@ public final class RecordLedger {
       boolean read,
       boolean compared,
       OffsetSet dropped,
+      long abandoned,
       Map<Integer, UnknownLoss.Cause> unread,
       Set<Integer> stillStopped,
       boolean sparse) {
@@ -479,15 +481,11 @@ public final class RecordLedger {
     boolean read =
         !period.readings.isEmpty()
             && (period.kind() != LeaderChange.Kind.ELECTED_BY_OTHERS || unread.isEmpty());
+    OffsetSet removed =
+        period.dropped.isEmpty() ? period.dropped : period.dropped.minus(unacknowledged());
+    OffsetSet current = removed.isEmpty() ? removed : removed.minus(abandoned());
     return new Cut(
-        read,
-        period.compared,
-        period.dropped.isEmpty()
-            ? period.dropped
-            : period.dropped.minus(abandoned()).minus(unacknowledged()),
-        unread,
-        stopped,
-        sparse);
+        read, period.compared, current, removed.size() - current.size(), unread, stopped, sparse);
   }
 
   /** Returns the offsets that a full read has found any leader not to serve. */

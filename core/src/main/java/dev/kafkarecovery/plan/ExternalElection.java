@@ -3,12 +3,14 @@ package dev.kafkarecovery.plan;
 import dev.kafkarecovery.cluster.ElectionTraces.Elected;
 import dev.kafkarecovery.cluster.ElectionTraces.Source;
 import dev.kafkarecovery.cluster.ElectionTraces.Time;
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Divergence.Branch;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -152,6 +154,19 @@ public record ExternalElection(
     long read = tails.stream().anyMatch(Tail::whole) ? 0 : readUpTo;
     long to = Math.max(newest().map(Tail::to).orElse(0L), read);
     return from().isPresent() ? Math.max(0, to - from().getAsLong()) : 0;
+  }
+
+  /** The same for several elections, of which more than one can be charged with an offset. */
+  public static long lostTogether(List<ExternalElection> elections) {
+    Map<TopicPartition, OffsetSet> dropped = new HashMap<>();
+    for (ExternalElection election : elections) {
+      if (election.lostAtLeast() > 0) {
+        long from = election.from().orElseThrow();
+        dropped.merge(
+            election.id, OffsetSet.plain(from, from + election.lostAtLeast()), OffsetSet::union);
+      }
+    }
+    return dropped.values().stream().mapToLong(OffsetSet::size).sum();
   }
 
   /** The time of the election, if a source tells it with its time zone. */

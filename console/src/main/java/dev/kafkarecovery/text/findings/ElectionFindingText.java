@@ -21,6 +21,7 @@ import dev.kafkarecovery.text.nodes.PodText;
 import dev.kafkarecovery.text.partitions.ExternalElectionText;
 import dev.kafkarecovery.text.partitions.HistoryText;
 import dev.kafkarecovery.text.partitions.WarningText;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -136,20 +137,18 @@ final class ElectionFindingText {
     List<ExternalElection> elections = new ArrayList<>(finding.evidence());
     elections.sort(Comparator.comparingLong(ExternalElection::lostAtLeast).reversed());
     List<String> lines = new ArrayList<>();
-    long lost = 0;
     boolean exact = true;
     for (ExternalElection election : elections) {
-      lines.add(
-          election.id()
-              + ": "
-              + ExternalElectionText.election(
-                  election,
-                  all.health().cluster().takenAt(),
-                  all.history().elections(election.id()).stream()
-                      .anyMatch(other -> other.divergence().epoch() > election.epoch())));
-      lost += election.lostAtLeast();
+      boolean anyLater =
+          all.history().elections(election.id()).stream()
+              .anyMatch(other -> other.divergence().epoch() > election.epoch());
+      Instant day = all.health().cluster().takenAt();
+      lines.add(election.id() + ": " + ExternalElectionText.election(election, day, anyLater));
       exact &= election.exact();
     }
+    long lost = ExternalElection.lostTogether(elections);
+    // Offsets that several elections have dropped may have held other records each time.
+    exact &= lost == elections.stream().mapToLong(ExternalElection::lostAtLeast).sum();
     String effect = (exact ? "" : "at least ") + Words.count(lost, "offset") + " dropped";
     if (lost == 0) {
       effect = exact ? "no loss" : "loss unknown";

@@ -39,7 +39,7 @@ final class UnknownLossText {
           "whether %s had more before an election that went without that log. It was not read before it could truncate; a copy of the disk from that time would settle it."
               .formatted(brokers);
       case LOG_DAMAGED ->
-          "what only %s had, since a log is damaged or gone, lacks committed records, was still being written, or may be an old copy. An intact, current copy would settle that."
+          "what only %s had, since a log is damaged or gone, lacks committed records, was still being written, or may be an old copy. Only a complete copy of that log, if one exists, can settle that."
               .formatted(brokers);
       case LEADER_NOT_ASKED ->
           "which records the leaders have. A check asks them, once they serve.";

@@ -63,8 +63,8 @@ final class OffsetsReview {
           remarks);
     }
     List<Rewind> uncertain = rewinds.stream().filter(rewind -> !rewind.certain()).toList();
-    if (!uncertain.isEmpty()) {
-      long twice = uncertain.stream().mapToLong(Rewind::again).sum();
+    long twice = uncertain.stream().mapToLong(Rewind::again).sum();
+    if (twice > 0) {
       warnings.add(
           "Uncertain commits may be valid. If so, their groups process up to %s twice."
               .formatted(Words.count(twice, "record")));
@@ -73,7 +73,7 @@ final class OffsetsReview {
         .ifPresent(
             ids ->
                 warnings.add(
-                    "That does not hold for the commits beyond the log end of %s: if they are kept, their groups can skip records."
+                    "The commits beyond the log end of %s are not valid: if they are kept, their groups can skip records."
                         .formatted(ids)));
     partitions(rewinds, Rewind::estimated)
         .ifPresent(

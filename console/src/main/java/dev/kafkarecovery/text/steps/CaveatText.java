@@ -70,7 +70,10 @@ record CaveatText(Advice advice, Step step) {
       List<String> groups = advice.findings().map(GroupCheck::toRewind).orElse(List.of());
       sentences.add(
           "First stop the groups that need a rewind%s, or they skip records once producers resume."
-              .formatted(groups.isEmpty() ? "" : " (so far %s)".formatted(Words.few(groups, 2))));
+              .formatted(
+                  groups.isEmpty()
+                      ? ""
+                      : " (%s; offline partitions can hide more)".formatted(Words.few(groups, 2))));
     }
     if (advice.overtakesSkip(step)) {
       sentences.add(

@@ -62,7 +62,8 @@ final class ReleasePresenter {
   }
 
   private StepRow row(Offer offer, StepRow.State state, String question, Runnable yes) {
-    return StepRow.of(KEY, state, offer.title(), "reads " + offer.size(), List.of(offer.reason()))
+    return StepRow.of(
+            KEY, state, offer.title(), "reads about " + offer.size(), List.of(offer.reason()))
         .reviewedBy(() -> console.app().open(new QuestionScreen(console.app(), question, yes)));
   }
 

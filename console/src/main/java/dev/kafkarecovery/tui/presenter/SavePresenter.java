@@ -14,6 +14,7 @@ import dev.kafkarecovery.operation.Operation;
 import dev.kafkarecovery.operation.election.LeaderOperation;
 import dev.kafkarecovery.operation.salvage.DiskComparison;
 import dev.kafkarecovery.operation.salvage.LeaderVerification;
+import dev.kafkarecovery.operation.salvage.RestoreOperation;
 import dev.kafkarecovery.operation.salvage.SaveOperation;
 import dev.kafkarecovery.operation.salvage.SaveProposal;
 import dev.kafkarecovery.plan.StartAdvice;
@@ -77,6 +78,9 @@ public final class SavePresenter {
   private final ReleasePresenter release;
   private boolean comparing;
 
+  /** Whether a restore has begun since the last comparison, whose log sizes it outdates. */
+  private boolean restored;
+
   /** The stopped brokers whose disks can be compared, also while elections come first. */
   private Set<Integer> withDisks = Set.of();
 
@@ -109,6 +113,7 @@ public final class SavePresenter {
       basis = Optional.empty();
       compared = Optional.empty();
     }
+    restored |= operation instanceof RestoreOperation;
   }
 
   /** Compares the disks again if something has changed. */
@@ -138,6 +143,10 @@ public final class SavePresenter {
                   snapshot.partitions().size(),
                   lost,
                   console.state().advice().unsaved().open()));
+    }
+    if (restored && !operations.running(RestoreOperation.class)) {
+      restored = false;
+      due = Instant.MIN;
     }
     // A move saves the disks too.
     boolean settled =
