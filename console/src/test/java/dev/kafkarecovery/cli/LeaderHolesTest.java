@@ -228,6 +228,26 @@ final class LeaderHolesTest {
     assertThat(save("--verify-leaders").at("/volumes/0/state").asText()).isEqualTo(volume);
   }
 
+  @ParameterizedTest
+  @CsvSource({"1, 17", "3, 17", "0, 10"})
+  void a_disk_is_saved_from_where_it_or_its_leader_failed_to_truncate(int flawed, int saved) {
+    rig.cluster.put(
+        partition("pay", 0)
+            .alive(1, "0:3 2:10")
+            .onDisk(3, flawed == 3 ? "0:6 2:20" : "0:3 2:20")
+            .leader(1)
+            .isr(1));
+    rig.cluster.logs(
+        (id, broker, offset, bytes) -> {
+          int epoch = offset < (broker == flawed ? 6 : 3) ? 0 : 2;
+          return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 20));
+        });
+
+    assertThat(records("--verify-leaders")).isEqualTo(saved);
+    JsonNode net = rig.tools.verb("check --output json").tree().get("netResult");
+    assertThat(net.findValuesAsText("cause").contains("REPLICA_FLAWED")).isEqualTo(flawed == 1);
+  }
+
   @Test
   void a_follower_with_a_batch_of_another_epoch_keeps_the_volume() {
     withHole.clear();

@@ -103,6 +103,16 @@ final class RestoreChoiceTest extends RestoreFixture {
   }
 
   @Test
+  void records_in_whose_place_the_leader_has_kept_older_ones_are_restored() throws Exception {
+    incident.lose(plain(2, 10, "a"), plain(2, 11, "b"));
+    incident.leaderGets(plain(0, 10, "older"));
+    incident.leaderGets(plain(2, 11, "b"));
+
+    incident.produce();
+    assertThat(incident.restored()).isEqualTo("a");
+  }
+
+  @Test
   void records_before_the_leaders_start_can_be_restored() throws Exception {
     incident.lose(plain(0, 10, "a"), plain(0, 11, "b"));
     incident.leaderGets(plain(0, 11, "b"));

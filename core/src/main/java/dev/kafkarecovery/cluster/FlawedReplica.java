@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cluster;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -38,12 +39,43 @@ public record FlawedReplica(
         OptionalInt.empty());
   }
 
-  /** One live replica's batches, by epoch. */
-  public record Batches(int broker, List<EpochRange> epochs) {}
+  /** One replica's batches, as runs of one epoch in the order of their offsets. */
+  public record Batches(int broker, List<EpochRange> epochs) {
+    /** Returns the parts of its runs at whose offsets the other log has another epoch. */
+    public List<EpochRange> differingFrom(Batches other) {
+      List<EpochRange> parts = new ArrayList<>();
+      for (EpochRange mine : epochs) {
+        for (EpochRange theirs : other.epochs) {
+          long from = Math.max(mine.from(), theirs.from());
+          long to = Math.min(mine.to(), theirs.to());
+          if (mine.epoch() != theirs.epoch() && from < to) {
+            parts.add(new EpochRange(mine.epoch(), from, to));
+          }
+        }
+      }
+      return parts;
+    }
+
+    /**
+     * Whether it has joined an epoch of the other log halfway, behind records of its own. That
+     * epoch's leader had the other log's records there.
+     */
+    public boolean failedToTruncate(Batches other) {
+      for (EpochRange missed : other.differingFrom(this)) {
+        for (EpochRange mine : epochs) {
+          if (mine.epoch() == missed.epoch() && mine.from() >= missed.to()) {
+            return true;
+          }
+        }
+      }
+      return false;
+    }
+  }
 
   /**
    * Returns the flaw of a follower or of its leader, if they have different records at an offset.
-   * It is on the side whose records an election has dropped, or else on that of the older epoch.
+   * It is on the side that {@link Batches#failedToTruncate}. If the batches do not show that, it is
+   * on the side whose records an election has dropped, or else on that of the older epoch.
    */
   public static Optional<FlawedReplica> diverged(
       TopicPartition id,
@@ -52,15 +84,19 @@ public record FlawedReplica(
       Batches leader,
       Batches follower,
       OffsetSet dropped) {
-    EpochRange followed = firstDifference(follower.epochs(), leader.epochs()).orElse(null);
-    if (followed == null) {
+    List<EpochRange> ofFollower = follower.differingFrom(leader);
+    if (ofFollower.isEmpty()) {
       return Optional.empty();
     }
-    EpochRange led = firstDifference(leader.epochs(), follower.epochs()).orElseThrow();
-    boolean ofLeader =
-        dropped.contains(led.epoch(), led.from())
-            || (!dropped.contains(followed.epoch(), followed.from())
-                && led.epoch() < followed.epoch());
+    EpochRange followed = ofFollower.get(0);
+    EpochRange led = leader.differingFrom(follower).get(0);
+    boolean ofLeader = leader.failedToTruncate(follower);
+    if (ofLeader == follower.failedToTruncate(leader)) {
+      ofLeader =
+          dropped.contains(led.epoch(), led.from())
+              || (!dropped.contains(followed.epoch(), followed.from())
+                  && led.epoch() < followed.epoch());
+    }
     EpochRange own = ofLeader ? led : followed;
     return Optional.of(
         new FlawedReplica(
@@ -72,20 +108,6 @@ public record FlawedReplica(
             own.from(),
             own.to(),
             OptionalInt.of(own.epoch())));
-  }
-
-  /** Returns the first of a log's own records at whose offsets another log has another epoch. */
-  private static Optional<EpochRange> firstDifference(
-      List<EpochRange> own, List<EpochRange> other) {
-    for (EpochRange mine : own) {
-      for (EpochRange theirs : other) {
-        long from = Math.max(mine.from(), theirs.from());
-        if (mine.epoch() != theirs.epoch() && from < Math.min(mine.to(), theirs.to())) {
-          return Optional.of(new EpochRange(mine.epoch(), from, mine.to()));
-        }
-      }
-    }
-    return Optional.empty();
   }
 
   /** Returns the same flaw on another replica, which has copied it. */

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.cluster;
 
 import java.nio.ByteBuffer;
+import java.util.OptionalLong;
 
 /**
  * A part of a replica's log as it lies on the broker's disk.
@@ -16,11 +17,10 @@ public record LogChunk(ByteBuffer batches, long startOffset, long endOffset) {
   public static final Observed<LogChunk> CORRUPT =
       Observed.unknown(Observed.Reason.FAILED, "the broker returned CORRUPT_MESSAGE");
 
-  /** Whether the log has any of a gap's offsets, if this chunk was read from the first of them. */
-  public boolean fills(LogFlaw gap) {
-    // In every message format, a batch begins with an offset of its own.
+  /** The base offset of its first batch, with which a batch begins in every message format. */
+  public OptionalLong firstOffset() {
     return batches.remaining() >= Long.BYTES
-        ? batches.getLong(batches.position()) < gap.to()
-        : gap.from() < startOffset && startOffset < gap.to();
+        ? OptionalLong.of(batches.getLong(batches.position()))
+        : OptionalLong.empty();
   }
 }

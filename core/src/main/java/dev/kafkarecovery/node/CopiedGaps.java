@@ -15,7 +15,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -29,10 +28,12 @@ public final class CopiedGaps {
   /** For all partitions of a snapshot. The other gaps count as damage until the next one. */
   private static final Duration BUDGET = Duration.ofSeconds(5);
 
-  private record Question(String topicId, TopicPartition id, int epoch, int broker, LogFlaw gap) {}
+  private static final long UNREAD = -1;
+
+  private record Question(String topicId, TopicPartition id, int epoch, int broker, long offset) {}
 
   private final Cluster cluster;
-  private final Map<Question, Boolean> filled = new ConcurrentHashMap<>();
+  private final Map<Question, Long> answers = new ConcurrentHashMap<>();
 
   public CopiedGaps(Cluster cluster) {
     this.cluster = cluster;
@@ -81,7 +82,9 @@ public final class CopiedGaps {
     return nowIntact ? cleared.withLog(Replica.State.ON_DISK, replica.log()) : cleared;
   }
 
-  /** Whether a live replica lacks all of these offsets too, and no other log may have any. */
+  /**
+   * Whether a live replica has the same gap, and no other known log may have any of its offsets.
+   */
   private boolean isShared(PartitionState partition, Replica stopped, LogFlaw gap, Search search)
       throws InterruptedException {
     ReplicaLog own = stopped.log().asOptional().orElseThrow();
@@ -91,12 +94,19 @@ public final class CopiedGaps {
       if (log == null || !gap.overlaps(log) || hasGap(other, gap)) {
         continue;
       }
-      if (!other.online() || mayFill(partition, other.broker(), gap, search)) {
+      int broker = other.broker();
+      if (!other.online() || nextBatch(partition, broker, gap.from(), search) < gap.to()) {
         return false;
       }
       // Its cleaner may have removed those offsets for newer values, which this log needs too.
       boolean continued = Truncation.divergence(own, log).orElse(-1) >= log.endOffset();
-      shown |= continued && log.startOffset() <= gap.from() && gap.to() < log.endOffset();
+      if (!shown && continued && log.startOffset() <= gap.from() && gap.to() < log.endOffset()) {
+        // If it has also removed the record before them, they may have been tombstones for this
+        // log.
+        boolean nothingBefore = gap.from() <= Math.max(own.startOffset(), log.startOffset());
+        long before = nothingBefore ? 0 : nextBatch(partition, broker, gap.from() - 1, search);
+        shown = nothingBefore || (before != UNREAD && before < gap.from());
+      }
     }
     return shown;
   }
@@ -110,24 +120,19 @@ public final class CopiedGaps {
     return false;
   }
 
-  private boolean mayFill(PartitionState partition, int broker, LogFlaw gap, Search search)
+  /** Returns the base offset of a live replica's batch at or behind an offset. */
+  private long nextBatch(PartitionState partition, int broker, long offset, Search search)
       throws InterruptedException {
     Question question =
-        new Question(partition.topicId(), partition.id(), partition.leaderEpoch(), broker, gap);
-    if (!filled.containsKey(question) && !search.deadline().passed()) {
-      Optional<LogChunk> chunk =
-          search
-              .fetcher()
-              .fetch(
-                  partition.id(),
-                  partition.topicId(),
-                  broker,
-                  gap.from(),
-                  search.deadline().remaining());
-      if (chunk.isPresent() && chunk.get().batches().remaining() >= Long.BYTES) {
-        filled.put(question, chunk.get().fills(gap));
-      }
+        new Question(partition.topicId(), partition.id(), partition.leaderEpoch(), broker, offset);
+    if (!answers.containsKey(question) && !search.deadline().passed()) {
+      Duration limit = search.deadline().remaining();
+      search
+          .fetcher()
+          .fetch(partition.id(), partition.topicId(), broker, offset, limit)
+          .map(LogChunk::firstOffset)
+          .ifPresent(first -> first.ifPresent(found -> answers.put(question, found)));
     }
-    return filled.getOrDefault(question, true);
+    return answers.getOrDefault(question, UNREAD);
   }
 }

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -89,7 +90,11 @@ public final class GapSearch {
       return Optional.of(
           LogFlaw.unread(gap.description() + ", and its leader has not shown whether it has them"));
     }
-    return chunk.get().fills(gap)
+    long start = chunk.get().startOffset();
+    OptionalLong first = chunk.get().firstOffset();
+    boolean filled =
+        first.isPresent() ? first.getAsLong() < gap.to() : gap.from() < start && start < gap.to();
+    return filled
         ? Optional.of(new LogFlaw(LogFlaw.Kind.HOLE, gap.from(), gap.to(), gap.description()))
         : Optional.empty();
   }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * @param internal those of {@code lost} that belong to Kafka's own topics
  * @param upperBound whether the offsets may hold fewer records
  * @param uncounted whether the loss of a partition could not be counted
- * @param unread the brokers that may have more
+ * @param unread the brokers that may have or have had more
  * @param remote whether Kafka may delete remote segments that were not copied
  */
 public record ElectionCost(

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Broker 1 leads and broker 2 follows. Each has one batch at offset 100. */
+/** Two replicas have different batches from offset 100 on. */
 final class FlawedReplicaTest {
 
   @ParameterizedTest
@@ -24,6 +25,33 @@ final class FlawedReplicaTest {
             OffsetSet.of(batch(dropped).get(0)));
 
     assertThat(flaw.map(FlawedReplica::broker)).isEqualTo(Optional.ofNullable(flawed));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void the_replica_that_joined_an_epoch_halfway_is_flawed_although_its_records_are_newer(
+      boolean leads) {
+    var intact =
+        new FlawedReplica.Batches(
+            1, List.of(new EpochRange(0, 0, 110), new EpochRange(4, 110, 200)));
+    var joined =
+        new FlawedReplica.Batches(
+            2,
+            List.of(
+                new EpochRange(0, 0, 100),
+                new EpochRange(2, 100, 150),
+                new EpochRange(4, 150, 200)));
+
+    Optional<FlawedReplica> flaw =
+        FlawedReplica.diverged(
+            new TopicPartition("orders", 0),
+            "id",
+            6,
+            leads ? joined : intact,
+            leads ? intact : joined,
+            OffsetSet.EMPTY);
+
+    assertThat(flaw.map(FlawedReplica::broker)).hasValue(2);
   }
 
   private static List<EpochRange> batch(int epoch) {

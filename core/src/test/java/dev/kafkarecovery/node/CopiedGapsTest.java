@@ -23,16 +23,22 @@ final class CopiedGapsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "true,  0:90,      80, false, 0",
-    "true,  0:90,      79, false, 1",
-    "true,  0:90,        , false, 1",
-    "true,  0:70,      80, false, 1",
-    "true,  0:85 1:90, 80, false, 1",
-    "true,  0:90,      80, true,  1",
-    "false, 0:90,      80, false, 1"
+    "true,  0:90,      49, 80, false, 0",
+    "true,  0:90,      80, 80, false, 1",
+    "true,  0:90,      49, 79, false, 1",
+    "true,  0:90,      49,   , false, 1",
+    "true,  0:70,      49, 80, false, 1",
+    "true,  0:85 1:90, 49, 80, false, 1",
+    "true,  0:90,      49, 80, true,  1",
+    "false, 0:90,      49, 80, false, 1"
   })
-  void a_gap_is_cleared_only_if_no_other_log_can_have_those_records(
-      boolean compacted, String liveLog, Long nextOfLive, boolean onOtherDisk, int flaws)
+  void a_gap_is_cleared_only_if_a_live_log_has_the_same_and_no_other_can_have_those_records(
+      boolean compacted,
+      String liveLog,
+      long from49,
+      Long nextOfLive,
+      boolean onOtherDisk,
+      int flaws)
       throws InterruptedException {
     Partitions state =
         Partitions.partition("state", 0)
@@ -46,7 +52,7 @@ final class CopiedGapsTest {
         (id, broker, offset, bytes) ->
             nextOfLive == null
                 ? Observed.unknown(Observed.Reason.NOT_RESPONDING, "")
-                : Observed.known(batchAt(nextOfLive)));
+                : Observed.known(batchAt(offset == 49 ? from49 : nextOfLive)));
     TopicPolicy policy =
         new TopicPolicy(compacted, !compacted, false, OptionalLong.empty(), OptionalLong.empty());
 

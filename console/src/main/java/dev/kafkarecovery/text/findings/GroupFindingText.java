@@ -200,7 +200,7 @@ public final class GroupFindingText {
   private static Description rolledBack(Finding<LostCommits> finding, Findings all) {
     return new Description(
         "may read records again",
-        "__consumer_offsets may have lost records when its leader changed. A group that lost all its commits starts where auto.offset.reset says.",
+        "__consumer_offsets may have been truncated when its leader changed. A group that lost all its commits starts where auto.offset.reset says.",
         finding.evidence().stream().map(commits -> commits.group() + " " + loss(commits)).toList());
   }
 

@@ -140,7 +140,7 @@ public final class BalanceText {
   }
 
   private static String unread(Collection<Integer> brokers) {
-    return "not read: %s may have had more".formatted(Words.brokers(brokers));
+    return Words.brokers(brokers) + " may have had more";
   }
 
   public static String offsets(StatusRange range) {

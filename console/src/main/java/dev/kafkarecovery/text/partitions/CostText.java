@@ -24,7 +24,7 @@ public record CostText(ElectionCost cost) {
           (parts.isEmpty() ? "unknown" : "an unknown number")
               + (cost.uncounted()
                   ? ""
-                  : " (%s may have more)".formatted(Words.brokers(cost.unread()))));
+                  : " (%s may have had more)".formatted(Words.brokers(cost.unread()))));
     }
     if (cost.remote()) {
       parts.add(

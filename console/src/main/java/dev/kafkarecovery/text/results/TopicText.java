@@ -16,7 +16,6 @@ import dev.kafkarecovery.journal.WriteAccess;
 import dev.kafkarecovery.journal.repairs.FindingSummary;
 import dev.kafkarecovery.journal.repairs.RepairChange;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
-import dev.kafkarecovery.journal.repairs.Rewind;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.ExternalElection;
@@ -239,14 +238,12 @@ record TopicText(IncidentReport report) {
     left.removeAll(rewound);
     if (!left.isEmpty()) {
       facts.add(
-          "Not rewound by this tool: %s. A running consumer that tracks leader epochs goes back by itself, and any other may skip records."
-              .formatted(Words.few(left, named)));
-      left.retainAll(Rewind.needless(report.repairs(), topic.topic()));
-      if (!left.isEmpty()) {
-        facts.add(
-            "By the later commits of %s, no rewind was needed any more."
-                .formatted(Words.few(left, named)));
-      }
+          "Not rewound by this tool: %s. A running consumer that tracks leader epochs goes back by itself%s. Any other, and one that seeks to its commit, may skip records."
+              .formatted(
+                  Words.few(left, named),
+                  counted(topic).revived() > 0
+                      ? ", but not to the records that became current again"
+                      : ""));
     }
     List<String> lost = report.groups().lostCommits(topic.topic());
     if (!lost.isEmpty()) {

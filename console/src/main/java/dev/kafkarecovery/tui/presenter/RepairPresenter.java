@@ -85,8 +85,7 @@ public final class RepairPresenter {
     toRewind = GroupCheck.toRewind(findings);
     if (!settled.isEmpty() && !operations.running(OffsetsRepair.class)) {
       announce(
-          "No rewind is needed any more for %s: the commits have changed."
-              .formatted(Words.few(settled, 2)));
+          "No rewind is left for %s: the commits have changed.".formatted(Words.few(settled, 2)));
     }
   }
 

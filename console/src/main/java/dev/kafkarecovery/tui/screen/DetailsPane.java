@@ -66,7 +66,11 @@ final class DetailsPane {
     int lines =
         Math.max(
             pane().draw(inside(canvas), decision), Math.min(partitionLines, canvas.height() - 2));
-    frame(canvas, lines, decision.id().toString(), PartitionPane.metadata(decision.partition()));
+    frame(
+        canvas,
+        lines,
+        decision.id().toString(),
+        PartitionPane.metadata(session.state(), decision.partition()));
   }
 
   private static Canvas inside(Canvas canvas) {

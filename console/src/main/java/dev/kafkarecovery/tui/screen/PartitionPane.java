@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -44,8 +45,11 @@ final class PartitionPane {
     this.now = now;
   }
 
-  /** {@code leader epoch 41 · ISR {} · ELR {102}}. */
-  static String metadata(PartitionState partition) {
+  /** {@code leader epoch 41 · ISR {} · ELR {102}}. Only offline partitions are kept up to date. */
+  static String metadata(ConsoleState state, PartitionState partition) {
+    if (state.decision(partition.id()).isEmpty()) {
+      return "back online";
+    }
     return "leader epoch %d · ISR %s%s"
         .formatted(
             partition.leaderEpoch(),
@@ -89,16 +93,17 @@ final class PartitionPane {
 
   private int drawDetails(Canvas canvas, Decision decision) {
     PartitionState partition = decision.partition();
-    int y = drawTable(canvas, rows(decision, canvas));
     TopicPartition id = decision.id();
     Optional<RecoveredPartition> led = state.elections().recovered(id);
     if (led.isPresent()) {
-      return draw(
-          canvas,
-          y,
-          Words.capital(led.get().how()) + ".",
-          led.get().alarm() ? Role.LOSS : Role.DONE);
+      Role role = led.get().alarm() ? Role.LOSS : Role.DONE;
+      int top = draw(canvas, 0, Words.capital(led.get().how()) + ".", role);
+      top =
+          draw(canvas, top, "The replicas as they were last read, and may no longer be:", Role.DIM);
+      Canvas below = canvas.part(0, top, canvas.width(), canvas.height() - top);
+      return top + drawTable(below, rows(decision, below));
     }
+    int y = drawTable(canvas, rows(decision, canvas));
     Optional<ElectionResult> failure = state.elections().failure(id);
     if (failure.isPresent()) {
       boolean past = state.isPast(failure.get(), decision);
@@ -185,8 +190,10 @@ final class PartitionPane {
   private Row row(Decision decision, Replica replica, boolean racks) {
     OptionalInt leader = state.leader(decision);
     boolean leads = leader.equals(OptionalInt.of(replica.broker()));
+    Map<Integer, BrokerRecovery> recovery =
+        state.decision(decision.id()).isPresent() ? state.recovery() : Map.of();
     boolean coming =
-        state.recovery(replica.broker()).filter(BrokerRecovery::comingBack).isPresent();
+        recovery.containsKey(replica.broker()) && recovery.get(replica.broker()).comingBack();
     String rack =
         state
             .snapshot()
@@ -195,7 +202,7 @@ final class PartitionPane {
             .orElse("");
     List<String> cells = new ArrayList<>();
     cells.add((leads ? "● " : "  ") + replica.broker() + (racks ? rack : ""));
-    cells.addAll(ReplicaText.cells(replica, state.recovery(), now));
+    cells.addAll(ReplicaText.cells(replica, recovery, now));
 
     return new Row(
         cells,

@@ -67,7 +67,7 @@ final class PartitionScreen extends Screen {
             canvas,
             Role.BORDER_ACTIVE,
             id.toString(),
-            PartitionPane.metadata(decision.get().partition()));
+            PartitionPane.metadata(state, decision.get().partition()));
     PartitionPane pane = new PartitionPane(state, app.clock().instant());
     int lines = pane.draw(inside.part(0, 0, inside.width(), 0), decision.get());
     Canvas whole = new Canvas(inside.width(), lines, /* ascii= */ false);

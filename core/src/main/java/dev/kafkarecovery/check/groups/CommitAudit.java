@@ -157,13 +157,20 @@ public final class CommitAudit {
   private void closeSuspect(CommitSeen seen, GroupCommit now, PartitionHealth partition) {
     events.add(new RepairEvent.CommitClosed(seen.group(), seen.id(), Optional.empty()));
     RepairResult planned = Rewind.planned(seen.group(), seen.id(), seen.offset(), seen.rewindTo());
-    boolean wentBack = now.offset() <= seen.rewindTo();
-    boolean committedAgain = now.offset() != seen.offset();
-    boolean detectsTruncation = !seen.epochless() && now.epoch().isPresent();
-    boolean mayBeTruncated = history.diverged(partition) || history.elections(partition).isEmpty();
-    if (wentBack || (committedAgain && detectsTruncation)) {
+    if (now.offset() <= seen.rewindTo()) {
       report(planned.as(RepairResult.Status.NOT_NEEDED, "the group is at offset " + now.offset()));
-    } else if (committedAgain && mayBeTruncated) {
+      return;
+    }
+    if (now.offset() == seen.offset()) {
+      return;
+    }
+    boolean mayBeTruncated = history.diverged(partition) || history.elections(partition).isEmpty();
+    if (!seen.epochless() && now.epoch().isPresent()) {
+      report(
+          planned.skipped(
+              "the group has read on to offset %d. Its consumers track leader epochs, so they went back by themselves, unless the application seeks"
+                  .formatted(now.offset())));
+    } else if (mayBeTruncated) {
       long lastSkipped = Math.min(seen.offset(), now.offset()) - 1;
       report(
           planned.overtaken(

@@ -316,10 +316,20 @@ final class CommitComparison {
     return new Verdict(Optional.of(rewind), toJournal(rewind), Optional.empty());
   }
 
+  /** A consumer returns to where the leader says that its epoch ends, which can be too late. */
+  private boolean goesBackByItself(Rewind rewind) {
+    if (commit.epoch().isEmpty() || rewind.staleEpoch()) {
+      return false;
+    }
+    return log.endOf(commit.epoch().getAsInt())
+        .filter(end -> end.endOffset() > rewind.to())
+        .isEmpty();
+  }
+
   private Optional<CommitSeen> toJournal(Rewind rewind) {
     // A later estimate is certain if this says older, so an uncertain estimate must not say it.
     boolean older = rewind.certain() || (predates && !divergences.isEmpty() && !rewind.estimated());
-    boolean epochless = commit.epoch().isEmpty() || rewind.staleEpoch();
+    boolean epochless = !goesBackByItself(rewind);
     boolean known =
         seen.isPresent()
             && (seen.get().predates() || !older)

@@ -84,7 +84,8 @@ public sealed interface RepairEvent {
    *
    * @param epoch that of the first divergence that concerns it
    * @param predates whether it is known to be older than that election
-   * @param epochless whether it is known to lack a leader epoch, by which a consumer could go back
+   * @param epochless whether it is known to lack a leader epoch by which a consumer would go back
+   *     far enough
    */
   record CommitSeen(
       String group,

@@ -91,21 +91,6 @@ public record Rewind(
     return groups;
   }
 
-  /** The groups whose rewinds in this topic all became needless. */
-  public static Set<String> needless(List<RepairHistory.Entry> results, String topic) {
-    Set<String> groups = new TreeSet<>();
-    Set<String> others = new TreeSet<>();
-    for (RepairHistory.Entry entry : results) {
-      if (entry.result().what() instanceof RepairChange.Reset reset
-          && reset.id().topic().equals(topic)) {
-        boolean needless = entry.result().status() == RepairResult.Status.NOT_NEEDED;
-        (needless ? groups : others).add(reset.group());
-      }
-    }
-    groups.removeAll(others);
-    return groups;
-  }
-
   public RepairResult planned() {
     return planned(group, id, commit.offset(), to);
   }

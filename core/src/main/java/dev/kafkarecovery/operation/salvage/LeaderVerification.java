@@ -3,6 +3,7 @@ package dev.kafkarecovery.operation.salvage;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.FlawedReplica;
+import dev.kafkarecovery.cluster.FlawedReplica.Batches;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -24,6 +25,7 @@ import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.salvage.TruncatedRange;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -214,6 +216,7 @@ public record LeaderVerification(
     List<TruncatedRange> ranges = shared(partition);
     List<Offsets> gaps = new ArrayList<>();
     Set<Offsets> holes = new TreeSet<>(Comparator.comparingLong(Offsets::from));
+    Set<Offsets> replaced = new HashSet<>();
     List<LogTail> unsaved = new ArrayList<>();
     boolean mended = false;
     List<EpochRange> epochs = List.of();
@@ -230,9 +233,23 @@ public record LeaderVerification(
         List<Offsets> own = expired ? new ArrayList<>() : lostHead(partition, range.broker());
         long first = own.isEmpty() ? range.from() : own.get(0).from();
         own.addAll(search.holes(range, gaps, compacted));
-        if (!own.isEmpty()) {
-          holes.addAll(own);
-          unsaved.add(LogTail.of(partition, disk, Math.max(first, own.get(0).from())));
+        holes.addAll(own);
+        long saveFrom = own.isEmpty() ? Long.MAX_VALUE : Math.max(first, own.get(0).from());
+        Batches led = new Batches(range.leader(), epochs);
+        Batches differing =
+            new DiskEpochs(search, range, partition.log(range.broker()).orElseThrow())
+                .ifDifferentFrom(led)
+                .orElse(null);
+        if (differing != null) {
+          for (EpochRange part : differing.differingFrom(led)) {
+            saveFrom = Math.min(saveFrom, part.from());
+            if (!differing.failedToTruncate(led)) {
+              replaced.add(new Offsets(part.from(), part.to()));
+            }
+          }
+        }
+        if (saveFrom != Long.MAX_VALUE) {
+          unsaved.add(LogTail.of(partition, disk, saveFrom));
         }
       } catch (SalvageException e) {
         result.failed().putIfAbsent(partition.id(), String.valueOf(e.getMessage()));
@@ -241,6 +258,7 @@ public record LeaderVerification(
     List<FlawedReplica> flaws =
         new FollowerComparison(this, partition, search, expiry, gaps, epochs, List.copyOf(holes))
             .flaws(why -> result.failed().putIfAbsent(partition.id(), why));
+    holes.addAll(replaced);
     boolean complete = !result.failed().containsKey(partition.id());
     List<Offsets> sharedGaps =
         compacted || !complete
@@ -263,7 +281,7 @@ public record LeaderVerification(
               PartitionReading.besideLeader(partition, context.sources())
                   .withLeaderLacking(log.holes())));
     }
-    if (!holes.isEmpty()) {
+    if (!unsaved.isEmpty()) {
       news.add(new IncidentEvent.Unsaved(unsaved, List.of()));
     }
     if (complete) {

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage.restore;
 
+import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.salvage.BatchRecords;
@@ -73,6 +74,9 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
 
   /** The end of each run of offsets that is missing although the topic is not compacted. */
   private final TreeMap<Long, Long> holes = new TreeMap<>();
+
+  /** The runs of batches of one leader epoch, by their first offsets. */
+  private final TreeMap<Long, EpochRange> runs = new TreeMap<>();
 
   /** Where the reading begins. */
   private final long start;
@@ -321,7 +325,11 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
       holes.put(end, batch.baseOffset());
     }
     end = batch.nextOffset();
-    epochEnds.put(batch.partitionLeaderEpoch(), end);
+    int epoch = batch.partitionLeaderEpoch();
+    epochEnds.put(epoch, end);
+    boolean continuesRun = !runs.isEmpty() && runs.lastEntry().getValue().epoch() == epoch;
+    long from = continuesRun ? runs.lastKey() : batch.baseOffset();
+    runs.put(from, new EpochRange(epoch, from, end));
     markers.add(batch);
     noteSequence(batch);
   }
@@ -473,7 +481,15 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
     long offset = position.offset();
     Map.Entry<Long, Long> hole = holes.floorEntry(offset);
     boolean inHole = hole != null && offset < hole.getValue();
+    // A replica that failed to truncate has records of its own inside an epoch that it joined
+    // later.
+    Map.Entry<Long, EpochRange> run = runs.floorEntry(offset);
+    boolean replaced =
+        run != null
+            && offset < run.getValue().to()
+            && run.getValue().epoch() != position.leaderEpoch();
     return position.leaderEpoch() >= 0
+        && !replaced
         && offset < epochEnds.getOrDefault(position.leaderEpoch(), 0L)
         && offset >= logStart
         && !inHole;

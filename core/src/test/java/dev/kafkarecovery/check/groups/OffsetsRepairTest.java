@@ -12,6 +12,7 @@ import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.repairs.RepairHistory;
+import dev.kafkarecovery.journal.repairs.RepairResult;
 import dev.kafkarecovery.journal.repairs.Rewind;
 import dev.kafkarecovery.ledger.UnknownLoss;
 import java.nio.file.Path;
@@ -182,18 +183,21 @@ final class OffsetsRepairTest {
     assertThat(rig.rewinds()).extracting(Rewind::to).containsExactly(100L);
   }
 
-  @Test
-  void a_rewind_is_reported_as_needless_after_a_commit_in_the_new_history()
-      throws InterruptedException {
+  @ParameterizedTest
+  @CsvSource({"0:100, false", "0:120, true"})
+  void a_group_with_epochs_that_reads_on_has_skipped_if_its_epoch_ends_behind_the_divergence(
+      String elected, boolean movedOn) throws InterruptedException {
+    rig.cluster.put(partition("orders", 0).alive(1, elected).onDisk(3, "0:100 2:150").isr(3));
     committedBefore(150, OptionalInt.of(2));
     rig.elect();
-    assertThat(rig.rewinds()).hasSize(1);
+    assertThat(rig.rewinds()).extracting(Rewind::to).containsExactly(100L);
     timePasses();
     rig.kafka.committed("g", ORDERS, 180, OptionalInt.of(rig.cluster.state(ORDERS).leaderEpoch()));
 
     assertThat(rig.rewinds()).isEmpty();
-    assertThat(Rewind.needless(rig.context().history().repairs().results(), "orders"))
-        .containsExactly("g");
+    assertThat(rig.context().history().repairs().results())
+        .extracting(entry -> entry.result().status(), entry -> entry.result().movedOn())
+        .containsExactly(tuple(RepairResult.Status.SKIPPED, movedOn));
   }
 
   @Test
