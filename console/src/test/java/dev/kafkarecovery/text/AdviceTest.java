@@ -112,7 +112,7 @@ final class AdviceTest {
         .contains("supply its other log dirs")
         .doesNotContain("start 3");
     assertThat(everything(snapshot(missing(Reason.NOT_LIVE))))
-        .contains("start 3 if intact", "if its data is intact", "only with its data intact");
+        .contains("start 3 if intact", "if its logs are complete", "only if its logs are complete");
   }
 
   @Test

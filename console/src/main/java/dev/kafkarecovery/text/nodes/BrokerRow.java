@@ -58,7 +58,7 @@ public record BrokerRow(
     if (bringsBack > 0) {
       boolean flawed =
           advice.filter(node -> node.outcome().has(StartRisk.Kind.UNUSUAL_LOG)).isPresent();
-      String doubt = flawed ? ", but may lack records" : " if its data is intact";
+      String doubt = flawed ? ", but may lack records" : " if its logs are complete";
       return (startNow ? "safe to start: " : "")
           + "brings back "
           + Words.count(bringsBack, "partition")

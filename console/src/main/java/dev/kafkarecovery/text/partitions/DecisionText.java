@@ -180,7 +180,7 @@ public final class DecisionText {
                 "If %s %s back with %s data, this partition loses nothing."
                     .formatted(brokers, single ? "comes" : "come", its);
             default ->
-                "This outage loses nothing if %s, but only with %s data intact: an empty or replaced disk truncates the other replicas."
+                "This outage loses nothing if %s, but only if %s logs are complete: an empty, replaced or stale disk truncates the other replicas."
                     .formatted(returns, its);
           });
     }
@@ -276,7 +276,7 @@ public final class DecisionText {
                     .orElse("")));
     if (decision.returnsWhole()) {
       sentences.add(
-          "The partition then comes back online automatically, and nothing is lost if the data is intact.");
+          "The partition then comes back online automatically, and nothing is lost if the log is complete.");
     } else {
       risksOfReturn(decision, sentences);
     }

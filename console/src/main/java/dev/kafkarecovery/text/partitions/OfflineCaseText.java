@@ -84,7 +84,7 @@ public final class OfflineCaseText {
       case WAIT, WAIT_FOR_MORE ->
           waitFor(offlineCase.actOn(), recovery)
               + (offlineCase.kind() == Decision.Kind.AWAIT_BROKER && offlineCase.returnsWhole()
-                  ? ", no loss if intact"
+                  ? ", no loss if complete"
                   : " for " + brokers);
       case START -> "start " + brokers;
       case START_IF_INTACT -> "start %s if intact%s".formatted(brokers, otherwise);

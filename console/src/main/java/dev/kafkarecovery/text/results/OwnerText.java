@@ -145,7 +145,7 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
   /** When the leader changed, for the elections that parted the logs at one offset. */
   private String when(List<IncidentReport.Parting> partings) {
     if (partings.stream().noneMatch(IncidentReport.Parting::current)) {
-      return " (a clean election may explain this one, and going back then only repeats records)";
+      return " (needed only if it had read abandoned records)";
     }
     Set<String> times = new LinkedHashSet<>();
     for (IncidentReport.Parting parting : partings) {

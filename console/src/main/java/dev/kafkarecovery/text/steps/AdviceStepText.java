@@ -388,7 +388,7 @@ public record AdviceStepText(Advice advice, Step step) {
     if (whole > 0) {
       Set<Integer> awaited = step.alsoAwaited();
       boolean shownIntact = step.action() == Action.START && advice.unverified(step).isEmpty();
-      String intact = shownIntact ? "" : " if %s data is intact".formatted(its());
+      String intact = shownIntact ? "" : " if %s logs are complete".formatted(its());
       gains.add(
           (step.loss().abandoned() > 0 ? "no new loss in " : "no loss in ")
               + (others > 0 ? Words.number(whole) + " of " : "")
