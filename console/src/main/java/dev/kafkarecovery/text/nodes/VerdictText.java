@@ -242,6 +242,12 @@ public final class VerdictText {
     };
   }
 
+  private static boolean awaitsNewVerdict(StartVerdict verdict) {
+    return verdict.kind() == StartVerdict.Kind.KEEP_DOWN
+        && verdict.has(StartRisk.Kind.BEING_READ)
+        && !verdict.has(StartRisk.Kind.NOT_REPAIRED);
+  }
+
   /** At least one. The first goes on from the headline. */
   private static List<String> reasons(Subject subject) {
     StartVerdict verdict = subject.outcome();
@@ -263,6 +269,9 @@ public final class VerdictText {
             (asItIs ? "Unless the repair changes it: " : "")
                 + StartRiskText.reason(risk, noBlindStart));
       }
+    }
+    if (awaitsNewVerdict(verdict)) {
+      reasons.add(0, "a new verdict follows. Wait for it, since these reasons may be out of date.");
     }
     if (verdict.kind() == StartVerdict.Kind.SAVE_FIRST) {
       reasons.add(0, truncation(subject.node(), verdict));
@@ -355,8 +364,7 @@ public final class VerdictText {
         if (starting) {
           return "STOP IT: " + harm;
         }
-        boolean outOfDate = verdict.has(StartRisk.Kind.BEING_READ);
-        return "KEEP IT DOWN: " + (outOfDate ? "a new verdict follows" : harm);
+        return "KEEP IT DOWN: " + (awaitsNewVerdict(verdict) ? "a new verdict follows" : harm);
       }
     }
     return "";

@@ -27,6 +27,8 @@ import java.util.stream.Collectors;
  * @param day times on this day are given without their date
  */
 record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
+  private static final String UNDATED = "and at a further change";
+
   /** When the topic could not be read and written. Nothing if it had no outage. */
   List<String> outage(WriteAccess.Seen writes, int named) {
 
@@ -126,13 +128,19 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
       String place = "offset %d in partition %d".formatted(parting.offset(), parting.partition());
       byPlace.computeIfAbsent(place, any -> new ArrayList<>()).add(parting);
     }
+    long partitions =
+        topic.partings().stream().map(IncidentReport.Parting::partition).distinct().count();
+    boolean severalElections = partitions < topic.partings().size();
     List<String> places = new ArrayList<>();
     byPlace.forEach((place, partings) -> places.add(place + when(partings)));
     return Optional.of(
-        "A consumer that stores its offsets outside Kafka must go back to the lowest of these that it had passed when that leader changed: %s.%s%s%s"
+        "A consumer that stores its offsets outside Kafka must go back to the lowest of these that it had passed when that leader changed: %s.%s%s%s%s"
             .formatted(
                 Words.few(places, named),
                 places.size() > named ? " The report for this --topic has all." : "",
+                severalElections
+                    ? " Where the logs no longer show an earlier election, its offset can be lower than needed."
+                    : "",
                 uncertain.isEmpty()
                     ? ""
                     : " In %s, the offset of an earlier election may be too high, since a later one may have replaced that log. A consumer that read between them is sure to miss nothing only from the log start."
@@ -150,13 +158,9 @@ record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
     Set<String> times = new LinkedHashSet<>();
     for (IncidentReport.Parting parting : partings) {
       times.add(
-          parting
-              .at()
-              .filter(at -> parting.current())
-              .map(at -> "by " + time(at))
-              .orElse("at another time"));
+          parting.at().filter(at -> parting.current()).map(at -> "by " + time(at)).orElse(UNDATED));
     }
-    return times.equals(Set.of("at another time")) ? "" : " (" + String.join(", ", times) + ")";
+    return times.equals(Set.of(UNDATED)) ? "" : " (" + String.join(", ", times) + ")";
   }
 
   /** The bounds of all that the partition's last election truncated. */

@@ -19,15 +19,13 @@ import java.util.Optional;
 record DiskEpochs(HoleSearch search, TruncatedRange shared, ReplicaLog disk) {
 
   /**
-   * Returns the disk's batches if any differs from the leader's. The disk is read in full only
-   * then, and not at all where its recorded epochs agree. Blocks.
+   * Returns the disk's batches if any differs from the leader's. Until one does, the disk is read
+   * only where its recorded epochs disagree. Blocks.
    */
   Optional<Batches> ifDifferentFrom(Batches leader) throws InterruptedException {
     for (EpochRange doubtful : recorded().differingFrom(leader)) {
-      for (long offset : List.of(doubtful.from(), doubtful.to() - 1)) {
-        if (!read(offset, offset + 1).differingFrom(leader).isEmpty()) {
-          return Optional.of(read(shared.from(), shared.to()));
-        }
+      if (!read(doubtful.from(), doubtful.to()).differingFrom(leader).isEmpty()) {
+        return Optional.of(read(shared.from(), shared.to()));
       }
     }
     return Optional.empty();

@@ -22,6 +22,7 @@ import java.util.function.Consumer;
  * only some of the live replicas have. No restore mends those for every leader.
  *
  * @param holesOfLeader those of the leader's gaps that cost records
+ * @param dropped the records that the journalled elections have truncated
  */
 record FollowerComparison(
     LeaderVerification verification,
@@ -30,7 +31,8 @@ record FollowerComparison(
     Expiry expiry,
     List<Offsets> gapsOfLeader,
     List<EpochRange> epochsOfLeader,
-    List<Offsets> holesOfLeader) {
+    List<Offsets> holesOfLeader,
+    OffsetSet dropped) {
   /**
    * Blocks.
    *
@@ -118,7 +120,7 @@ record FollowerComparison(
             partition.leaderEpoch(),
             new FlawedReplica.Batches(leader(), epochsOfLeader),
             new FlawedReplica.Batches(follower, epochs),
-            OffsetSet.EMPTY);
+            dropped);
     // A check has judged such a difference by the records that the elections have dropped.
     for (FlawedReplica known : verification.journalled().hints().flawed().of(partition.id())) {
       if (found.isPresent() && known.ownEpoch().isPresent()) {

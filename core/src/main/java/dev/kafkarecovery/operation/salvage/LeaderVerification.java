@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.FlawedReplica.Batches;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
@@ -15,6 +16,8 @@ import dev.kafkarecovery.common.Activity;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentEvent.LeaderVerified;
 import dev.kafkarecovery.journal.Observations;
+import dev.kafkarecovery.journal.SalvageLedger;
+import dev.kafkarecovery.ledger.LeaderQuestion;
 import dev.kafkarecovery.ledger.PartitionReading;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.plan.Expiry;
@@ -180,6 +183,7 @@ public record LeaderVerification(
   public Result run(RecoveryContext context, BooleanSupplier stop) throws InterruptedException {
     Result result = new Result(new TreeMap<>(), new TreeMap<>(), new TreeMap<>(), new TreeSet<>());
     Map<String, TopicPolicy> policies = context.cluster().topicPolicies();
+    SalvageLedger ledger = context.log().history().salvage();
     try (Activity reading = Activity.begin("Verifying the leaders' logs")) {
       reading.expectBytes(bytes());
       HoleSearch search = new HoleSearch(context.cluster()::readLog, stop);
@@ -194,7 +198,9 @@ public record LeaderVerification(
           Expiry expiry =
               new Expiry(
                   Optional.ofNullable(policies.get(partition.id().topic())), context.log().now());
-          List<IncidentEvent> news = verify(partition, search, expiry, context, result);
+          OffsetSet dropped =
+              ledger.question(partition.id()).map(LeaderQuestion::dropped).orElse(OffsetSet.EMPTY);
+          List<IncidentEvent> news = verify(partition, search, expiry, dropped, context, result);
           if (context.readOnly().isEmpty()) {
             context.log().record(news);
           }
@@ -209,6 +215,7 @@ public record LeaderVerification(
       PartitionState partition,
       HoleSearch search,
       Expiry expiry,
+      OffsetSet dropped,
       RecoveryContext context,
       Result result)
       throws InterruptedException {
@@ -256,7 +263,8 @@ public record LeaderVerification(
       }
     }
     List<FlawedReplica> flaws =
-        new FollowerComparison(this, partition, search, expiry, gaps, epochs, List.copyOf(holes))
+        new FollowerComparison(
+                this, partition, search, expiry, gaps, epochs, List.copyOf(holes), dropped)
             .flaws(why -> result.failed().putIfAbsent(partition.id(), why));
     holes.addAll(replaced);
     boolean complete = !result.failed().containsKey(partition.id());
