@@ -38,4 +38,11 @@ public record Review(
     all.addAll(warnings);
     return new Review(title, all, remarks, problems, layout, rows);
   }
+
+  /** With this remark before its own. */
+  public Review remarking(String first) {
+    List<String> all = new ArrayList<>(List.of(first));
+    all.addAll(remarks);
+    return new Review(title, warnings, all, problems, layout, rows);
+  }
 }

@@ -330,7 +330,7 @@ public final class SavePresenter {
                   KEY,
                   awaited ? StepRow.State.RUNNING : StepRow.State.OPEN,
                   title,
-                  "comparing ...",
+                  advised() ? "comparing ...; other unsaved logs can add to that" : "comparing ...",
                   List.of(
                       "The logs of %s are being compared with the other replicas."
                           .formatted(Words.brokers(withDisks))))
@@ -371,6 +371,11 @@ public final class SavePresenter {
         .orElse(List.of());
   }
 
+  private long askedByVerdicts() {
+    Advice advice = console.state().advice();
+    return advice.unsavedOffsets(advice.nodesTo(Action.SAVE));
+  }
+
   private boolean advised() {
     return !Collections.disjoint(withDisks, console.state().advice().nodesTo(Action.SAVE));
   }
@@ -381,8 +386,7 @@ public final class SavePresenter {
    */
   private String reason(Compared comparison) {
     long all = comparison.offsets();
-    Advice advice = console.state().advice();
-    long byVerdicts = advice.unsavedOffsets(advice.nodesTo(Action.SAVE));
+    long byVerdicts = askedByVerdicts();
     if (advised() && all != byVerdicts) {
       return all > byVerdicts
           ? "with the other unsaved logs, it copies up to " + Words.number(all)
@@ -419,6 +423,12 @@ public final class SavePresenter {
     SaveOperation operation =
         new SaveOperation(console.context(), proposal.onlyUnsaved(), folder.get());
     Review review = SaveText.review(proposal, folder.get());
+    if (advised() && comparison.offsets() > askedByVerdicts()) {
+      review =
+          review.remarking(
+              "The start needs up to %s saved. The rest are those of the other unsaved logs."
+                  .formatted(Words.count(askedByVerdicts(), "record")));
+    }
     app.open(
         operations.consent(review, operation, () -> apply(operation, comparison, folder.get())));
   }

@@ -318,8 +318,12 @@ public final class BrokerRun {
             sighting -> end - sighting.second() <= (sighting.warning() ? WARNING_HEALED : HEALED))
         .filter(
             sighting ->
-                sighting.fault().weight() != Cause.Weight.INCIDENTAL
-                    || errors.explains(sighting.message()));
+                sighting.fault().weight() != Cause.Weight.INCIDENTAL || mayBeFatal(sighting));
+  }
+
+  /** A mere warning counts only if the broker then gave up. */
+  private boolean mayBeFatal(Sighting sighting) {
+    return errors.explains(sighting.message()) && (dead || !sighting.warning());
   }
 
   /** Whether it has logged a cause that needs no fatal message to count. */

@@ -397,4 +397,18 @@ final class LogFormsTest {
         .extracting(StartFault::cause)
         .containsExactly("no-quorum");
   }
+
+  @Test
+  void a_flush_that_warns_of_a_deleted_segment_is_no_suspect() {
+    String log =
+        """
+        [2027-01-03 07:24:00,000] INFO [BrokerServer id=3] Transition from STARTING to STARTED (kafka.server.BrokerServer)
+        [2027-01-03 07:24:11,115] WARN Failed to flush file /data/clicks-0/00000000000000000000.index (org.apache.kafka.common.utils.Utils)
+        java.nio.file.NoSuchFileException: /data/clicks-0/00000000000000000000.index
+        [2027-01-03 07:24:32,626] ERROR [ReplicaManager broker=3] Error processing append operation on partition clicks-0 (kafka.server.ReplicaManager)
+        org.apache.kafka.common.errors.NotEnoughReplicasException: The size of the current ISR : 1 is insufficient
+        """;
+
+    assertThat(Logs.only(log).runs().get(0).suspects()).isEmpty();
+  }
 }
