@@ -190,7 +190,7 @@ public final class DecisionText {
     String brokers = Words.brokers(decision.brokers());
     if (decision.committedOnlyOnLeader() > 0) {
       sentences.add(
-          "Each log lacks records of the other: with the return of %s, broker %d truncates %s. Those need a save, whichever is to lead."
+          "Each log lacks records of the other: with the return of %s, broker %d truncates %s. Whichever is to lead, only a save keeps what the other truncates."
               .formatted(
                   brokers,
                   decision.leader().orElseThrow(),

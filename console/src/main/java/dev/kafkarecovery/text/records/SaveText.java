@@ -202,7 +202,7 @@ public final class SaveText {
   public static Review review(SaveProposal proposal, Path directory) {
     List<String> remarks = new ArrayList<>();
     remarks.add(
-        "Copies what a start or an election may truncate to %s. The cluster and the disks are not changed. A broker that rejoins before the save ends truncates the rest."
+        "Copies the listed records, which a start or an election may truncate, to %s. The cluster and the disks are not changed. A broker that rejoins before the save ends truncates the rest."
             .formatted(Words.place(directory)));
     afterElections(proposal).ifPresent(remarks::add);
     if (proposal.alone() > 0) {
