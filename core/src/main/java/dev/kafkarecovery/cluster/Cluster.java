@@ -102,6 +102,15 @@ public interface Cluster extends AutoCloseable {
   /** The reads and changes that follow the elections. Does not block. */
   ClusterRepairs repairs();
 
+  /**
+   * Returns these partitions without the gaps that a stopped replica has only copied from a cleaned
+   * leader. A {@link #snapshot} has none of those. Blocks.
+   */
+  default List<PartitionState> withoutCopiedGaps(List<PartitionState> partitions)
+      throws InterruptedException {
+    return partitions;
+  }
+
   /** The leaders and replicas of one topic; none if it is unknown. */
   default ClusterHealth topic(String name, Duration timeLimit) throws InterruptedException {
     return repairs().assignments(Set.of(name), timeLimit);

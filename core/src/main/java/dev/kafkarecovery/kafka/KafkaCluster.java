@@ -121,9 +121,14 @@ public final class KafkaCluster implements Cluster {
   @Override
   public ClusterSnapshot snapshot(Targets targets, Duration timeLimit) throws InterruptedException {
     ClusterSnapshot snapshot = snapshots.read(targets, timeLimit);
-    Map<String, TopicPolicy> policies = topicPolicies();
-    List<PartitionState> cleared = copiedGaps.clear(snapshot.partitions(), policies);
-    return snapshot.with(trimmedLogs.mark(cleared, policies, snapshot.takenAt()));
+    List<PartitionState> cleared = withoutCopiedGaps(snapshot.partitions());
+    return snapshot.with(trimmedLogs.mark(cleared, topicPolicies(), snapshot.takenAt()));
+  }
+
+  @Override
+  public List<PartitionState> withoutCopiedGaps(List<PartitionState> partitions)
+      throws InterruptedException {
+    return copiedGaps.clear(partitions, topicPolicies());
   }
 
   @Override

@@ -30,10 +30,12 @@ public final class CopiedGaps {
 
   private static final long UNREAD = -1;
 
-  private record Question(String topicId, TopicPartition id, int epoch, int broker, long offset) {}
+  private record Question(String topicId, int epoch, int broker, long offset) {}
 
   private final Cluster cluster;
-  private final Map<Question, Long> answers = new ConcurrentHashMap<>();
+
+  /** A partition's answers are kept until it is seen with a leader. */
+  private final Map<TopicPartition, Map<Question, Long>> asked = new ConcurrentHashMap<>();
 
   public CopiedGaps(Cluster cluster) {
     this.cluster = cluster;
@@ -46,6 +48,9 @@ public final class CopiedGaps {
     Search search = new Search(new BatchFetcher(cluster, Set.of()), Deadline.after(BUDGET));
     List<PartitionState> cleared = new ArrayList<>(partitions.size());
     for (PartitionState partition : partitions) {
+      if (!partition.offline()) {
+        asked.remove(partition.id());
+      }
       TopicPolicy policy = policies.get(partition.id().topic());
       boolean mayHaveCopiedGaps =
           policy != null
@@ -123,8 +128,9 @@ public final class CopiedGaps {
   /** Returns the base offset of a live replica's batch at or behind an offset. */
   private long nextBatch(PartitionState partition, int broker, long offset, Search search)
       throws InterruptedException {
-    Question question =
-        new Question(partition.topicId(), partition.id(), partition.leaderEpoch(), broker, offset);
+    Question question = new Question(partition.topicId(), partition.leaderEpoch(), broker, offset);
+    Map<Question, Long> answers =
+        asked.computeIfAbsent(partition.id(), any -> new ConcurrentHashMap<>());
     if (!answers.containsKey(question) && !search.deadline().passed()) {
       Duration limit = search.deadline().remaining();
       search

@@ -41,7 +41,7 @@ public final class GapSearch {
   public List<PartitionState> withHoles(List<PartitionState> partitions) {
     List<PartitionState> cleared = partitions;
     try {
-      cleared = new CopiedGaps(cluster).clear(partitions, cluster.topicPolicies());
+      cleared = cluster.withoutCopiedGaps(partitions);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

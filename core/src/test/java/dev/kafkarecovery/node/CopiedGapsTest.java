@@ -12,9 +12,11 @@ import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import java.nio.ByteBuffer;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -62,6 +64,36 @@ final class CopiedGapsTest {
     Replica disk = cleared.get(0).replica(3).orElseThrow();
     assertThat(disk.flaws()).hasSize(flaws);
     assertThat(disk.damaged()).isEqualTo(flaws > 0);
+  }
+
+  @Test
+  void the_answers_are_kept_until_the_partition_has_a_leader() throws InterruptedException {
+    Partitions state =
+        Partitions.partition("state", 0)
+            .alive(1, "0:90")
+            .killed(3, "0:100")
+            .with(disk -> disk.withFlaw(new LogFlaw(LogFlaw.Kind.GAP, 50, 80, "a gap")))
+            .isr(3);
+    List<PartitionState> offline = List.of(state.build());
+    FakeCluster cluster = new FakeCluster(Clock.systemUTC()).put(state);
+    List<Long> asked = new ArrayList<>();
+    cluster.logs(
+        (id, broker, offset, bytes) -> {
+          asked.add(offset);
+          return Observed.known(batchAt(offset == 49 ? 49 : 80));
+        });
+    Map<String, TopicPolicy> policies =
+        Map.of(
+            "state",
+            new TopicPolicy(true, false, false, OptionalLong.empty(), OptionalLong.empty()));
+    CopiedGaps gaps = new CopiedGaps(cluster);
+
+    for (List<PartitionState> seen :
+        List.of(offline, offline, List.of(state.leader(1).build()), offline)) {
+      var unused = gaps.clear(seen, policies);
+    }
+
+    assertThat(asked).containsExactly(50L, 49L, 50L, 49L);
   }
 
   private static LogChunk batchAt(long offset) {
