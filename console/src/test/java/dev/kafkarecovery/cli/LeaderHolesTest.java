@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.OptionalInt;
@@ -246,6 +247,24 @@ final class LeaderHolesTest {
     assertThat(records("--verify-leaders")).isEqualTo(saved);
     JsonNode net = rig.tools.verb("check --output json").tree().get("netResult");
     assertThat(net.findValuesAsText("cause").contains("REPLICA_FLAWED")).isEqualTo(flawed == 1);
+  }
+
+  @Test
+  void a_disk_without_its_older_epochs_is_read_once_to_find_where_it_differs() {
+    rig.cluster.put(partition("pay", 0).alive(1, "0:3 2:10").onDisk(3, "2:20").leader(1).isr(1));
+    List<Long> readOfDisk = new ArrayList<>();
+    rig.cluster.logs(
+        (id, broker, offset, bytes) -> {
+          if (broker == 3) {
+            readOfDisk.add(offset);
+          }
+          int epoch = offset < 3 ? 0 : 2;
+          int own = broker == 3 && offset == 2 ? 1 : epoch;
+          return Observed.known(new LogChunk(RestoreRig.plain(own, offset, "a").buffer(), 0, 20));
+        });
+
+    assertThat(records("--verify-leaders")).isEqualTo(18);
+    assertThat(readOfDisk).containsOnlyOnce(1L);
   }
 
   @Test

@@ -13,6 +13,7 @@ import java.util.OptionalInt;
  * @param to {@link Long#MAX_VALUE} if a corrupt batch is at {@code from}
  * @param ownEpoch present if it has records of this leader epoch in their place. It may differ
  *     beyond {@code to} as well
+ * @param assumed present if nothing shows which of two differing replicas is the flawed one
  */
 public record FlawedReplica(
     TopicPartition id,
@@ -22,7 +23,21 @@ public record FlawedReplica(
     boolean compacted,
     long from,
     long to,
-    OptionalInt ownEpoch) {
+    OptionalInt ownEpoch,
+    Optional<Boolean> assumed) {
+
+  public FlawedReplica(
+      TopicPartition id,
+      String topicId,
+      int broker,
+      int leaderEpoch,
+      boolean compacted,
+      long from,
+      long to,
+      OptionalInt ownEpoch) {
+    this(id, topicId, broker, leaderEpoch, compacted, from, to, ownEpoch, Optional.empty());
+  }
+
   /** Returns a flaw that was just found in a partition with a leader. */
   public static FlawedReplica of(
       PartitionState partition, int broker, boolean compacted, long from, long to) {
@@ -74,8 +89,7 @@ public record FlawedReplica(
 
   /**
    * Returns the flaw of a follower or of its leader, if they have different records at an offset.
-   * It is on the side that {@link Batches#failedToTruncate}. If the batches do not show that, it is
-   * on the side whose records an election has dropped, or else on that of the older epoch.
+   * Unless one is {@link DecidedRecords#wrong}, it is assumed on the side of the older epoch.
    */
   public static Optional<FlawedReplica> diverged(
       TopicPartition id,
@@ -83,20 +97,15 @@ public record FlawedReplica(
       int leaderEpoch,
       Batches leader,
       Batches follower,
-      OffsetSet dropped) {
+      DecidedRecords decided) {
     List<EpochRange> ofFollower = follower.differingFrom(leader);
     if (ofFollower.isEmpty()) {
       return Optional.empty();
     }
     EpochRange followed = ofFollower.get(0);
     EpochRange led = leader.differingFrom(follower).get(0);
-    boolean ofLeader = leader.failedToTruncate(follower);
-    if (ofLeader == follower.failedToTruncate(leader)) {
-      ofLeader =
-          dropped.contains(led.epoch(), led.from())
-              || (!dropped.contains(followed.epoch(), followed.from())
-                  && led.epoch() < followed.epoch());
-    }
+    Optional<Batches> wrong = decided.wrong(leader, follower);
+    boolean ofLeader = wrong.map(leader::equals).orElse(led.epoch() < followed.epoch());
     EpochRange own = ofLeader ? led : followed;
     return Optional.of(
         new FlawedReplica(
@@ -107,12 +116,14 @@ public record FlawedReplica(
             /* compacted= */ false,
             own.from(),
             own.to(),
-            OptionalInt.of(own.epoch())));
+            OptionalInt.of(own.epoch()),
+            wrong.isPresent() ? Optional.empty() : Optional.of(true)));
   }
 
   /** Returns the same flaw on another replica, which has copied it. */
   public FlawedReplica on(int other) {
-    return new FlawedReplica(id, topicId, other, leaderEpoch, compacted, from, to, ownEpoch);
+    return new FlawedReplica(
+        id, topicId, other, leaderEpoch, compacted, from, to, ownEpoch, assumed);
   }
 
   /** Whether both are of one replica's same offsets, in whichever epoch they were found. */
@@ -121,7 +132,8 @@ public record FlawedReplica(
   }
 
   public FlawedReplica startingAt(long offset) {
-    return new FlawedReplica(id, topicId, broker, leaderEpoch, compacted, offset, to, ownEpoch);
+    return new FlawedReplica(
+        id, topicId, broker, leaderEpoch, compacted, offset, to, ownEpoch, assumed);
   }
 
   /** Returns an offline partition with this flaw, if it is that of a live replica. */

@@ -28,6 +28,9 @@ public final class FlawedReplicas {
         flaws.remove(seen.replica());
       } else {
         flaws.removeIf(seen.replica()::samePlace);
+        if (seen.replica().ownEpoch().isPresent()) {
+          flaws.removeIf(flaw -> flaw.assumed().isPresent() && seen.replica().assumed().isEmpty());
+        }
         flaws.add(seen.replica());
       }
     } else if (event instanceof IncidentEvent.LeaderVerified log && open.containsKey(log.id())) {
@@ -39,6 +42,20 @@ public final class FlawedReplicas {
 
   public synchronized List<FlawedReplica> of(TopicPartition id) {
     return List.copyOf(open.getOrDefault(id, Set.of()));
+  }
+
+  /**
+   * Returns a flaw that was just found, or in place of an assumed one the journalled difference.
+   */
+  public FlawedReplica bestKnown(FlawedReplica found) {
+    for (FlawedReplica known : of(found.id())) {
+      if (found.assumed().isPresent()
+          && known.ownEpoch().isPresent()
+          && known.assumed().isEmpty()) {
+        return known;
+      }
+    }
+    return found;
   }
 
   public synchronized List<FlawedReplica> all() {

@@ -1,9 +1,9 @@
 package dev.kafkarecovery.ledger;
 
+import dev.kafkarecovery.cluster.DecidedRecords;
 import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.LeaderLog;
-import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import java.util.Collection;
 import java.util.Collections;
@@ -16,7 +16,6 @@ import java.util.TreeSet;
  * What the ledger of a partition wants to know of its leader.
  *
  * @param epochs those whose ends decide about the records that were seen
- * @param dropped the records that every replica must have truncated
  * @param answeredIn the leader epoch in which that is known; empty if something is open
  * @param stopped the brokers whose disks have or may have truncated records, until they follow
  * @param mayBeUnclean whether a list of the unclean elections would settle a count
@@ -24,7 +23,7 @@ import java.util.TreeSet;
 public record LeaderQuestion(
     String topicId,
     List<Integer> epochs,
-    OffsetSet dropped,
+    DecidedRecords decided,
     OptionalInt answeredIn,
     Set<Integer> stopped,
     boolean mayBeUnclean) {
@@ -46,7 +45,7 @@ public record LeaderQuestion(
    */
   public Set<Long> doubtfulOffsets(LeaderLog log) {
     Set<Long> offsets = new TreeSet<>();
-    for (EpochRange range : dropped.ranges()) {
+    for (EpochRange range : decided.dropped().ranges()) {
       EpochEnd end = log.epochs().get(range.epoch());
       boolean revived =
           end != null && end.epoch() == range.epoch() && end.endOffset() > range.from();

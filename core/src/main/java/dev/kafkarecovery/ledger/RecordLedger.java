@@ -1,5 +1,6 @@
 package dev.kafkarecovery.ledger;
 
+import dev.kafkarecovery.cluster.DecidedRecords;
 import dev.kafkarecovery.cluster.EpochTree;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.OffsetSet;
@@ -544,6 +545,21 @@ public final class RecordLedger {
         answered() ? UnknownLoss.Cause.NOT_COMPARABLE : UnknownLoss.Cause.LEADER_NOT_ASKED);
   }
 
+  /** Returns the records of the log that was elected last; none if that log was not read. */
+  private OffsetSet chosen() {
+    OffsetSet chosen = OffsetSet.EMPTY;
+    for (OfflinePeriod period : periods) {
+      if (period.endedByUs() || period.kind() == LeaderChange.Kind.ELECTED_BY_OTHERS) {
+        chosen =
+            period
+                .elected
+                .map(log -> tree.history(log.lastEpoch(), 0, log.end()))
+                .orElse(OffsetSet.EMPTY);
+      }
+    }
+    return chosen;
+  }
+
   private boolean answered() {
     return answeredIn.isPresent()
         && undecided().inEpochs(epoch -> epoch >= 0 && !asked.contains(epoch)).isEmpty();
@@ -574,7 +590,7 @@ public final class RecordLedger {
         new LeaderQuestion(
             observations.get(observations.size() - 1).topicId(),
             List.copyOf(epochs),
-            dropped(),
+            new DecidedRecords(chosen(), dropped()),
             answered() ? answeredIn : OptionalInt.empty(),
             Set.copyOf(stopped),
             mayBeUnclean && periods.stream().anyMatch(period -> !period.electionsListed)));

@@ -2,9 +2,9 @@ package dev.kafkarecovery.operation;
 
 import dev.kafkarecovery.cluster.BatchFetcher;
 import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.DecidedRecords;
 import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.FlawedReplica;
-import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.common.Deadline;
@@ -38,14 +38,13 @@ final class DivergedFollowers {
    * Compares the live followers with their leader at these offsets, and returns whether all were
    * read. Blocks.
    *
-   * @param dropped the records that no replica should have
    * @param found takes the first difference of each follower, as a flaw of one of the two
    */
   boolean compare(
       PartitionHealth partition,
       Collection<Integer> live,
       Collection<Long> offsets,
-      OffsetSet dropped,
+      DecidedRecords decided,
       Consumer<FlawedReplica> found)
       throws InterruptedException {
     List<Integer> followers = new ArrayList<>(partition.replicas());
@@ -60,7 +59,7 @@ final class DivergedFollowers {
         Optional<List<EpochRange>> own = batchAt(partition, follower, offset);
         allRead &= own.isPresent();
         Optional<FlawedReplica> flaw =
-            flaw(partition, offset, follower, own.orElse(List.of()), led.get(), dropped);
+            flaw(partition, offset, follower, own.orElse(List.of()), led.get(), decided);
         if (flaw.isPresent()) {
           found.accept(flaw.get());
           followers.remove(follower);
@@ -76,7 +75,7 @@ final class DivergedFollowers {
       int follower,
       List<EpochRange> own,
       List<EpochRange> led,
-      OffsetSet dropped) {
+      DecidedRecords decided) {
     if (own.isEmpty() || led.isEmpty()) {
       return Optional.empty();
     }
@@ -84,7 +83,8 @@ final class DivergedFollowers {
     if (skips(own.get(0), led.get(0), offset)) {
       return Optional.of(hole(partition, follower, epoch, offset, own.get(0)));
     }
-    if (skips(led.get(0), own.get(0), offset) && !dropped.contains(own.get(0).epoch(), offset)) {
+    if (skips(led.get(0), own.get(0), offset)
+        && !decided.dropped().contains(own.get(0).epoch(), offset)) {
       return Optional.of(
           hole(partition, partition.leader(), ReplicaLog.NO_EPOCH, offset, led.get(0)));
     }
@@ -94,7 +94,7 @@ final class DivergedFollowers {
         epoch,
         new FlawedReplica.Batches(partition.leader(), led),
         new FlawedReplica.Batches(follower, own),
-        dropped);
+        decided);
   }
 
   /**

@@ -218,8 +218,8 @@ public record LedgerUpdate(RecoveryContext context) {
             partition,
             answer.following(),
             question.doubtfulOffsets(log),
-            question.dropped(),
-            diverged::add);
+            question.decided(),
+            flaw -> diverged.add(history.observations().hints().flawed().bestKnown(flaw)));
     List<IncidentEvent> news = new ArrayList<>();
     for (FlawedReplica flaw : diverged) {
       if (history.observations().hints().flawed().of(flaw.id()).stream()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,9 +13,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class FlawedReplicaTest {
 
   @ParameterizedTest
-  @CsvSource({"4, 4, 9, ", "4, 2, 9, 2", "2, 4, 9, 1", "2, 4, 4, 2", "4, 2, 4, 1"})
-  void the_dropped_records_are_the_flaw_and_otherwise_the_older_ones(
-      int ofLeader, int ofFollower, int dropped, Integer flawed) {
+  @CsvSource({
+    "4, 4, 9, 9, , false",
+    "4, 2, 9, 9, 2, true",
+    "2, 4, 9, 9, 1, true",
+    "2, 4, 9, 4, 2, false",
+    "4, 2, 9, 4, 1, false",
+    "2, 4, 2, 9, 2, false",
+    "2, 4, 2, 2, 2, false",
+    "4, 2, 2, 9, 1, false"
+  })
+  void the_elected_log_decides_and_then_the_dropped_records_or_else_the_older_ones_are_assumed(
+      int ofLeader, int ofFollower, int chosen, int dropped, Integer flawed, boolean assumed) {
     Optional<FlawedReplica> flaw =
         FlawedReplica.diverged(
             new TopicPartition("orders", 0),
@@ -22,9 +32,10 @@ final class FlawedReplicaTest {
             6,
             new FlawedReplica.Batches(1, batch(ofLeader)),
             new FlawedReplica.Batches(2, batch(ofFollower)),
-            OffsetSet.of(batch(dropped).get(0)));
+            new DecidedRecords(new OffsetSet(batch(chosen)), new OffsetSet(batch(dropped))));
 
     assertThat(flaw.map(FlawedReplica::broker)).isEqualTo(Optional.ofNullable(flawed));
+    assertThat(flaw.flatMap(FlawedReplica::assumed).isPresent()).isEqualTo(assumed);
   }
 
   @ParameterizedTest
@@ -49,9 +60,20 @@ final class FlawedReplicaTest {
             6,
             leads ? joined : intact,
             leads ? intact : joined,
-            OffsetSet.EMPTY);
+            DecidedRecords.NONE);
 
     assertThat(flaw.map(FlawedReplica::broker)).hasValue(2);
+  }
+
+  @Test
+  void an_election_has_not_chosen_older_records_that_a_later_epoch_hid() {
+    OffsetSet chosen = OffsetSet.of(2, 0, 120).union(OffsetSet.of(5, 120, 130));
+
+    assertThat(
+            new DecidedRecords(chosen, OffsetSet.EMPTY)
+                .wrong(
+                    new FlawedReplica.Batches(1, batch(2)), new FlawedReplica.Batches(2, batch(4))))
+        .isEmpty();
   }
 
   private static List<EpochRange> batch(int epoch) {

@@ -230,15 +230,19 @@ final class ElectionFindingText {
       boolean leads = all.health().partition(flaw.id()).orElseThrow().leader() == flaw.broker();
       lines.add(
           "%s: broker %d %shas %s"
-              .formatted(
-                  flaw.id(),
-                  flaw.broker(),
-                  leads ? "LEADS, and " : "",
-                  flaw.ownEpoch().isPresent()
-                      ? "RECORDS THAT IT FAILED TO TRUNCATE, from offset " + flaw.from()
-                      : HistoryText.hole(new SavedRange.Offsets(flaw.from(), flaw.to()))));
+              .formatted(flaw.id(), flaw.broker(), leads ? "LEADS, and " : "", flaw(flaw)));
     }
     return lines;
+  }
+
+  private static String flaw(FlawedReplica flaw) {
+    if (flaw.assumed().isPresent()) {
+      return "OLDER RECORDS THAN ANOTHER REPLICA, from offset %d. Nothing shows which of them is right, so copy the folders of all replicas first"
+          .formatted(flaw.from());
+    }
+    return flaw.ownEpoch().isPresent()
+        ? "RECORDS THAT IT FAILED TO TRUNCATE, from offset " + flaw.from()
+        : HistoryText.hole(new SavedRange.Offsets(flaw.from(), flaw.to()));
   }
 
   private static Description holes(Finding<FlawedReplica> finding, Findings all) {

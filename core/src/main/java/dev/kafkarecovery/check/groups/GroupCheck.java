@@ -89,7 +89,7 @@ public final class GroupCheck implements Check {
     return rewinds(findings).stream().map(Rewind::group).distinct().toList();
   }
 
-  /** Returns those of these groups that are shown to need no rewind, and to have missed none. */
+  /** Returns those of these groups that need no rewind now, and for which none came too late. */
   public static List<String> settled(List<String> groups, Findings findings) {
     if (!allRead(findings)) {
       return List.of();

@@ -1,12 +1,16 @@
 package dev.kafkarecovery.operation.salvage;
 
+import dev.kafkarecovery.cluster.DecidedRecords;
 import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.FlawedReplica.Batches;
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.salvage.HoleSearch;
+import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.salvage.TruncatedRange;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,16 +23,31 @@ import java.util.Optional;
 record DiskEpochs(HoleSearch search, TruncatedRange shared, ReplicaLog disk) {
 
   /**
-   * Returns the disk's batches if any differs from the leader's. Until one does, the disk is read
-   * only where its recorded epochs disagree. Blocks.
+   * Where a disk has other records than its leader.
+   *
+   * @param from {@link Long#MAX_VALUE} if nowhere
+   * @param replaced the offsets at which the disk may have the right ones
    */
-  Optional<Batches> ifDifferentFrom(Batches leader) throws InterruptedException {
-    for (EpochRange doubtful : recorded().differingFrom(leader)) {
-      if (!read(doubtful.from(), doubtful.to()).differingFrom(leader).isEmpty()) {
-        return Optional.of(read(shared.from(), shared.to()));
-      }
+  record Difference(long from, List<Offsets> replaced) {}
+
+  /** Reads the disk once, and only where its recorded epochs disagree with the leader. Blocks. */
+  Difference compare(Batches leader, DecidedRecords decided) throws InterruptedException {
+    Batches recorded = recorded();
+    List<EpochRange> doubtful = recorded.differingFrom(leader);
+    List<EpochRange> runs =
+        new ArrayList<>(new OffsetSet(recorded.epochs()).minus(new OffsetSet(doubtful)).ranges());
+    for (EpochRange part : doubtful) {
+      runs.addAll(search.gaps(onDisk(part), new ArrayList<>()));
     }
-    return Optional.empty();
+    runs.sort(Comparator.comparingLong(EpochRange::from));
+    Batches own = new Batches(shared.broker(), runs);
+    List<Offsets> differing = new ArrayList<>();
+    own.differingFrom(leader).forEach(part -> differing.add(new Offsets(part.from(), part.to())));
+    if (differing.isEmpty()) {
+      return new Difference(Long.MAX_VALUE, List.of());
+    }
+    boolean diskIsWrong = decided.wrong(own, leader).equals(Optional.of(own));
+    return new Difference(differing.get(0).from(), diskIsWrong ? List.of() : differing);
   }
 
   /** The oldest epoch stands for all earlier ones too, which a checkpoint may have lost. */
@@ -46,11 +65,15 @@ record DiskEpochs(HoleSearch search, TruncatedRange shared, ReplicaLog disk) {
     return new Batches(shared.broker(), runs);
   }
 
-  private Batches read(long from, long to) throws InterruptedException {
+  private TruncatedRange onDisk(EpochRange part) {
     int broker = shared.broker();
-    TruncatedRange part =
-        new TruncatedRange(
-            shared.partition(), shared.topicId(), broker, broker, from, to, disk.endOffset());
-    return new Batches(broker, search.gaps(part, new ArrayList<>()));
+    return new TruncatedRange(
+        shared.partition(),
+        shared.topicId(),
+        broker,
+        broker,
+        part.from(),
+        part.to(),
+        disk.endOffset());
   }
 }

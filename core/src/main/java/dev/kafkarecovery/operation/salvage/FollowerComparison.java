@@ -1,5 +1,6 @@
 package dev.kafkarecovery.operation.salvage;
 
+import dev.kafkarecovery.cluster.DecidedRecords;
 import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.OffsetSet;
@@ -22,7 +23,6 @@ import java.util.function.Consumer;
  * only some of the live replicas have. No restore mends those for every leader.
  *
  * @param holesOfLeader those of the leader's gaps that cost records
- * @param dropped the records that the journalled elections have truncated
  */
 record FollowerComparison(
     LeaderVerification verification,
@@ -32,7 +32,7 @@ record FollowerComparison(
     List<Offsets> gapsOfLeader,
     List<EpochRange> epochsOfLeader,
     List<Offsets> holesOfLeader,
-    OffsetSet dropped) {
+    DecidedRecords decided) {
   /**
    * Blocks.
    *
@@ -113,21 +113,14 @@ record FollowerComparison(
    * its epochs does not make a diverged follower truncate, and that follower may lead by now.
    */
   private Optional<FlawedReplica> diverged(int follower, List<EpochRange> epochs) {
-    Optional<FlawedReplica> found =
-        FlawedReplica.diverged(
+    return FlawedReplica.diverged(
             partition.id(),
             partition.topicId(),
             partition.leaderEpoch(),
             new FlawedReplica.Batches(leader(), epochsOfLeader),
             new FlawedReplica.Batches(follower, epochs),
-            dropped);
-    // A check has judged such a difference by the records that the elections have dropped.
-    for (FlawedReplica known : verification.journalled().hints().flawed().of(partition.id())) {
-      if (found.isPresent() && known.ownEpoch().isPresent()) {
-        return Optional.of(known);
-      }
-    }
-    return found;
+            decided)
+        .map(verification.journalled().hints().flawed()::bestKnown);
   }
 
   /** Returns the holes of a follower, except if it has the same gaps as its leader. */

@@ -1,11 +1,11 @@
 package dev.kafkarecovery.operation.salvage;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.DecidedRecords;
 import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.FlawedReplica.Batches;
 import dev.kafkarecovery.cluster.LogTail;
-import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
@@ -198,9 +198,12 @@ public record LeaderVerification(
           Expiry expiry =
               new Expiry(
                   Optional.ofNullable(policies.get(partition.id().topic())), context.log().now());
-          OffsetSet dropped =
-              ledger.question(partition.id()).map(LeaderQuestion::dropped).orElse(OffsetSet.EMPTY);
-          List<IncidentEvent> news = verify(partition, search, expiry, dropped, context, result);
+          DecidedRecords decided =
+              ledger
+                  .question(partition.id())
+                  .map(LeaderQuestion::decided)
+                  .orElse(DecidedRecords.NONE);
+          List<IncidentEvent> news = verify(partition, search, expiry, decided, context, result);
           if (context.readOnly().isEmpty()) {
             context.log().record(news);
           }
@@ -215,7 +218,7 @@ public record LeaderVerification(
       PartitionState partition,
       HoleSearch search,
       Expiry expiry,
-      OffsetSet dropped,
+      DecidedRecords decided,
       RecoveryContext context,
       Result result)
       throws InterruptedException {
@@ -242,19 +245,11 @@ public record LeaderVerification(
         own.addAll(search.holes(range, gaps, compacted));
         holes.addAll(own);
         long saveFrom = own.isEmpty() ? Long.MAX_VALUE : Math.max(first, own.get(0).from());
-        Batches led = new Batches(range.leader(), epochs);
-        Batches differing =
+        DiskEpochs.Difference difference =
             new DiskEpochs(search, range, partition.log(range.broker()).orElseThrow())
-                .ifDifferentFrom(led)
-                .orElse(null);
-        if (differing != null) {
-          for (EpochRange part : differing.differingFrom(led)) {
-            saveFrom = Math.min(saveFrom, part.from());
-            if (!differing.failedToTruncate(led)) {
-              replaced.add(new Offsets(part.from(), part.to()));
-            }
-          }
-        }
+                .compare(new Batches(range.leader(), epochs), decided);
+        replaced.addAll(difference.replaced());
+        saveFrom = Math.min(saveFrom, difference.from());
         if (saveFrom != Long.MAX_VALUE) {
           unsaved.add(LogTail.of(partition, disk, saveFrom));
         }
@@ -264,7 +259,7 @@ public record LeaderVerification(
     }
     List<FlawedReplica> flaws =
         new FollowerComparison(
-                this, partition, search, expiry, gaps, epochs, List.copyOf(holes), dropped)
+                this, partition, search, expiry, gaps, epochs, List.copyOf(holes), decided)
             .flaws(why -> result.failed().putIfAbsent(partition.id(), why));
     holes.addAll(replaced);
     boolean complete = !result.failed().containsKey(partition.id());
