@@ -415,7 +415,7 @@ final class RecoveryTest {
     Rig.Run run = rig.recovery("--path-to-json-file", "@in", "--automated-recovery");
     assertThat(run.status()).isEqualTo(elected ? 0 : 1);
     assertThat(run.err())
-        .contains(topic.equals("safe") ? "Nothing is lost" : "DATA MAY BE LOST in 1 partition");
+        .contains(topic.equals("safe") ? "loses nothing" : "DATA MAY BE LOST in 1 partition");
     assertThat(run.err().contains("nothing was sent")).isEqualTo(!elected);
     assertThat(rig.fake.elections()).hasSize(elected ? 1 : 0);
   }

@@ -109,7 +109,7 @@ public record RestoreReview(RestoreProposal proposal) {
       return "Finish the interrupted restore";
     }
     return proposal.records() == 0
-        ? "Restore no records, and update the report"
+        ? "Update the report: no record is to be put back"
         : "Restore " + Words.count(proposal.records(), "record");
   }
 
@@ -137,7 +137,7 @@ public record RestoreReview(RestoreProposal proposal) {
     }
     return other.isPresent()
         ? "Appends the records of %s to %s.".formatted(topics, other.get())
-        : "Appends to %s, in the original order and after all newer records. Consumers that had read them before the election read them again."
+        : "Appends to %s, in the original order, behind the records that are there now. Consumers that had read them before the election read them again."
             .formatted(topics);
   }
 

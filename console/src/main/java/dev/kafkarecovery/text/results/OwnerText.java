@@ -27,7 +27,7 @@ import java.util.stream.Collectors;
  * @param day times on this day are given without their date
  */
 record OwnerText(IncidentReport.Topic topic, RecordTotals net, Instant day) {
-  private static final String UNDATED = "and at a further change";
+  private static final String UNDATED = "and perhaps at another time";
 
   /** When the topic could not be read and written. Nothing if it had no outage. */
   List<String> outage(WriteAccess.Seen writes, int named) {

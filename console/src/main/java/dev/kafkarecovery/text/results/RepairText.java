@@ -62,11 +62,11 @@ public final class RepairText {
   /** {@code Replica moves: 40 done, 3 skipped.} */
   public static List<String> totals(List<RepairResult> results) {
     Map<String, Map<Status, Integer>> counts = new LinkedHashMap<>();
-    results.forEach(
-        result ->
-            counts
-                .computeIfAbsent(title(result), any -> new TreeMap<>())
-                .merge(result.status(), 1, Integer::sum));
+    for (RepairResult result : results) {
+      String title =
+          result.movedOn() ? "Rewinds of groups that had read on, by partition" : title(result);
+      counts.computeIfAbsent(title, any -> new TreeMap<>()).merge(result.status(), 1, Integer::sum);
+    }
     List<String> lines = new ArrayList<>();
     counts.forEach(
         (title, byStatus) ->

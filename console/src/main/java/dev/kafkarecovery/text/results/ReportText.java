@@ -274,8 +274,11 @@ public record ReportText(IncidentReport report, String cluster) {
     List<String> lines = new ArrayList<>(List.of("", "## Details"));
     for (boolean internal : new boolean[] {false, true}) {
       for (Topic topic : topics(internal)) {
-        lines.addAll(List.of("", "### " + Markdown.escape(topic.topic()), ""));
-        lines.addAll(new TopicDetails(report).lines(topic));
+        List<String> details = new TopicDetails(report).lines(topic);
+        if (!details.isEmpty()) {
+          lines.addAll(List.of("", "### " + Markdown.escape(topic.topic()), ""));
+          lines.addAll(details);
+        }
       }
     }
     if (!report.repairs().isEmpty()) {

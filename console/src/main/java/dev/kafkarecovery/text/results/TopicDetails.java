@@ -17,10 +17,13 @@ import dev.kafkarecovery.text.partitions.ImpactText;
 import dev.kafkarecovery.text.partitions.LossText;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
@@ -60,7 +63,10 @@ record TopicDetails(IncidentReport report) {
     RecordTotals net = RecordTotals.of(List.of(topic));
     List<DataLoss> losses = TopicText.impacts(topic).map(Impact::loss).toList();
     DataLoss counted = TopicText.counted(topic);
-    if (losses.stream().anyMatch(loss -> !loss.none())) {
+    if (mayCountTwice(topic.outages())) {
+      facts.add(
+          "The outages of one partition can count the same records, so their rows do not add up.");
+    } else if (losses.stream().anyMatch(loss -> !loss.none())) {
       String amount = LossText.loss(counted);
       if (losses.stream().anyMatch(loss -> loss.lost().isEmpty())) {
         amount = counted.none() ? "unknown" : amount + ", and more that could not be counted";
@@ -78,6 +84,23 @@ record TopicDetails(IncidentReport report) {
           "Also saved, but not lost: %s (duplicate or still in the log)."
               .formatted(Words.number(net.count(RecordTotals.Term.NOT_LOST))));
     }
+  }
+
+  /** An election by others is counted afterwards, against a log that other outages have cut too. */
+  static boolean mayCountTwice(List<Outage> outages) {
+    Set<Integer> lossy = new HashSet<>();
+    Set<Integer> several = new HashSet<>();
+    Set<Integer> byOthers = new HashSet<>();
+    for (Outage outage : outages) {
+      boolean anyLoss = outage.impact().filter(impact -> !impact.loss().none()).isPresent();
+      if (anyLoss && !lossy.add(outage.partition())) {
+        several.add(outage.partition());
+      }
+      if (outage.external().isPresent()) {
+        byOthers.add(outage.partition());
+      }
+    }
+    return !Collections.disjoint(several, byOthers);
   }
 
   /** What a disk that was unread at the election turned out to hold. */

@@ -98,8 +98,7 @@ final class PartitionPane {
     if (led.isPresent()) {
       Role role = led.get().alarm() ? Role.LOSS : Role.DONE;
       int top = draw(canvas, 0, Words.capital(led.get().how()) + ".", role);
-      top =
-          draw(canvas, top, "The replicas as they were last read, and may no longer be:", Role.DIM);
+      top = draw(canvas, top, "The replicas as last read; they may have changed since:", Role.DIM);
       Canvas below = canvas.part(0, top, canvas.width(), canvas.height() - top);
       return top + drawTable(below, rows(decision, below));
     }

@@ -1,0 +1,62 @@
+package dev.kafkarecovery.text.results;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.Outage;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.ExternalElection;
+import dev.kafkarecovery.plan.Impact;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class TopicDetailsTest {
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, 0, 50, true",
+    "false, 0, 50, false",
+    "true, 1, 50, false",
+    "true, 0, 0, false"
+  })
+  void no_sum_is_given_where_an_election_by_others_shares_a_partition_with_another_loss(
+      boolean byOthers, int laterPartition, long laterLoss, boolean twice) {
+    List<Outage> outages =
+        List.of(outage(0, 50, byOthers), outage(laterPartition, laterLoss, /* byOthers= */ false));
+
+    assertThat(TopicDetails.mayCountTwice(outages)).isEqualTo(twice);
+  }
+
+  private static Outage outage(int partition, long lost, boolean byOthers) {
+    ExternalElection election =
+        new ExternalElection(
+            new TopicPartition("orders", partition),
+            "id",
+            1,
+            Optional.empty(),
+            OptionalLong.of(100),
+            OptionalLong.empty(),
+            List.of(),
+            List.of(),
+            100 + lost,
+            Instant.EPOCH);
+    DataLoss loss = new DataLoss(OptionalLong.of(lost), 0, 0, 0, List.of(), List.of());
+    return new Outage(
+        partition,
+        1,
+        Outage.State.RETURNED,
+        Instant.EPOCH,
+        Optional.empty(),
+        OptionalInt.of(1),
+        Optional.empty(),
+        Optional.empty(),
+        "",
+        Optional.of(Impact.of(loss)),
+        byOthers ? Optional.of(election) : Optional.empty());
+  }
+}
