@@ -268,6 +268,42 @@ final class LeaderHolesTest {
   }
 
   @Test
+  void a_cleaned_disk_whose_epoch_ends_at_its_next_batch_does_not_differ() {
+    setCompacted(true);
+    rig.cluster.put(
+        partition("pay", 0).alive(1, "0:3 2:10").onDisk(3, "0:6 2:20").leader(1).isr(1));
+    rig.cluster.logs(
+        (id, broker, offset, bytes) -> {
+          long first = broker == 3 && offset >= 3 ? Math.max(6, offset) : offset;
+          return Observed.known(
+              new LogChunk(RestoreRig.plain(first < 3 ? 0 : 2, first, "a").buffer(), 0, 20));
+        });
+
+    assertThat(records("--verify-leaders")).isEqualTo(10);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 2", "false, 1"})
+  void a_journalled_election_of_the_older_records_clears_their_leader(boolean elected, int flawed) {
+    rig.cluster.logs(
+        (id, broker, offset, bytes) -> {
+          int epoch = broker == 2 && offset >= 3 ? 2 : 0;
+          return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 20));
+        });
+    if (elected) {
+      rig.cluster.put(partition("pay", 0).alive(1, "0:10").dead(2).dead(3).isr(2));
+      assertThat(rig.tools.verb("elect --all-offline-partitions --lost-brokers 2,3 --yes").status())
+          .isZero();
+    }
+    addFollowerFrom(0);
+
+    assertThat(save("--verify-leaders").at("/volumes/0/state").asText()).isNotEqualTo("RELEASABLE");
+    assertThat(rig.tools.verb("check").out())
+        .containsPattern("pay-0: broker " + flawed + " .*offset 3")
+        .doesNotContain("pay-0: broker " + (3 - flawed));
+  }
+
+  @Test
   void a_follower_with_a_batch_of_another_epoch_keeps_the_volume() {
     withHole.clear();
     addFollowerFrom(0);

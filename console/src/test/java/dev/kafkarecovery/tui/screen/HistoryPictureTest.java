@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.ElectionCost;
@@ -181,6 +182,19 @@ final class HistoryPictureTest {
       console.press("down");
     }
     assertThat(console.text()).contains("Broker 5: ");
+  }
+
+  @Test
+  void a_partition_that_is_back_online_shows_its_logs_without_a_choice(@TempDir Path folder) {
+    ConsoleRig console = new ConsoleRig(folder, true, "", false).window(120, 35);
+    console.cluster.put(partition("t", 0).alive(1, "0:70").alive(2, "0:40 3:50"));
+    console.refresh();
+    assertThat(console.press("@t-0", "enter").text()).contains("truncates 30");
+
+    console.cluster.lead(new TopicPartition("t", 0), OptionalInt.of(1));
+    console.refresh();
+
+    assertThat(console.text()).containsPattern("1 rack-b +online +70").doesNotContain("truncates");
   }
 
   @Test
