@@ -154,7 +154,7 @@ final class SalvageIT {
       awaitInSync(lab, lab.brokerIds());
       Run running = rig().run(SalvageCommand::new, ("collect @x" + disks + cluster).split(" ", -1));
       assertThat(running.status()).isEqualTo(2);
-      assertThat(running.err()).contains("broker 3 is running on it");
+      assertThat(running.err()).contains("--log-dirs", "is running");
 
       String produce = "produce @saved --into-source-topic --yes" + cluster;
       assertThat(run(SalvageCommand::new, produce + " --dry-run").out())
@@ -162,7 +162,7 @@ final class SalvageIT {
           // The disks differed in partitions without a leader, whose last leader then returned.
           .contains("Leave out: 155 still in the leader's log");
       run(SalvageCommand::new, produce);
-      assertThat(run(SalvageCommand::new, produce).out()).startsWith("Restore no records");
+      assertThat(run(SalvageCommand::new, produce).out()).contains("no record is to be put back");
       Set<String> there = new TreeSet<>();
       held(lab, lab.brokerIds(), name -> !name.startsWith("__")).forEach(there::addAll);
       assertThat(there).isEqualTo(acknowledged);

@@ -194,7 +194,9 @@ final class HistoryPictureTest {
     console.cluster.lead(new TopicPartition("t", 0), OptionalInt.of(1));
     console.refresh();
 
-    assertThat(console.text()).containsPattern("1 rack-b +online +70").doesNotContain("━", "truncates");
+    assertThat(console.text())
+        .containsPattern("1 rack-b +online +70")
+        .doesNotContain("━", "truncates");
   }
 
   @Test
