@@ -373,8 +373,9 @@ public record AdviceStepText(Advice advice, Step step) {
       return "it is a controller, and no broker serves without a majority of them";
     }
     if (step.action() == Action.START_UNCOMPARED) {
-      String first = advice.controllersRan() ? "" : "the controllers have to run too; ";
-      return first + "any other broker that stopped later and was not read comes first";
+      return advice.controllersRan()
+          ? "any unread broker that stopped later comes first"
+          : "the controllers come first, and any unread broker that stopped later";
     }
     if (step.stage() == Stage.UNREAD) {
       return "an election went without %s logs, which may have unsaved records".formatted(its());

@@ -253,7 +253,7 @@ public final class LogVerdict {
       }
       return "errors about " + ordinary.get().subject();
     }
-    notes.add("Its log has errors that this tool does not know, such as: " + lines);
+    notes.add("Its log has errors that this tool does not know: " + lines);
     return "errors that were not understood";
   }
 
