@@ -188,10 +188,13 @@ final class LogScan {
    * epochs, or if a later log start checkpoint keeps them, as after the epoch file was rebuilt.
    */
   private boolean deletedBefore(long offset, @Nullable BatchHeader first, Instant epochsWritten) {
+    // A clean shutdown writes the log starts as they are.
+    Instant current =
+        plain.closedCleanly() ? epochsWritten : epochsWritten.plus(LOG_START_INTERVAL);
     return first != null
         && first.baseOffset() < offset
         && first.epoch() >= 0
-        && !directory.logStarts().writtenAfter(epochsWritten.plus(LOG_START_INTERVAL));
+        && !directory.logStarts().writtenAfter(current);
   }
 
   /** All leader epochs with their ends, newest first; none for message format v0 or v1. */

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Log directories with the stale, empty and missing files that a crash or an operator leaves. */
@@ -142,6 +143,20 @@ class CrashedDiskTest {
     write(STARTS, "0\n0\n", 0);
 
     assertThat(sound(0, 130).epochs()).containsExactly(new EpochEnd(1, 130), new EpochEnd(0, 100));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 0", "false, 100"})
+  void a_clean_shutdown_shows_at_once_that_a_rebuilt_epoch_checkpoint_is_no_purge(
+      boolean clean, long start) throws Exception {
+    disk.log(P).fill(0, 100).fill(1, 130);
+    write(EPOCHS, "0\n1\n1 100\n", -5);
+    write(STARTS, "0\n0\n", 0);
+    if (clean) {
+      write(".kafka_cleanshutdown", "", 0);
+    }
+
+    assertThat(replica().log().asOptional().orElseThrow().startOffset()).isEqualTo(start);
   }
 
   @Test
