@@ -198,8 +198,9 @@ final class RestoreCommand extends VerbCommand {
       // Another topic may be in another cluster, and no step of the incident concerns it.
       boolean partOfRecovery = topic == null && !legacy.plain;
 
-      RestoreProposal proposal = review(context, salvage, options, scans, runner, output);
+      // The check comes first, since the review goes by the flawed leaders that it finds.
       Optional<Advice> advice = partOfRecovery ? next.read() : Optional.empty();
+      RestoreProposal proposal = review(context, salvage, options, scans, runner, output);
       if (advice.isPresent()) {
         AdviceStepText.warnings(advice.get(), advice.get().before(proposal)).forEach(output::error);
       }

@@ -267,6 +267,53 @@ final class LeaderHolesTest {
     assertThat(readOfDisk).containsOnlyOnce(1L);
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true"})
+  void a_follower_that_returns_with_its_dropped_records_is_named_once_it_is_in_sync(
+      boolean keeps, boolean atOnce) {
+    withHole.clear();
+    assertThat(records()).isEqualTo(10);
+    rig.cluster.logs(
+        (id, broker, offset, bytes) -> {
+          int epoch = offset < 10 || (keeps && broker == 3) ? 0 : 2;
+          return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 30));
+        });
+    Partitions back = partition("pay", 0).alive(1, "0:10 2:30").alive(3, "0:10 2:30").leader(1);
+    if (!atOnce) {
+      rig.cluster.put(back.isr(1));
+      assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
+    }
+
+    rig.cluster.put(back.isr(1, 3));
+
+    assertThat(findings().contains("REPLICAS_FLAWED")).isEqualTo(keeps);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 2, 0", "2, 2, 10", "1, 1, 10"})
+  void a_restore_waits_while_a_leader_that_failed_to_truncate_can_be_replaced(
+      int flawed, int inSync, int restored) {
+    rig.cluster.logs(
+        (id, broker, offset, bytes) -> {
+          int epoch = broker != 3 && broker != flawed && offset >= 3 ? 2 : 0;
+          return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 20));
+        });
+    assertThat(records()).isEqualTo(10);
+    addFollowerFrom(0);
+    assertThat(rig.tools.verb("save @other --log-dirs 3=@data --verify-leaders").status()).isOne();
+    if (inSync == 1) {
+      rig.cluster.put(partition("pay", 0).alive(1, "0:10").dead(2).dead(3).leader(1).isr(1));
+    }
+    FakeTopics leader = rig.cluster.topicClient();
+    leader.create(RestoreRig.PAY, rig.cluster.state(RestoreRig.PAY).topicId(), 0);
+    leader.put(RestoreRig.PAY, RestoreRig.plain(0, 0, "b b b b b b b b b b"));
+
+    Rig.Run restore = rig.tools.verb("restore @saved --yes --new-timestamps");
+
+    assertThat(leader.produced(RestoreRig.PAY)).as(restore.out() + restore.err()).hasSize(restored);
+    assertThat(restore.status()).isEqualTo(restored == 0 ? 1 : 0);
+  }
+
   @Test
   void a_cleaned_disk_whose_epoch_ends_at_its_next_batch_does_not_differ() {
     setCompacted(true);
@@ -291,7 +338,7 @@ final class LeaderHolesTest {
           return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 20));
         });
     if (elected) {
-      rig.cluster.put(partition("pay", 0).alive(1, "0:10").dead(2).dead(3).isr(2));
+      rig.cluster.put(partition("pay", 0).alive(1, "0:10").dead(2).dead(3).isr(2).passedOn(3));
       assertThat(rig.tools.verb("elect --all-offline-partitions --lost-brokers 2,3 --yes").status())
           .isZero();
     }

@@ -89,7 +89,8 @@ public record FlawedReplica(
 
   /**
    * Returns the flaw of a follower or of its leader, if they have different records at an offset.
-   * Unless one is {@link DecidedRecords#wrong}, it is assumed on the side of the older epoch.
+   * Unless one is {@link DecidedRecords#wrong}, it is assumed on the side that has the older epoch
+   * at their last difference.
    */
   public static Optional<FlawedReplica> diverged(
       TopicPartition id,
@@ -102,11 +103,12 @@ public record FlawedReplica(
     if (ofFollower.isEmpty()) {
       return Optional.empty();
     }
-    EpochRange followed = ofFollower.get(0);
-    EpochRange led = leader.differingFrom(follower).get(0);
+    List<EpochRange> led = leader.differingFrom(follower);
+    int last = led.size() - 1;
     Optional<Batches> wrong = decided.wrong(leader, follower);
-    boolean ofLeader = wrong.map(leader::equals).orElse(led.epoch() < followed.epoch());
-    EpochRange own = ofLeader ? led : followed;
+    boolean ofLeader =
+        wrong.map(leader::equals).orElse(led.get(last).epoch() < ofFollower.get(last).epoch());
+    EpochRange own = (ofLeader ? led : ofFollower).get(0);
     return Optional.of(
         new FlawedReplica(
             id,

@@ -23,6 +23,11 @@ public record LeaderAnswer(
     List<Integer> following,
     boolean electionsListed)
     implements Observation {
+  public LeaderAnswer followedBy(List<Integer> brokers) {
+    return new LeaderAnswer(
+        id, topicId, leaderEpoch, leader, start, ends, List.copyOf(brokers), electionsListed);
+  }
+
   /** Returns the known epochs of the leader's log, newest first. Its own has no end yet. */
   List<EpochEnd> epochs() {
     TreeMap<Integer, EpochEnd> epochs = new TreeMap<>();

@@ -545,9 +545,9 @@ public final class RecordLedger {
         answered() ? UnknownLoss.Cause.NOT_COMPARABLE : UnknownLoss.Cause.LEADER_NOT_ASKED);
   }
 
-  /** Returns the records of the log that was elected last; none if that log was not read. */
-  private OffsetSet chosen() {
+  private DecidedRecords decided() {
     OffsetSet chosen = OffsetSet.EMPTY;
+    int chosenIn = ReplicaLog.NO_EPOCH;
     for (OfflinePeriod period : periods) {
       if (period.endedByUs() || period.kind() == LeaderChange.Kind.ELECTED_BY_OTHERS) {
         chosen =
@@ -555,9 +555,10 @@ public final class RecordLedger {
                 .elected
                 .map(log -> tree.history(log.lastEpoch(), 0, log.end()))
                 .orElse(OffsetSet.EMPTY);
+        chosenIn = period.epoch;
       }
     }
-    return chosen;
+    return new DecidedRecords(chosen, chosenIn, dropped());
   }
 
   private boolean answered() {
@@ -590,7 +591,7 @@ public final class RecordLedger {
         new LeaderQuestion(
             observations.get(observations.size() - 1).topicId(),
             List.copyOf(epochs),
-            new DecidedRecords(chosen(), dropped()),
+            decided(),
             answered() ? answeredIn : OptionalInt.empty(),
             Set.copyOf(stopped),
             mayBeUnclean && periods.stream().anyMatch(period -> !period.electionsListed)));

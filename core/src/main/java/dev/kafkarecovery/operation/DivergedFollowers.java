@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.DecidedRecords;
 import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.FlawedReplica;
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.common.Deadline;
@@ -12,10 +13,13 @@ import dev.kafkarecovery.salvage.HoleSearch;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
@@ -49,52 +53,75 @@ final class DivergedFollowers {
       throws InterruptedException {
     List<Integer> followers = new ArrayList<>(partition.replicas());
     followers.removeIf(broker -> broker == partition.leader() || !live.contains(broker));
-    boolean allRead = true;
-    for (long offset : offsets) {
-      Optional<List<EpochRange>> led = batchAt(partition, partition.leader(), offset);
-      if (led.isEmpty()) {
-        return false;
-      }
-      for (Integer follower : List.copyOf(followers)) {
-        Optional<List<EpochRange>> own = batchAt(partition, follower, offset);
-        allRead &= own.isPresent();
-        Optional<FlawedReplica> flaw =
-            flaw(partition, offset, follower, own.orElse(List.of()), led.get(), decided);
-        if (flaw.isPresent()) {
-          found.accept(flaw.get());
-          followers.remove(follower);
-        }
-      }
+    if (followers.isEmpty() || offsets.isEmpty()) {
+      return true;
+    }
+    Map<Long, List<EpochRange>> led = batchesAt(partition, partition.leader(), offsets);
+    boolean allRead = led.size() == offsets.size();
+    for (int follower : followers) {
+      Map<Long, List<EpochRange>> own = batchesAt(partition, follower, led.keySet());
+      allRead &= own.size() == led.size();
+      flaw(partition, follower, own, led, decided).ifPresent(found);
     }
     return allRead;
   }
 
+  /**
+   * Returns the first offsets of the dropped records that a returned follower still has. One that
+   * has lost its own checkpoint truncates only to its high watermark. Blocks.
+   */
+  List<Long> keptDropped(PartitionHealth partition, int follower, OffsetSet dropped)
+      throws InterruptedException {
+    List<Long> kept = new ArrayList<>();
+    for (EpochRange range : dropped.ranges()) {
+      for (EpochRange batch : batchAt(partition, follower, range.from()).orElse(List.of())) {
+        if (batch.epoch() == range.epoch() && batch.from() < range.to()) {
+          kept.add(range.from());
+        }
+      }
+    }
+    return kept;
+  }
+
   private static Optional<FlawedReplica> flaw(
       PartitionHealth partition,
-      long offset,
       int follower,
-      List<EpochRange> own,
-      List<EpochRange> led,
+      Map<Long, List<EpochRange>> own,
+      Map<Long, List<EpochRange>> led,
       DecidedRecords decided) {
-    if (own.isEmpty() || led.isEmpty()) {
-      return Optional.empty();
-    }
     int epoch = partition.leaderEpoch();
-    if (skips(own.get(0), led.get(0), offset)) {
-      return Optional.of(hole(partition, follower, epoch, offset, own.get(0)));
+    Set<EpochRange> ofFollower = new LinkedHashSet<>();
+    Set<EpochRange> ofLeader = new LinkedHashSet<>();
+    Optional<FlawedReplica> diverged = Optional.empty();
+    for (var read : own.entrySet()) {
+      long offset = read.getKey();
+      List<EpochRange> leading = led.getOrDefault(offset, List.of());
+      if (read.getValue().isEmpty() || leading.isEmpty()) {
+        continue;
+      }
+      EpochRange mine = read.getValue().get(0);
+      EpochRange theirs = leading.get(0);
+      if (diverged.isEmpty() && skips(mine, theirs, offset)) {
+        return Optional.of(hole(partition, follower, epoch, offset, mine));
+      }
+      if (diverged.isEmpty()
+          && skips(theirs, mine, offset)
+          && !decided.dropped().contains(mine.epoch(), offset)) {
+        return Optional.of(
+            hole(partition, partition.leader(), ReplicaLog.NO_EPOCH, offset, theirs));
+      }
+      ofFollower.add(mine);
+      ofLeader.add(theirs);
+      diverged =
+          FlawedReplica.diverged(
+              partition.id(),
+              partition.topicId(),
+              epoch,
+              new FlawedReplica.Batches(partition.leader(), List.copyOf(ofLeader)),
+              new FlawedReplica.Batches(follower, List.copyOf(ofFollower)),
+              decided);
     }
-    if (skips(led.get(0), own.get(0), offset)
-        && !decided.dropped().contains(own.get(0).epoch(), offset)) {
-      return Optional.of(
-          hole(partition, partition.leader(), ReplicaLog.NO_EPOCH, offset, led.get(0)));
-    }
-    return FlawedReplica.diverged(
-        partition.id(),
-        partition.topicId(),
-        epoch,
-        new FlawedReplica.Batches(partition.leader(), led),
-        new FlawedReplica.Batches(follower, own),
-        decided);
+    return diverged;
   }
 
   /**
@@ -117,6 +144,20 @@ final class DivergedFollowers {
         offset,
         next.from(),
         OptionalInt.empty());
+  }
+
+  /** Returns a replica's batches by offset, up to the first one that could not be read. */
+  private Map<Long, List<EpochRange>> batchesAt(
+      PartitionHealth partition, int broker, Collection<Long> offsets) throws InterruptedException {
+    Map<Long, List<EpochRange>> batches = new TreeMap<>();
+    for (long offset : offsets) {
+      Optional<List<EpochRange>> batch = batchAt(partition, broker, offset);
+      if (batch.isEmpty()) {
+        break;
+      }
+      batches.put(offset, batch.get());
+    }
+    return batches;
   }
 
   /** Returns a replica's batch at an offset, if it has one; empty if it could not be read. */

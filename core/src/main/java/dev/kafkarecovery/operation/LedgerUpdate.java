@@ -212,12 +212,25 @@ public record LedgerUpdate(RecoveryContext context) {
       DivergedFollowers followers)
       throws InterruptedException {
     LeaderQuestion question = history.salvage().question(partition.id()).orElseThrow();
+    Set<Long> doubtful = question.doubtfulOffsets(log);
+    List<Integer> following = new ArrayList<>(answer.following());
+    for (Integer broker : answer.following()) {
+      if (broker != partition.leader() && question.stopped().contains(broker)) {
+        List<Long> kept = followers.keptDropped(partition, broker, question.decided().dropped());
+        if (partition.isr().contains(broker)) {
+          doubtful.addAll(kept);
+        } else if (!kept.isEmpty() && !log.epochsLost()) {
+          // A broker that has just started may yet truncate them, so the next check asks again.
+          following.remove(broker);
+        }
+      }
+    }
     List<FlawedReplica> diverged = new ArrayList<>();
     boolean followersRead =
         followers.compare(
             partition,
-            answer.following(),
-            question.doubtfulOffsets(log),
+            following,
+            doubtful,
             question.decided(),
             flaw -> diverged.add(history.observations().hints().flawed().bestKnown(flaw)));
     List<IncidentEvent> news = new ArrayList<>();
@@ -229,8 +242,9 @@ public record LedgerUpdate(RecoveryContext context) {
     }
     boolean leaderDiverged =
         diverged.stream().anyMatch(flaw -> flaw.broker() == partition.leader());
-    if (followersRead && !leaderDiverged) {
-      news.add(new IncidentEvent.Answered(answer));
+    LeaderAnswer confirmed = answer.followedBy(following);
+    if (followersRead && !leaderDiverged && history.observations().isNews(confirmed)) {
+      news.add(new IncidentEvent.Answered(confirmed));
     }
     return news;
   }

@@ -21,7 +21,8 @@ final class FlawedReplicaTest {
     "4, 2, 9, 4, 1, false",
     "2, 4, 2, 9, 2, false",
     "2, 4, 2, 2, 2, false",
-    "4, 2, 2, 9, 1, false"
+    "4, 2, 2, 9, 1, false",
+    "6, 2, 2, 9, 2, true"
   })
   void the_elected_log_decides_and_then_the_dropped_records_or_else_the_older_ones_are_assumed(
       int ofLeader, int ofFollower, int chosen, int dropped, Integer flawed, boolean assumed) {
@@ -32,7 +33,7 @@ final class FlawedReplicaTest {
             6,
             new FlawedReplica.Batches(1, batch(ofLeader)),
             new FlawedReplica.Batches(2, batch(ofFollower)),
-            new DecidedRecords(new OffsetSet(batch(chosen)), new OffsetSet(batch(dropped))));
+            new DecidedRecords(new OffsetSet(batch(chosen)), 5, new OffsetSet(batch(dropped))));
 
     assertThat(flaw.map(FlawedReplica::broker)).isEqualTo(Optional.ofNullable(flawed));
     assertThat(flaw.flatMap(FlawedReplica::assumed).isPresent()).isEqualTo(assumed);
@@ -70,10 +71,28 @@ final class FlawedReplicaTest {
     OffsetSet chosen = OffsetSet.of(2, 0, 120).union(OffsetSet.of(5, 120, 130));
 
     assertThat(
-            new DecidedRecords(chosen, OffsetSet.EMPTY)
+            new DecidedRecords(chosen, 5, OffsetSet.EMPTY)
                 .wrong(
                     new FlawedReplica.Batches(1, batch(2)), new FlawedReplica.Batches(2, batch(4))))
         .isEmpty();
+  }
+
+  @Test
+  void newer_records_behind_dropped_ones_show_that_another_election_has_undone_that() {
+    List<EpochRange> led = List.of(new EpochRange(0, 100, 120), new EpochRange(4, 120, 170));
+
+    Optional<FlawedReplica> flaw =
+        FlawedReplica.diverged(
+            new TopicPartition("orders", 0),
+            "id",
+            6,
+            new FlawedReplica.Batches(1, led),
+            new FlawedReplica.Batches(2, List.of(new EpochRange(2, 100, 170))),
+            new DecidedRecords(OffsetSet.of(0, 0, 100), 1, OffsetSet.of(0, 100, 120)));
+
+    assertThat(flaw.orElseThrow())
+        .extracting(FlawedReplica::broker, FlawedReplica::from, FlawedReplica::assumed)
+        .containsExactly(2, 100L, Optional.of(true));
   }
 
   private static List<EpochRange> batch(int epoch) {

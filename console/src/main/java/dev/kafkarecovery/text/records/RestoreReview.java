@@ -189,6 +189,7 @@ public record RestoreReview(RestoreProposal proposal) {
     return switch (cause) {
       case OVERWROTE_NEWER_VALUE -> "A step of its own names the keys.";
       case NO_LEADER -> "Elect a leader first.";
+      case FLAWED_LEADER -> "Replace that replica first.";
       case BELOW_MIN_ISR -> "Move the replicas or lower min ISR first.";
       case HANGING_TRANSACTION -> "Abort it first; its committed records are then restored too.";
       case TIMESTAMP_EXPIRED, TIMESTAMP_REJECTED ->

@@ -242,6 +242,9 @@ public final class RestoreText {
       case DAMAGED_FILE -> "kafka-recovery saved list --verify names every damaged file.";
       case CORRUPT_TARGET ->
           "Consumers stop there too. Let a replica with an intact copy lead, or restore to another topic with --to-topic.";
+      case FLAWED_LEADER ->
+          "Its log does not show which records are missing. Replace that replica first: "
+              + Verb.CHECK.command(connection);
       case UNREACHABLE -> "Check that the broker is running and reachable from here.";
       case BROKER_ERROR -> "The leader's server log may say more.";
       case LOCAL_FAILURE, STOPPED -> "";

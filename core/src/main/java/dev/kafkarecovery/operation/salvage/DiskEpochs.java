@@ -37,7 +37,7 @@ record DiskEpochs(HoleSearch search, TruncatedRange shared, ReplicaLog disk) {
     List<EpochRange> runs =
         new ArrayList<>(new OffsetSet(recorded.epochs()).minus(new OffsetSet(doubtful)).ranges());
     for (EpochRange part : doubtful) {
-      runs.addAll(search.gaps(onDisk(part), new ArrayList<>()));
+      runs.addAll(read(part));
     }
     runs.sort(Comparator.comparingLong(EpochRange::from));
     Batches own = new Batches(shared.broker(), runs);
@@ -65,15 +65,17 @@ record DiskEpochs(HoleSearch search, TruncatedRange shared, ReplicaLog disk) {
     return new Batches(shared.broker(), runs);
   }
 
-  private TruncatedRange onDisk(EpochRange part) {
+  private List<EpochRange> read(EpochRange part) throws InterruptedException {
     int broker = shared.broker();
-    return new TruncatedRange(
-        shared.partition(),
-        shared.topicId(),
-        broker,
-        broker,
-        part.from(),
-        part.to(),
-        disk.endOffset());
+    TruncatedRange range =
+        new TruncatedRange(
+            shared.partition(),
+            shared.topicId(),
+            broker,
+            broker,
+            part.from(),
+            part.to(),
+            disk.endOffset());
+    return search.gaps(range, new ArrayList<>());
   }
 }

@@ -3,6 +3,7 @@ package dev.kafkarecovery.operation.salvage;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterRepairs;
 import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicClient.TopicInfo;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -83,10 +84,23 @@ public record RestorePlanner(RecoveryContext context) {
     RestoreLock.check(directories(tasks, history.salvage().keys()), spareLockFolder());
     Queue<PartitionReview> reviews = new ConcurrentLinkedQueue<>();
     try (Activity comparing = Activity.begin("Comparing the saved records")) {
-      comparing.expect(tasks.size(), "partitions");
+      List<RestoreTask> comparable = new ArrayList<>();
+      for (RestoreTask task : tasks) {
+        if (options.topic().isEmpty() && leaderIsToBeReplaced(task, history)) {
+          reviews.add(
+              PartitionReview.closed(
+                  task,
+                  new RestoreBlocker(
+                      Cause.FLAWED_LEADER,
+                      "its leader has other records than an intact follower")));
+        } else {
+          comparable.add(task);
+        }
+      }
+      comparing.expect(comparable.size(), "partitions");
       new RestoreWorkers(context.cluster(), THREADS, stop)
           .run(
-              tasks,
+              comparable,
               task -> task,
               (client, task) -> {
                 PartitionReview review =
@@ -111,6 +125,30 @@ public record RestorePlanner(RecoveryContext context) {
         !dismissed.isEmpty(),
         history.repairs().affectedGroups(),
         uncheckedGroups(reviews, history.repairs()));
+  }
+
+  /**
+   * Whether the leader has failed to truncate, and an intact replica is in sync. The records that
+   * it has kept would pass for restored, and vanish with its replacement.
+   */
+  private boolean leaderIsToBeReplaced(RestoreTask task, IncidentHistory history)
+      throws InterruptedException {
+    String topicId = task.topic().map(TopicInfo::topicId).orElse("");
+    Set<Integer> flawed = new HashSet<>();
+    boolean leaderDiverged = false;
+    for (FlawedReplica flaw : history.observations().hints().flawed().of(task.target())) {
+      if (flaw.topicId().equals(topicId)) {
+        flawed.add(flaw.broker());
+        leaderDiverged |= flaw.ownEpoch().isPresent() && flaw.broker() == task.leader().orElse(-1);
+      }
+    }
+    return leaderDiverged
+        && context
+            .cluster()
+            .topic(task.target().topic(), context.settings().readTimeout())
+            .partition(task.target())
+            .filter(partition -> !flawed.containsAll(partition.isr()))
+            .isPresent();
   }
 
   /**

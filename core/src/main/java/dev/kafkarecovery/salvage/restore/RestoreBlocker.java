@@ -29,6 +29,7 @@ public record RestoreBlocker(Cause cause, String detail) {
     LOG_CHANGED,
     DAMAGED_FILE,
     CORRUPT_TARGET,
+    FLAWED_LEADER,
     MISSING_FILE,
     LOCAL_FAILURE,
     UNREACHABLE,
