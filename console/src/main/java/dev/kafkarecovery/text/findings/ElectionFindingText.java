@@ -237,7 +237,7 @@ final class ElectionFindingText {
 
   private static String flaw(FlawedReplica flaw) {
     if (flaw.assumed().isPresent()) {
-      return "OLDER RECORDS THAN ANOTHER REPLICA, from offset %d. Nothing shows which of them is right, so copy the folders of all replicas first"
+      return "OTHER RECORDS THAN ANOTHER REPLICA, from offset %d. Nothing shows which of them is right, so copy the folders of all replicas first"
           .formatted(flaw.from());
     }
     return flaw.ownEpoch().isPresent()

@@ -137,7 +137,7 @@ public record RestoreReview(RestoreProposal proposal) {
     }
     return other.isPresent()
         ? "Appends the records of %s to %s.".formatted(topics, other.get())
-        : "Appends to %s, in the original order, behind the records that are there now. Consumers that had read them before the election read them again."
+        : "Appends to %s, in the original order, after the records that are there now. Consumers that had read them before the election read them again."
             .formatted(topics);
   }
 

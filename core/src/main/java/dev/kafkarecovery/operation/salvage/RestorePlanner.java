@@ -92,7 +92,7 @@ public record RestorePlanner(RecoveryContext context) {
                   task,
                   new RestoreBlocker(
                       Cause.FLAWED_LEADER,
-                      "its leader has other records than an intact follower")));
+                      "its leader has other records than an in-sync follower")));
         } else {
           comparable.add(task);
         }
