@@ -381,7 +381,11 @@ final class SaveCommand extends VerbCommand {
     if (segments == null && disks.brokers().isEmpty() && !connection.reachesDisks()) {
       throw new UsageException(
           !disks.withDirectories().isEmpty()
-              ? "--log-dirs names no partition directory of a stopped broker. One that is running has already truncated its logs"
+              ? "--log-dirs names no partition directory of a stopped broker. If %s running, its logs are truncated already"
+                  .formatted(
+                      Words.brokers(disks.withDirectories())
+                          + " "
+                          + Words.are(disks.withDirectories().size()))
               : "--log-dirs is required: the log directories of a stopped broker, mounted here. Or add --broker-shell or --segments");
     }
   }

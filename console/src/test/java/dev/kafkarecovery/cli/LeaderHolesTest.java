@@ -289,6 +289,62 @@ final class LeaderHolesTest {
     assertThat(findings().contains("REPLICAS_FLAWED")).isEqualTo(keeps);
   }
 
+  @Test
+  void a_returned_follower_that_does_not_answer_is_compared_by_a_later_check() {
+    withHole.clear();
+    assertThat(records()).isEqualTo(10);
+    rig.cluster.put(
+        partition("pay", 0).alive(1, "0:10 2:30").alive(3, "0:10 2:30").leader(1).isr(1, 3));
+    rig.cluster.logs(
+        (id, broker, offset, bytes) -> {
+          if (refused && broker == 3) {
+            return Observed.unknown(Observed.Reason.NOT_RESPONDING, "");
+          }
+          int epoch = offset < 10 || broker == 3 ? 0 : 2;
+          return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 30));
+        });
+    refused = true;
+    assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
+
+    refused = false;
+
+    assertThat(findings()).contains("REPLICAS_FLAWED");
+  }
+
+  @Test
+  void records_that_a_restore_found_in_a_flawed_leader_are_pending_again_after_its_replacement() {
+    withHole.clear();
+    assertThat(records()).isEqualTo(10);
+    FakeTopics leader = rig.cluster.topicClient();
+    leader.create(RestoreRig.PAY, rig.cluster.state(RestoreRig.PAY).topicId(), 0);
+    for (long offset = 0; offset < 20; offset++) {
+      leader.put(
+          RestoreRig.PAY, MemoryRecords.withRecords(offset, Compression.NONE, 0, record(offset)));
+    }
+    assertThat(rig.tools.verb("restore @saved --yes --new-timestamps").status()).isZero();
+    assertThat(leader.produced(RestoreRig.PAY)).isEmpty();
+    assertThat(findings()).doesNotContain("NOT_RESTORED");
+    rig.cluster.logs(
+        (id, broker, offset, bytes) -> {
+          int epoch = offset < 10 || broker == 1 ? 0 : 2;
+          return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 30));
+        });
+    rig.cluster.put(
+        partition("pay", 0)
+            .alive(1, "0:20 2:30")
+            .alive(2, "0:10 2:30")
+            .dead(3)
+            .leader(1)
+            .isr(1, 2)
+            .passedOn(3));
+    assertThat(findings()).contains("REPLICAS_FLAWED");
+
+    rig.cluster.put(
+        partition("pay", 0).dead(1).alive(2, "0:10 2:30").dead(3).leader(2).isr(2).passedOn(4));
+
+    assertThat(findings()).contains("NOT_RESTORED");
+  }
+
   @ParameterizedTest
   @CsvSource({"1, 2, 0", "2, 2, 10", "1, 1, 10"})
   void a_restore_waits_while_a_leader_that_failed_to_truncate_can_be_replaced(

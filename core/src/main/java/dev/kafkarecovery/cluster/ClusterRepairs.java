@@ -51,6 +51,17 @@ public interface ClusterRepairs {
       throws InterruptedException;
 
   /**
+   * Returns those of these records that each broker's replicas may still have, by their epochs and
+   * log ends. It reads no record. A broker that did not answer is missing, and so is a partition
+   * that this user may not read.
+   */
+  Map<Integer, Map<TopicPartition, OffsetSet>> notTruncated(
+      ClusterHealth health,
+      Map<Integer, Map<TopicPartition, OffsetSet>> records,
+      Duration timeLimit)
+      throws InterruptedException;
+
+  /**
    * Verifies the batches that hold these offsets. One that could not be read is missing.
    *
    * @param replica the broker to ask, or {@link #LEADERS}

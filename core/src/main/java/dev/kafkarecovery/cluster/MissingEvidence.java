@@ -39,7 +39,7 @@ public record MissingEvidence(Kind kind, String subject, String detail) {
     GUESSED_LOG_DIRS,
     /** A file in a stopped broker's log directory was ignored. All records can still be read. */
     LOG_FILE,
-    /** A stopped broker lost records of offline partitions that were not asked for. */
+    /** A stopped broker lacks records of offline partitions that were not asked for. */
     KEEP_DOWN,
     /** Kafka elects a replica that is not in sync by itself. The subject, if any, is its broker. */
     UNCLEAN_ELECTION

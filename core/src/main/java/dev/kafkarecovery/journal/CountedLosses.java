@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * the offsets that it knows.
  */
 final class CountedLosses {
+  private final RecordLedger ledger;
   private final OffsetSet known;
   private final long savedAbandoned;
 
@@ -42,7 +43,8 @@ final class CountedLosses {
   /**
    * @param known the records of the current history that the ledger has as saved or dropped
    */
-  CountedLosses(OffsetSet known, long savedAbandoned) {
+  CountedLosses(RecordLedger ledger, OffsetSet known, long savedAbandoned) {
+    this.ledger = ledger;
     this.known = known;
     this.savedAbandoned = savedAbandoned;
   }
@@ -74,7 +76,9 @@ final class CountedLosses {
               : impact.toOffset().getAsLong();
       located.addAll(
           Offsets.listOf(
-              OffsetSet.plain(from, end).minusOffsets(own).minusOffsets(countedFromFiles(outage))));
+              OffsetSet.plain(from, end)
+                  .minusOffsets(own)
+                  .minusOffsets(countedFromKnownLog(outage))));
       unlocated += loss.older();
       ofEarlierOutages = ofEarlierOutages.union(own.inEpochs(written -> written >= 0).from(from));
     } else if (own.isEmpty()) {
@@ -94,20 +98,24 @@ final class CountedLosses {
   }
 
   /**
-   * Returns the known records from which an election by others has its count: those of a save, or
-   * of the last epoch of a disk. An earlier outage may have counted them too.
+   * Returns the known records from which an election by others has its count: those of a save, of
+   * the last epoch of a disk, or of a log that was read before its broker truncated it. Another
+   * outage may have counted them too.
    */
-  private OffsetSet countedFromFiles(Outage outage) {
+  private OffsetSet countedFromKnownLog(Outage outage) {
     ExternalElection.Tail tail = outage.external().flatMap(ExternalElection::newest).orElse(null);
     if (tail == null) {
       return OffsetSet.EMPTY;
+    }
+    if (tail.truncated()) {
+      return ledger.readBeforeTruncation(
+          tail.broker(), outage.leaderEpoch(), tail.from(), tail.to());
     }
     OffsetSet inTail = known.from(tail.from()).before(tail.to());
     if (tail.salvaged()) {
       return inTail;
     }
-    boolean readWhole = tail.whole() && !tail.truncated();
-    return readWhole ? inTail.inEpochs(written -> written == tail.epoch()) : OffsetSet.EMPTY;
+    return tail.whole() ? inTail.inEpochs(written -> written == tail.epoch()) : OffsetSet.EMPTY;
   }
 
   /**

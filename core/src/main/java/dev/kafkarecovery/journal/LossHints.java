@@ -21,7 +21,9 @@ import java.util.stream.Collectors;
 public final class LossHints {
   private record WholeLog(Instant at, String directory) {}
 
-  private final Map<TopicPartition, List<LeaderVerified>> verified = new HashMap<>();
+  private record Verified(Instant at, LeaderVerified log) {}
+
+  private final Map<TopicPartition, List<Verified>> verified = new HashMap<>();
 
   /** The logs that were saved whole, and that no restore has compared with their topics since. */
   private final Map<TopicPartition, WholeLog> wholeLogs = new HashMap<>();
@@ -56,7 +58,7 @@ public final class LossHints {
         startedAhead.put(seen.change().broker(), discarded);
       }
     } else if (event instanceof LeaderVerified log) {
-      verified.computeIfAbsent(log.id(), any -> new ArrayList<>()).add(log);
+      verified.computeIfAbsent(log.id(), any -> new ArrayList<>()).add(new Verified(at, log));
     } else if (event instanceof IncidentEvent.WholeLogsSaved save) {
       for (TopicPartition id : save.partitions().orElse(List.of())) {
         if (!id.internal()) {
@@ -71,10 +73,10 @@ public final class LossHints {
     }
   }
 
-  /** Begins an incident. Only a save of whole logs can come before its first outage is seen. */
+  /** Begins an incident. A verification or a save of whole logs can come before its first event. */
   void forget(Instant before) {
     suspected = Map.of();
-    verified.clear();
+    verified.values().forEach(logs -> logs.removeIf(log -> !log.at().isAfter(before)));
     aheadOfControllers.clear();
     startedAhead.clear();
     wholeLogs.values().removeIf(log -> !log.at().isAfter(before));
@@ -82,7 +84,7 @@ public final class LossHints {
 
   /** Returns the full reads of a partition's leaders, oldest first. */
   public List<LeaderVerified> verified(TopicPartition id) {
-    return verified.getOrDefault(id, List.of());
+    return verified.getOrDefault(id, List.of()).stream().map(Verified::log).toList();
   }
 
   public FlawedReplicas flawed() {

@@ -398,6 +398,7 @@ final class PartitionAccount {
         all.stream().filter(range -> range.status() == RecordStatus.ABANDONED).toList();
     CountedLosses carried =
         new CountedLosses(
+            ledger,
             known.minus(SavedStatuses.offsets(abandoned)),
             abandoned.stream().mapToLong(StatusRange::records).sum());
     for (int i = 0; i < outages.size(); i++) {

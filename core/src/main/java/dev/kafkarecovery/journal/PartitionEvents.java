@@ -2,6 +2,7 @@ package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.EpochRange;
+import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -40,8 +41,9 @@ final class PartitionEvents {
    * What a restore found or did.
    *
    * @param outage the leader epoch of the last outage before it
+   * @param doubtfulFrom from where a replica was later found to have failed to truncate
    */
-  record Account(Accounted event, int outage) {}
+  record Account(Accounted event, int outage, long doubtfulFrom) {}
 
   private final TopicPartition id;
 
@@ -72,7 +74,7 @@ final class PartitionEvents {
   }
 
   void add(Accounted event, int outage) {
-    accounts.addFirst(new Account(event, outage));
+    accounts.addFirst(new Account(event, outage, Long.MAX_VALUE));
     directories.addAll(event.directories());
   }
 
@@ -101,6 +103,19 @@ final class PartitionEvents {
   void add(IncidentEvent.FilesMissing event) {
     withoutFiles.clear();
     withoutFiles.addAll(event.saves());
+  }
+
+  /** A restore may have taken the records that this replica kept for those of the leader. */
+  void add(FlawedReplica flaw) {
+    if (flaw.ownEpoch().isEmpty()) {
+      return;
+    }
+    List<Account> earlier = List.copyOf(accounts);
+    accounts.clear();
+    for (Account account : earlier) {
+      long from = Math.min(account.doubtfulFrom(), flaw.from());
+      accounts.add(new Account(account.event(), account.outage(), from));
+    }
   }
 
   void add(Divergence divergence) {

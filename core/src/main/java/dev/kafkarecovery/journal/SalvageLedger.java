@@ -106,6 +106,8 @@ public final class SalvageLedger {
           .forEach(dismissed::add);
     } else if (event instanceof IncidentEvent.FilesMissing missing) {
       of(missing.id()).add(missing);
+    } else if (event instanceof IncidentEvent.ReplicaFlawed seen) {
+      of(seen.replica().id()).add(seen.replica());
     } else if (event instanceof IncidentEvent.Settled settled && settled.returnedWhole()) {
       of(settled.id()).remote().returnedWhole();
     } else if (event instanceof IncidentEvent.Repairs repair

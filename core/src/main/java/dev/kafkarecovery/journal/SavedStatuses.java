@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 
 /**
  * Tells what has become of a partition's saved records. A restore has compared them one by one, so
- * its findings come first, until a later outage cuts the log that it read. The ledger decides about
- * the rest.
+ * its findings come first, until a later outage cuts the log that it read, or a replica is found to
+ * have kept truncated records. The ledger decides about the rest.
  *
  * @param served the records that the leader is shown to have
  */
@@ -154,6 +154,12 @@ record SavedStatuses(
             statuses,
             BY_TARGET::contains,
             cuts.isEmpty() ? OffsetSet.EMPTY : all,
+            RecordStatus.PENDING);
+    statuses =
+        recast(
+            statuses,
+            status -> status == RecordStatus.NOT_TRUNCATED,
+            all.from(account.doubtfulFrom()).minus(served),
             RecordStatus.PENDING);
     OffsetSet inLog = cuts.isEmpty() ? served.intersect(ledger.everDropped()) : served;
     return recast(

@@ -16,6 +16,7 @@ import dev.kafkarecovery.cluster.LogRange;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransactions;
 import dev.kafkarecovery.cluster.PartitionHealth;
@@ -203,6 +204,30 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
             deadline)
         .forEach((id, answer) -> answer.asOptional().ifPresent(found -> ends.put(id, found)));
     return ends;
+  }
+
+  @Override
+  public Map<Integer, Map<TopicPartition, OffsetSet>> notTruncated(
+      ClusterHealth health,
+      Map<Integer, Map<TopicPartition, OffsetSet>> records,
+      Duration timeLimit)
+      throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    Map<Integer, Node> nodes = new Leaders(brokers, health).nodes();
+    nodes.keySet().retainAll(records.keySet());
+    Map<Integer, Map<TopicPartition, OffsetSet>> left = new HashMap<>();
+    brokers
+        .askAll(
+            nodes,
+            id ->
+                broker ->
+                    new TruncationReader(
+                            new ReplicaFetcher(broker, deadline),
+                            partition -> health.partition(partition).orElseThrow().topicId())
+                        .notTruncated(records.getOrDefault(id, Map.of())),
+            deadline)
+        .forEach((id, answer) -> answer.asOptional().ifPresent(found -> left.put(id, found)));
+    return left;
   }
 
   @Override

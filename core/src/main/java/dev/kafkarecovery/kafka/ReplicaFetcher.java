@@ -1,5 +1,6 @@
 package dev.kafkarecovery.kafka;
 
+import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
@@ -51,6 +52,11 @@ final class ReplicaFetcher {
   record Position(TopicPartition id, String topicId, long offset, int epoch) {
     Position(PartitionState partition, long offset, int epoch) {
       this(partition.id(), partition.topicId(), offset, epoch);
+    }
+
+    /** A position beyond every log, which the broker answers with the end of this epoch. */
+    static Position endOf(TopicPartition id, String topicId, int epoch) {
+      return new Position(id, topicId, Long.MAX_VALUE, epoch);
     }
   }
 
@@ -136,6 +142,28 @@ final class ReplicaFetcher {
         }
       }
     }
+  }
+
+  /**
+   * Returns the answer to each {@link Position#endOf}; empty for an epoch above all that the log
+   * knows. A partition with an error is missing.
+   */
+  Map<TopicPartition, Optional<EpochEnd>> epochEnds(List<Position> positions)
+      throws BrokerException, InterruptedException {
+    Map<TopicPartition, Optional<EpochEnd>> found = new HashMap<>();
+    fetch(
+        positions,
+        FETCHES_PER_REQUEST,
+        (id, data) -> {
+          Errors error = Errors.forCode(data.errorCode());
+          var diverging = data.divergingEpoch();
+          if (error == Errors.OFFSET_OUT_OF_RANGE) {
+            found.put(id, Optional.empty());
+          } else if (error == Errors.NONE && diverging.epoch() >= 0) {
+            found.put(id, Optional.of(new EpochEnd(diverging.epoch(), diverging.endOffset())));
+          }
+        });
+    return found;
   }
 
   static FetchTopic topic(String name, String id) {

@@ -31,8 +31,6 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 final class ReplicaLogReader {
 
   /** A fetch far beyond every log end is answered with an epoch of the log, without records. */
-  private static final long BEYOND_EVERY_LOG = Long.MAX_VALUE;
-
   private static final OptionalLong NO_TIMESTAMP = OptionalLong.empty();
 
   private final int brokerId;
@@ -261,21 +259,9 @@ final class ReplicaLogReader {
       throws BrokerException, InterruptedException {
     List<Position> positions = new ArrayList<>();
     lookups.forEach(
-        (partition, epoch) -> positions.add(new Position(partition, BEYOND_EVERY_LOG, epoch)));
-    Map<TopicPartition, Optional<EpochEnd>> found = new HashMap<>();
-    fetcher.fetch(
-        positions,
-        ReplicaFetcher.FETCHES_PER_REQUEST,
-        (id, data) -> {
-          Errors error = Errors.forCode(data.errorCode());
-          var diverging = data.divergingEpoch();
-          if (error == Errors.OFFSET_OUT_OF_RANGE) {
-            found.put(id, Optional.empty());
-          } else if (error == Errors.NONE && diverging.epoch() >= 0) {
-            found.put(id, Optional.of(new EpochEnd(diverging.epoch(), diverging.endOffset())));
-          }
-        });
-    return found;
+        (partition, epoch) ->
+            positions.add(Position.endOf(partition.id(), partition.topicId(), epoch)));
+    return fetcher.epochEnds(positions);
   }
 
   /**

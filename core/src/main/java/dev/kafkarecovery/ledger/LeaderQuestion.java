@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
@@ -37,6 +38,15 @@ public record LeaderQuestion(
         && (answeredIn.orElse(-1) < partition.leaderEpoch()
             || !Collections.disjoint(stopped, following)
             || (mayBeUnclean && electionsListed));
+  }
+
+  /** Returns those of these live brokers that have come back to truncate the dropped records. */
+  public List<Integer> returned(PartitionHealth partition, Collection<Integer> live) {
+    List<Integer> returned = new ArrayList<>(live);
+    returned.retainAll(stopped);
+    returned.retainAll(partition.replicas());
+    returned.removeIf(broker -> broker == partition.leader() || decided.dropped().isEmpty());
+    return returned;
   }
 
   /**

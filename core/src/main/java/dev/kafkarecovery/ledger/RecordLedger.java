@@ -331,6 +331,25 @@ public final class RecordLedger {
         .map(log -> log.records(tree).from(log.localStart().orElse(0)).minusOffsets(log.holes()));
   }
 
+  /**
+   * Returns the history of the log that a broker has truncated from {@code to} down to {@code
+   * from}, if that log was read after the outage of this epoch. Such a log still had a record from
+   * before the outage there, so the truncation came after the reading.
+   */
+  public OffsetSet readBeforeTruncation(int broker, int epoch, long from, long to) {
+    for (OfflinePeriod period : periods) {
+      for (LogReading log : period.logs()) {
+        if (period.epoch >= epoch && log.broker() == broker && log.end() == to) {
+          OffsetSet truncated = tree.history(log.lastEpoch(), from, to);
+          if (!truncated.before(from + 1).inEpochs(old -> old >= 0 && old <= epoch).isEmpty()) {
+            return truncated;
+          }
+        }
+      }
+    }
+    return OffsetSet.EMPTY;
+  }
+
   /** Returns the records on the disks of the {@link #holders}. */
   public OffsetSet onDisks() {
     OffsetSet held = OffsetSet.EMPTY;

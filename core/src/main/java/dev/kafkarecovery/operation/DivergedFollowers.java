@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.salvage.HoleSearch;
 import java.time.Duration;
@@ -32,8 +33,18 @@ final class DivergedFollowers {
 
   private final BatchFetcher fetcher;
   private final Deadline deadline;
+  private final Map<Integer, Map<TopicPartition, OffsetSet>> notTruncated;
 
-  DivergedFollowers(Cluster cluster, Deadline deadline, Set<Integer> silent) {
+  /**
+   * @param notTruncated the dropped records that each returned broker may still have, if it has
+   *     answered
+   */
+  DivergedFollowers(
+      Cluster cluster,
+      Deadline deadline,
+      Set<Integer> silent,
+      Map<Integer, Map<TopicPartition, OffsetSet>> notTruncated) {
+    this.notTruncated = notTruncated;
     fetcher = new BatchFetcher(cluster, silent);
     this.deadline = deadline;
   }
@@ -67,20 +78,29 @@ final class DivergedFollowers {
   }
 
   /**
-   * Returns the first offsets of the dropped records that a returned follower still has. One that
-   * has lost its own checkpoint truncates only to its high watermark. Blocks.
+   * Returns the first offsets of the dropped records that a returned follower still has; empty if
+   * it could not be read. One that has lost its own checkpoint truncates only to its high
+   * watermark. Blocks.
    */
-  List<Long> keptDropped(PartitionHealth partition, int follower, OffsetSet dropped)
+  Optional<List<Long>> keptDropped(PartitionHealth partition, int follower)
       throws InterruptedException {
+    Map<TopicPartition, OffsetSet> suspects = notTruncated.get(follower);
+    if (suspects == null) {
+      return Optional.empty();
+    }
     List<Long> kept = new ArrayList<>();
-    for (EpochRange range : dropped.ranges()) {
-      for (EpochRange batch : batchAt(partition, follower, range.from()).orElse(List.of())) {
+    for (EpochRange range : suspects.getOrDefault(partition.id(), OffsetSet.EMPTY).ranges()) {
+      Optional<List<EpochRange>> read = batchAt(partition, follower, range.from());
+      if (read.isEmpty()) {
+        return Optional.empty();
+      }
+      for (EpochRange batch : read.get()) {
         if (batch.epoch() == range.epoch() && batch.from() < range.to()) {
           kept.add(range.from());
         }
       }
     }
-    return kept;
+    return Optional.of(kept);
   }
 
   private static Optional<FlawedReplica> flaw(
@@ -92,7 +112,7 @@ final class DivergedFollowers {
     int epoch = partition.leaderEpoch();
     Set<EpochRange> ofFollower = new LinkedHashSet<>();
     Set<EpochRange> ofLeader = new LinkedHashSet<>();
-    Optional<FlawedReplica> diverged = Optional.empty();
+    boolean differ = false;
     for (var read : own.entrySet()) {
       long offset = read.getKey();
       List<EpochRange> leading = led.getOrDefault(offset, List.of());
@@ -101,10 +121,10 @@ final class DivergedFollowers {
       }
       EpochRange mine = read.getValue().get(0);
       EpochRange theirs = leading.get(0);
-      if (diverged.isEmpty() && skips(mine, theirs, offset)) {
+      if (!differ && skips(mine, theirs, offset)) {
         return Optional.of(hole(partition, follower, epoch, offset, mine));
       }
-      if (diverged.isEmpty()
+      if (!differ
           && skips(theirs, mine, offset)
           && !decided.dropped().contains(mine.epoch(), offset)) {
         return Optional.of(
@@ -112,16 +132,16 @@ final class DivergedFollowers {
       }
       ofFollower.add(mine);
       ofLeader.add(theirs);
-      diverged =
-          FlawedReplica.diverged(
-              partition.id(),
-              partition.topicId(),
-              epoch,
-              new FlawedReplica.Batches(partition.leader(), List.copyOf(ofLeader)),
-              new FlawedReplica.Batches(follower, List.copyOf(ofFollower)),
-              decided);
+      differ |=
+          mine.epoch() != theirs.epoch() && mine.from() < theirs.to() && theirs.from() < mine.to();
     }
-    return diverged;
+    return FlawedReplica.diverged(
+        partition.id(),
+        partition.topicId(),
+        epoch,
+        new FlawedReplica.Batches(partition.leader(), List.copyOf(ofLeader)),
+        new FlawedReplica.Batches(follower, List.copyOf(ofFollower)),
+        decided);
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
@@ -144,6 +145,7 @@ public record LedgerUpdate(RecoveryContext context) {
     Set<Integer> live = health.liveBrokers();
     Map<TopicPartition, Set<Integer>> epochs = new TreeMap<>();
     Map<TopicPartition, List<Integer>> following = new HashMap<>();
+    Map<Integer, Map<TopicPartition, OffsetSet>> toTruncate = new HashMap<>();
     Set<TopicPartition> led = history.concerned();
     led.removeIf(id -> health.partition(id).filter(partition -> !partition.offline()).isEmpty());
     history.salvage().sumUp(led);
@@ -165,6 +167,11 @@ public record LedgerUpdate(RecoveryContext context) {
                 .filter(epoch -> epoch <= partition.leaderEpoch())
                 .collect(Collectors.toSet()));
         following.put(id, List.copyOf(brokers));
+        for (int broker : question.returned(partition, brokers)) {
+          toTruncate
+              .computeIfAbsent(broker, any -> new HashMap<>())
+              .put(id, question.decided().dropped());
+        }
       }
     }
     List<IncidentEvent> news = new ArrayList<>();
@@ -172,11 +179,19 @@ public record LedgerUpdate(RecoveryContext context) {
         epochs.isEmpty()
             ? Map.of()
             : context.cluster().repairs().logs(health, epochs, context.settings().checkTimeout());
+    Map<Integer, Map<TopicPartition, OffsetSet>> notTruncated =
+        toTruncate.isEmpty()
+            ? Map.of()
+            : context
+                .cluster()
+                .repairs()
+                .notTruncated(health, toTruncate, context.settings().checkTimeout());
     DivergedFollowers followers =
         new DivergedFollowers(
             context.cluster(),
             context.ticker().after(context.settings().checkTimeout()),
-            health.silent());
+            health.silent(),
+            notTruncated);
     for (Map.Entry<TopicPartition, LeaderLog> entry : new TreeMap<>(logs).entrySet()) {
       TopicPartition id = entry.getKey();
       LeaderLog log = entry.getValue();
@@ -214,15 +229,13 @@ public record LedgerUpdate(RecoveryContext context) {
     LeaderQuestion question = history.salvage().question(partition.id()).orElseThrow();
     Set<Long> doubtful = question.doubtfulOffsets(log);
     List<Integer> following = new ArrayList<>(answer.following());
-    for (Integer broker : answer.following()) {
-      if (broker != partition.leader() && question.stopped().contains(broker)) {
-        List<Long> kept = followers.keptDropped(partition, broker, question.decided().dropped());
-        if (partition.isr().contains(broker)) {
-          doubtful.addAll(kept);
-        } else if (!kept.isEmpty() && !log.epochsLost()) {
-          // A broker that has just started may yet truncate them, so the next check asks again.
-          following.remove(broker);
-        }
+    for (Integer broker : question.returned(partition, answer.following())) {
+      Optional<List<Long>> kept = followers.keptDropped(partition, broker);
+      if (kept.isPresent() && partition.isr().contains(broker)) {
+        doubtful.addAll(kept.get());
+      } else if (kept.isEmpty() || (!kept.get().isEmpty() && !log.epochsLost())) {
+        // The next check asks again: a broker that has just started may yet truncate them.
+        following.remove(broker);
       }
     }
     List<FlawedReplica> diverged = new ArrayList<>();

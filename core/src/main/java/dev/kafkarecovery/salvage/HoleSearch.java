@@ -92,15 +92,7 @@ public final class HoleSearch {
   }
 
   private ReadAhead.Reader leaderOf(TruncatedRange range) {
-    return reader.reader(
-        new TruncatedRange(
-            range.partition(),
-            range.topicId(),
-            range.leader(),
-            range.leader(),
-            range.from(),
-            range.to(),
-            range.leaderEnd()));
+    return reader.reader(range.on(range.leader(), range.from(), range.to()));
   }
 
   /**

@@ -52,4 +52,9 @@ public record TruncatedRange(
   public Path directory(Path salvage) {
     return salvage.resolve("broker-" + broker).resolve(partition.toString());
   }
+
+  /** Returns other offsets of this partition, to be read from one broker as if it led. */
+  public TruncatedRange on(int replica, long first, long end) {
+    return new TruncatedRange(partition, topicId, replica, replica, first, end, leaderEnd);
+  }
 }

@@ -18,6 +18,7 @@ import dev.kafkarecovery.cluster.LogRange;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransaction.Coordinated;
 import dev.kafkarecovery.cluster.OpenTransactions;
@@ -452,6 +453,17 @@ public final class FakeRepairs implements ClusterRepairs {
                                     .map(one -> one.log().map(ReplicaLog::endOffset))
                                     .orElse(Observed.unknown(Observed.Reason.RECOVERING, ""))))));
     return ends;
+  }
+
+  /** Its epochs rule nothing out, so the batches of {@link FakeCluster#readLog} decide. */
+  @Override
+  public Map<Integer, Map<TopicPartition, OffsetSet>> notTruncated(
+      ClusterHealth health,
+      Map<Integer, Map<TopicPartition, OffsetSet>> records,
+      Duration timeLimit) {
+    Map<Integer, Map<TopicPartition, OffsetSet>> answers = new HashMap<>(records);
+    answers.keySet().removeAll(silent);
+    return answers;
   }
 
   @Override

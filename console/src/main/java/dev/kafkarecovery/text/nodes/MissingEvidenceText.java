@@ -133,7 +133,7 @@ public final class MissingEvidenceText {
           "The disk of broker %s has a bad file%s. Its records can be read here, and a check says whether it needs a repair before a start. Do not delete or edit it."
               .formatted(gap.subject(), detail);
       case KEEP_DOWN ->
-          "Keep broker %s down: it lost records of offline partitions that are not listed here%s. Bring those online first."
+          "Keep broker %s down: it lacks records of offline partitions that are not listed here%s. Bring those online first."
               .formatted(gap.subject(), detail);
       case UNCLEAN_ELECTION ->
           gap.subject().isEmpty()

@@ -71,7 +71,7 @@ public final class StartRiskText {
           "its logs of %s have no leader-epoch-checkpoint. If they begin in tiered storage, Kafka deletes the remote segments once it leads. Restore the file from a backup or from a replica with the same log, or let another replica lead and move these folders out of the log directory."
               .formatted(partitions);
       case TRUNCATES_UNLISTED ->
-          "it lost records of offline partitions that are not listed here, %s. Bring those online first."
+          "it lacks records of offline partitions that are not listed here, %s. Bring those online first."
               .formatted(risk.detail());
       case LEADS_EMPTY ->
           "it would lead %s without its log, which no other replica has. Check that all its volumes are mounted. If that data is gone for good, a start loses nothing more, and the partitions begin empty; elect --create-empty-replicas does the same on a live broker."

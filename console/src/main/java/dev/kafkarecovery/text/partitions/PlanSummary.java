@@ -111,7 +111,7 @@ public final class PlanSummary {
     if (lossy == 0) {
       return abandoned > 0
           ? "No current record is lost: every new leader has them all."
-          : "This election loses nothing: every new leader has all records.";
+          : "This election loses nothing.";
     }
     return "DATA MAY BE LOST in " + amounts();
   }

@@ -26,6 +26,7 @@ import java.util.Optional;
 
 /** The brokers that do not serve, the steps to take, and the offline partitions. */
 final class MainScreen extends Screen {
+  private static final String STEP_UNDER_WAY = "A step is under way. Wait for it to end.";
   private static final String ELECT_A_TOPIC =
       "To elect a topic now, select it with space, and press c.";
   private static final String TAKE_STEP =
@@ -203,8 +204,7 @@ final class MainScreen extends Screen {
     if (row.state() == StepRow.State.RUNNING) {
       return row.review().isPresent()
           ? Binding.of('c', "stop", TAKE_STEP, row.review().get())
-          : Binding.of(
-              'c', "", TAKE_STEP, () -> app.say("A step was still under way, so c did nothing."));
+          : Binding.of('c', "", TAKE_STEP, () -> app.say(STEP_UNDER_WAY));
     }
     if (steps.done() && steps.following()) {
       return Binding.of('c', "", TAKE_STEP, () -> app.say("No step is left. l shows the report."));
@@ -391,6 +391,9 @@ final class MainScreen extends Screen {
     }
     steps.update();
     cursor.update();
+    if (steps.cursor().row().state() != StepRow.State.RUNNING) {
+      app.withdraw(STEP_UNDER_WAY);
+    }
   }
 
   @Override

@@ -50,7 +50,7 @@ record DiskEpochs(HoleSearch search, TruncatedRange shared, ReplicaLog disk) {
     return new Difference(differing.get(0).from(), diskIsWrong ? List.of() : differing);
   }
 
-  /** The oldest epoch stands for all earlier ones too, which a checkpoint may have lost. */
+  /** Returns the disk's epochs within the shared offsets. */
   private Batches recorded() {
     List<EpochRange> runs = new ArrayList<>();
     long from = shared.from();
@@ -66,16 +66,7 @@ record DiskEpochs(HoleSearch search, TruncatedRange shared, ReplicaLog disk) {
   }
 
   private List<EpochRange> read(EpochRange part) throws InterruptedException {
-    int broker = shared.broker();
-    TruncatedRange range =
-        new TruncatedRange(
-            shared.partition(),
-            shared.topicId(),
-            broker,
-            broker,
-            part.from(),
-            part.to(),
-            disk.endOffset());
+    TruncatedRange range = shared.on(shared.broker(), part.from(), part.to());
     return search.gaps(range, new ArrayList<>());
   }
 }

@@ -130,10 +130,10 @@ class CrashedDiskTest {
   void deleted_records_do_not_count_while_the_log_start_checkpoint_is_stale() throws Exception {
     disk.log(P).fill(0, 100).fill(1, 130);
     write(STARTS, "0\n0\n", -30);
-    write(EPOCHS, "0\n1\n1 100\n", 0);
+    write(EPOCHS, "0\n1\n1 110\n", 0);
 
-    sound(100, 130);
-    assertThat(batches()).containsExactly(100L, 110L, 120L);
+    sound(110, 130);
+    assertThat(batches()).containsExactly(110L, 120L);
   }
 
   @Test
@@ -146,11 +146,11 @@ class CrashedDiskTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, 0", "false, 100"})
-  void a_clean_shutdown_shows_at_once_that_a_rebuilt_epoch_checkpoint_is_no_purge(
-      boolean clean, long start) throws Exception {
+  @CsvSource({"true, 100, 0", "true, 110, 0", "false, 100, 0", "false, 110, 110"})
+  void a_recent_first_epoch_entry_is_a_purge_only_within_its_epoch_and_after_a_kill(
+      boolean clean, long entry, long start) throws Exception {
     disk.log(P).fill(0, 100).fill(1, 130);
-    write(EPOCHS, "0\n1\n1 100\n", -5);
+    write(EPOCHS, "0\n1\n1 " + entry + "\n", -5);
     write(STARTS, "0\n0\n", 0);
     if (clean) {
       write(".kafka_cleanshutdown", "", 0);
