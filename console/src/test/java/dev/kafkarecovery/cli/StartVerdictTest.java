@@ -278,6 +278,32 @@ final class StartVerdictTest {
   }
 
   @Test
+  void tail_of_a_broker_that_is_live_again_is_settled_by_the_leader_and_a_save()
+      throws IOException {
+    DiskFolder.Log log =
+        broker
+            .put(partition("orders", 0).alive(1, "0:100").onDisk(3, "0:150").dead(2).isr(2))
+            .fill(0, 150);
+    assertThat(unsaved(broker.check("--log-dirs=" + broker.disk.directory)))
+        .contains("orders-0 on broker 3, offsets 100 to 149");
+    byte[] batches = Files.readAllBytes(log.segment());
+    broker.rig.fake.logs(
+        (id, node, offset, most) -> Observed.known(new LogChunk(ByteBuffer.wrap(batches), 0, 150)));
+    broker.rig.fake.put(
+        partition("orders", 0)
+            .alive(1, "0:100")
+            .alive(2, "0:120 1:200")
+            .alive(3, "0:150")
+            .dead(4)
+            .isr(4));
+    Rig.Run elected =
+        broker.rig.verb("elect", "--all-offline-partitions", "--lost-brokers=4", "--yes");
+    assertThat(elected.status()).as(elected.err()).isZero();
+
+    assertThat(unsaved(broker.check())).isEmpty();
+  }
+
+  @Test
   void differences_are_unsaved_until_a_leader_has_them() throws IOException {
     broker
         .put(

@@ -124,18 +124,31 @@ public record LogTail(
         id, topicId, broker, Math.max(from, offset), to, epoch, bytes, olderEpochs, gaps);
   }
 
-  /** Whether the partition's leader has these records. */
-  public boolean keptByLeaderOf(PartitionState partition) {
+  /**
+   * Returns the offset up to which the partition's leader is shown to have these records. A tail
+   * that was found before an election begins where the shortest replica ended, and a longer one may
+   * have been elected.
+   */
+  public long keptByLeaderUntil(PartitionState partition) {
     Optional<ReplicaLog> led = partition.log(partition.leader().orElse(-1));
-    if (led.isEmpty()
-        || led.get().startOffset() > from
-        || epoch.isEmpty()
-        || !topicId.equals(partition.topicId())) {
-      return false;
+    if (led.isEmpty() || led.get().startOffset() > from || !topicId.equals(partition.topicId())) {
+      return from;
     }
+    for (EpochEnd own : epochs()) {
+      for (EpochEnd end : led.get().epochs()) {
+        if (end.epoch() == own.epoch()) {
+          return Math.max(from, Math.min(end.endOffset(), own.endOffset()));
+        }
+      }
+    }
+    return from;
+  }
 
-    return led.get().epochs().stream()
-        .anyMatch(end -> end.epoch() == epoch.getAsInt() && end.endOffset() >= to);
+  /** The known epochs of these records, newest first. */
+  private List<EpochEnd> epochs() {
+    List<EpochEnd> epochs = new ArrayList<>(olderEpochs.orElse(List.of()));
+    epoch.ifPresent(last -> epochs.add(0, new EpochEnd(last, to)));
+    return epochs;
   }
 
   /** Its name in findings and in dismissals. */
@@ -157,9 +170,7 @@ public record LogTail(
     for (List<LogTail> ofPartition : comparable.values()) {
       EpochTree tree = new EpochTree();
       for (LogTail tail : ofPartition) {
-        List<EpochEnd> epochs = new ArrayList<>(tail.olderEpochs.orElse(List.of()));
-        tail.epoch.ifPresent(last -> epochs.add(0, new EpochEnd(last, tail.to)));
-        tree.add(epochs, tail.from, /* complete= */ false);
+        tree.add(tail.epochs(), tail.from, /* complete= */ false);
       }
       count +=
           ofPartition.stream()

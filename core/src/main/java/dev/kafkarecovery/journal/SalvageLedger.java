@@ -1,6 +1,8 @@
 package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.cluster.ElectionSources;
+import dev.kafkarecovery.cluster.EpochRange;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -262,6 +264,21 @@ public final class SalvageLedger {
   /** Whether a replica was read, and each of its records is kept, saved or given up. */
   public boolean nothingToSave(TopicPartition id, int broker) {
     return accountOf(id).nothingToSave(broker);
+  }
+
+  /** Returns the offset up to which the leader of this epoch was shown to have a tail's records. */
+  public long servedUntil(LogTail tail, int leaderEpoch) {
+    LeaderQuestion asked = question(tail.id()).orElse(null);
+    if (asked == null
+        || !asked.topicId().equals(tail.topicId())
+        || asked.answeredIn().orElse(-1) < leaderEpoch) {
+      return tail.from();
+    }
+    SavedStatuses statuses = accountOf(tail.id()).statuses();
+    return statuses.ledger().records(tail).minus(statuses.served()).ranges().stream()
+        .mapToLong(EpochRange::from)
+        .min()
+        .orElse(tail.to());
   }
 
   public KnownRecords known(TopicPartition id) {

@@ -19,7 +19,6 @@ import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.journal.SavedRanges;
 import dev.kafkarecovery.journal.UnsavedLedger;
 import dev.kafkarecovery.plan.ExternalElection;
-import dev.kafkarecovery.plan.ReplicaDifferences;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.Salvager;
 import dev.kafkarecovery.store.FileException;
@@ -151,7 +150,10 @@ public record UnsavedCheck(
     undecided.removeIf(tail -> ranges.hold(tail) || ledger.isDismissed(tail));
     undecided.removeIf(tail -> !history.observations().holesOfLeaders(tail.id()).isEmpty());
     Map<TopicPartition, PartitionState> led = withLeaders(undecided);
-    tails.removeIf(tail -> led.containsKey(tail.id()) && tail.keptByLeaderOf(led.get(tail.id())));
+    tails.removeIf(
+        tail ->
+            led.containsKey(tail.id())
+                && keptUntil(tail, led.get(tail.id()), history) >= tail.to());
     // Another broker's log is at risk only if this one starts, so that is no finding.
     Set<LogTail> ofFollowers = new HashSet<>();
     removed.forEach(
@@ -164,7 +166,7 @@ public record UnsavedCheck(
     for (LogTail tail : Stream.concat(tails.stream(), ofFollowers.stream()).toList()) {
       PartitionState partition = tails.contains(tail) ? led.get(tail.id()) : null;
       if (ranges.hold(
-          partition == null ? tail : ReplicaDifferences.beyondLeader(tail, partition))) {
+          partition == null ? tail : tail.startingAt(keptUntil(tail, partition, history)))) {
         settled.add(tail.range());
       } else if (ledger.isDismissed(tail)) {
         settled.add(tail.range());
@@ -195,6 +197,13 @@ public record UnsavedCheck(
         unread.keySet(),
         doubted,
         Salvager.cannotTake(directory, bytes));
+  }
+
+  /** The ledger also knows what a leader had before retention deleted it. */
+  private static long keptUntil(LogTail tail, PartitionState partition, IncidentHistory history) {
+    return Math.max(
+        tail.keptByLeaderUntil(partition),
+        history.salvage().servedUntil(tail, partition.leaderEpoch()));
   }
 
   /** Reads those partitions of the tails that have a leader, which may have their records. */

@@ -101,21 +101,6 @@ public record ReplicaDifferences(List<LogTail> tails, List<Integer> unread) {
   }
 
   /**
-   * Returns the part of a tail that the present leader is not shown to have. A tail that was found
-   * before an election begins where the shortest replica ended, and a longer one may have been
-   * elected.
-   */
-  public static LogTail beyondLeader(LogTail tail, PartitionState partition) {
-    Optional<ReplicaLog> led = partition.log(partition.leader().orElse(-1));
-    if (led.isEmpty() || led.get().startOffset() > tail.from() || !tail.endsDiskLogOf(partition)) {
-      return tail;
-    }
-    ReplicaLog own = partition.log(tail.broker()).orElseThrow();
-    boolean comparable = !led.get().legacyFormat() && !own.legacyFormat();
-    return comparable ? tail.startingAt(sharedEnd(led.get(), own)) : tail;
-  }
-
-  /**
    * The first offset of a replica's log that a leader is not shown to have; its end if there is
    * none. The two may be the same replica.
    */

@@ -171,7 +171,7 @@ final class RepairReviewText {
               case RECORDS ->
                   "These records stay missing from their topics. The files are kept, and kafka-recovery restore can still restore them.";
               case UNSAVED ->
-                  "These records are lost once their broker starts, and its start verdict no longer waits for them.";
+                  "Their broker truncates these records when it starts, if it has not already. Its start verdict no longer waits for them.";
               case SETTINGS ->
                   "These settings stay in force, and this tool will no longer revert them.";
               case FOLDERS ->

@@ -99,7 +99,7 @@ public final class VerifyPresenter {
         .ifPresent(
             offer -> {
               String question =
-                  "%s? That is %s. It must not serve these logs meanwhile."
+                  "%s? That is %s. It comes too late if the broker serves before it ends."
                       .formatted(
                           title(offer.getKey()),
                           StartRiskText.costOfVerifying(offer.getValue().bytes().orElseThrow()));
