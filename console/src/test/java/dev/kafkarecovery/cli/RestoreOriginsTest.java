@@ -363,4 +363,49 @@ final class RestoreOriginsTest extends RestoreFixture {
     incident.produce();
     assertThat(incident.restored()).isEqualTo("new");
   }
+
+  @ParameterizedTest
+  @CsvSource({"ABORT, a b, 0", "COMMIT, '', 0", ", '', 1"})
+  void a_committed_transaction_that_a_later_election_brought_back_is_restored_if_aborted_since(
+      ControlRecordType sinceThen, String restored, int status) {
+    MemoryRecords[] revived = {plain(0, 10, "x"), RestoreRig.transactional(0, 11, 7, "a b")};
+    incident.lose(revived);
+    incident.holds(1, RestoreRig.marker(2, 10, 7, ControlRecordType.COMMIT));
+    incident.elect(pay().onDisk(1, "0:10 2:11").alive(3, "0:13").isr(1));
+    incident.leaderGets(revived);
+    if (sinceThen != null) {
+      incident.leaderGets(RestoreRig.marker(9, 13, 7, sinceThen));
+    }
+    assertThat(findings()).contains("NOT_RESTORED");
+
+    assertThat(incident.produce().status()).isEqualTo(status);
+
+    assertThat(incident.restored()).isEqualTo(restored);
+    assertThat(findings().contains("NOT_RESTORED")).isEqualTo(sinceThen == null);
+  }
+
+  @Test
+  void such_a_transaction_is_restored_in_order_if_it_began_before_the_first_election() {
+    MemoryRecords revived = RestoreRig.transactional(0, 10, 7, "second");
+    incident.leaderGets(RestoreRig.transactional(0, 9, 7, "first"));
+    incident.lose(revived);
+    incident.holds(1, RestoreRig.marker(2, 10, 7, ControlRecordType.COMMIT));
+    incident.elect(pay().onDisk(1, "0:10 2:11").alive(3, "0:11").isr(1));
+    incident.leaderGets(revived, RestoreRig.marker(9, 11, 7, ControlRecordType.ABORT));
+    leader.aborted.put(7L, 9L);
+
+    incident.produce();
+
+    assertThat(incident.restored()).isEqualTo("first second");
+  }
+
+  private List<String> findings() {
+    return incident
+        .rig
+        .tools
+        .verb("check --output json")
+        .tree()
+        .at("/result/findings")
+        .findValuesAsText("kind");
+  }
 }

@@ -148,6 +148,11 @@ final class PartitionAccount {
                 && SavedStatuses.offsets(pending).minus(served).isEmpty();
         boolean anywhere = onlyMarkersCut || history.repairs().abortedIn(id);
         heads = heads.union(anywhere ? SavedStatuses.offsets(pending) : all.minus(tail));
+        boolean mayHaveMarkers = save.span().records() < tail.size();
+        if (mayHaveMarkers && !tail.intersect(ledger.dropped()).isEmpty()) {
+          // The leader that wrote them may have ended a transaction that a later one brought back.
+          heads = heads.union(ledger.everDropped().intersect(served));
+        }
       }
     }
     return heads;

@@ -15,7 +15,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -163,8 +162,7 @@ final class LogScan {
    * Kafka moves the first entry of the epoch checkpoint with the log start at once, and writes the
    * log start checkpoint up to a minute later.
    */
-  private long start(@Nullable BatchHeader first, long end, boolean mayBeTiered)
-      throws IOException {
+  private long start(@Nullable BatchHeader first, long end, boolean mayBeTiered) {
     long localStart = segments.present().firstKey();
     long start = directory.logStarts().offset(id).filter(offset -> offset <= end).orElse(0L);
     if (epochFile.offsets().isEmpty()) {
@@ -189,8 +187,7 @@ final class LogScan {
    * Whether batches before the first epoch entry were deleted. They were not if they predate leader
    * epochs, or if a later log start checkpoint keeps them, as after the epoch file was rebuilt.
    */
-  private boolean deletedBefore(long offset, @Nullable BatchHeader first, Instant epochsWritten)
-      throws IOException {
+  private boolean deletedBefore(long offset, @Nullable BatchHeader first, Instant epochsWritten) {
     // A clean shutdown writes the log starts as they are.
     Instant current =
         plain.closedCleanly() ? epochsWritten : epochsWritten.plus(LOG_START_INTERVAL);
@@ -198,21 +195,17 @@ final class LogScan {
         && first.baseOffset() < offset
         && first.epoch() >= 0
         && !directory.logStarts().writtenAfter(current)
-        && (plain.closedCleanly() || firstEpochBeginsBefore(offset, first));
+        && !startedAt(offset);
   }
 
   /**
-   * Whether the first epoch entry cuts its epoch in two, as nearly every purge does. One that
-   * begins with its epoch may be rebuilt, behind records that the replica has failed to truncate.
+   * Whether the broker has loaded this log with that end, so that a lost epoch file would begin
+   * there. Kafka writes a producer snapshot at each start and stop, and otherwise only for a new
+   * segment.
    */
-  private boolean firstEpochBeginsBefore(long offset, BatchHeader first) throws IOException {
-    int epoch = epochFile.epochStarts().firstKey();
-    if (first.epoch() == epoch) {
-      return true;
-    }
-    NavigableMap<Integer, Long> starts = new TreeMap<>();
-    scanEpochs(starts);
-    return starts.getOrDefault(epoch, offset) < offset;
+  private boolean startedAt(long offset) {
+    return !segments.present().containsKey(offset)
+        && SegmentFiles.file(folder, offset, "snapshot").exists();
   }
 
   /** All leader epochs with their ends, newest first; none for message format v0 or v1. */

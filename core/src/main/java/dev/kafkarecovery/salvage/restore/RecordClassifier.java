@@ -69,7 +69,7 @@ final class RecordClassifier implements AutoCloseable {
 
       while (records.hasNext()) {
         SalvagedRecord record = records.next();
-        while (!splits.isEmpty() && splits.getFirst().precedes(record)) {
+        while (!splits.isEmpty() && comesAfter(splits.getFirst(), record)) {
           visitHeads(splits.removeFirst(), visited, visitor);
         }
         if (record.truncated() && !record.kind().marker() && !heads.contains(record.position())) {
@@ -82,6 +82,11 @@ final class RecordClassifier implements AutoCloseable {
       splits.forEach(split -> visitHeads(split, visited, visitor));
       return records.duplicates();
     }
+  }
+
+  private boolean comesAfter(SplitTransactions split, SalvagedRecord record) {
+    return split.precedes(record)
+        || (split.continuesWith(record) && log.hasOriginal(record.position()));
   }
 
   /** Leaves out those that were visited as part of another save. */
@@ -160,6 +165,7 @@ final class RecordClassifier implements AutoCloseable {
     }
     if (head || (home && log.hasOriginal(position) && !lostInside(record))) {
       return log.splits.stream().anyMatch(split -> split.hides(record))
+              || (!head && log.hidesOriginal(record))
           ? RecordStatus.PENDING
           : RecordStatus.NOT_TRUNCATED;
     }

@@ -126,11 +126,15 @@ final class SplitTransactions {
 
   /** Throws while such a transaction may hang, because its first records must come first. */
   void requireEnded() {
-    if (blockedFrom.isPresent()) {
+    requireEnded(blockedFrom);
+  }
+
+  static void requireEnded(OptionalLong openSince) {
+    if (openSince.isPresent()) {
       throw new RestoreBlocker.BlockedException(
           Cause.HANGING_TRANSACTION,
           "a transaction is open since offset %d, and the election truncated a commit marker"
-              .formatted(blockedFrom.getAsLong()));
+              .formatted(openSince.getAsLong()));
     }
   }
 
@@ -142,6 +146,11 @@ final class SplitTransactions {
   /** Whether the first records belong before this saved one. */
   boolean precedes(SalvagedRecord record) {
     return record.position().compareTo(firstSaved) >= 0;
+  }
+
+  /** Whether a record of the leader's own history comes after the first records in that log. */
+  boolean continuesWith(SalvagedRecord original) {
+    return hidden.containsKey(original.producerId()) && original.position().offset() >= cut;
   }
 
   /**

@@ -17,6 +17,7 @@ import dev.kafkarecovery.salvage.topics.TopicRecord;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,6 +78,9 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
 
   /** The runs of batches of one leader epoch, by their first offsets. */
   private final TreeMap<Long, EpochRange> runs = new TreeMap<>();
+
+  /** By producer, the offsets of its aborted transactions that a saved range may have too. */
+  private final Map<Long, TreeMap<Long, Long>> aborted = new HashMap<>();
 
   /** Where the reading begins. */
   private final long start;
@@ -203,7 +207,7 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
 
   /** Reads all that is unread and that a decision about the salvaged records needs. */
   void scan(long nowMs) {
-    splits.forEach(SplitTransactions::requireEnded);
+    splits.forEach(split -> split.requireEnded());
     catchUp();
     markers.passEpochsBefore(Integer.MAX_VALUE);
     markers.await(Set.of());
@@ -368,6 +372,30 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
     } else {
       misled |= fixesOrder(record) || (resends.isPresent() && resends.get().matches(record));
     }
+  }
+
+  @Override
+  public void aborted(long producerId, long first, long after) {
+    if (home.stream().anyMatch(range -> first < range.saved.range().to())) {
+      aborted.computeIfAbsent(producerId, any -> new TreeMap<>()).put(first, after);
+    }
+  }
+
+  /**
+   * Whether the leader has aborted its original of a committed record. An election can bring a
+   * transaction back, and truncate the marker that another leader wrote for it.
+   *
+   * @throws RestoreBlocker.BlockedException while that transaction is open
+   */
+  boolean hidesOriginal(SalvagedRecord record) {
+    if (record.kind() != Kind.COMMITTED) {
+      return false;
+    }
+    long offset = record.position().offset();
+    SplitTransactions.requireEnded(reader.openSince(record.producerId(), offset));
+    TreeMap<Long, Long> ranges = aborted.get(record.producerId());
+    Map.Entry<Long, Long> range = ranges == null ? null : ranges.floorEntry(offset);
+    return range != null && offset < range.getValue();
   }
 
   /** Returns a record's earlier positions, except those in namesakes of the source topics. */

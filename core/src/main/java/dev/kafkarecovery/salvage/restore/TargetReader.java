@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
@@ -37,6 +38,9 @@ final class TargetReader {
 
     /** A record that was added as open, and is now committed or aborted. */
     void decided(SalvagedRecord record);
+
+    /** A transaction with batches from {@code first} up to {@code end} that consumers skip. */
+    default void aborted(long producerId, long first, long end) {}
   }
 
   /** The batches of an open transaction lie from {@code first} up to {@code end}. */
@@ -96,6 +100,14 @@ final class TargetReader {
     }
   }
 
+  /** Returns where the open transaction begins that has a producer's record at this offset. */
+  OptionalLong openSince(long producerId, long offset) {
+    Transaction transaction = open.get(producerId);
+    return transaction != null && transaction.first <= offset
+        ? OptionalLong.of(transaction.first)
+        : OptionalLong.empty();
+  }
+
   private void hold(RecordBatch batch) {
     Transaction transaction =
         open.computeIfAbsent(batch.producerId(), any -> new Transaction(batch));
@@ -132,6 +144,8 @@ final class TargetReader {
           transaction.announced,
           transaction.end,
           batch -> visit(records, batch, outcome, visitor::add));
+    } else {
+      visitor.aborted(transaction.producerId, transaction.first, transaction.end);
     }
     release(transaction);
   }

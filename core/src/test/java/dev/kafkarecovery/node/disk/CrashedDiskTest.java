@@ -130,10 +130,10 @@ class CrashedDiskTest {
   void deleted_records_do_not_count_while_the_log_start_checkpoint_is_stale() throws Exception {
     disk.log(P).fill(0, 100).fill(1, 130);
     write(STARTS, "0\n0\n", -30);
-    write(EPOCHS, "0\n1\n1 110\n", 0);
+    write(EPOCHS, "0\n1\n1 100\n", 0);
 
-    sound(110, 130);
-    assertThat(batches()).containsExactly(110L, 120L);
+    sound(100, 130);
+    assertThat(batches()).containsExactly(100L, 110L, 120L);
   }
 
   @Test
@@ -146,11 +146,14 @@ class CrashedDiskTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, 100, 0", "true, 110, 0", "false, 100, 0", "false, 110, 110"})
-  void a_recent_first_epoch_entry_is_a_purge_only_within_its_epoch_and_after_a_kill(
-      boolean clean, long entry, long start) throws Exception {
-    disk.log(P).fill(0, 100).fill(1, 130);
-    write(EPOCHS, "0\n1\n1 " + entry + "\n", -5);
+  @CsvSource({"true, false, 0", "false, true, 0", "false, false, 110"})
+  void a_recent_first_epoch_entry_is_no_purge_after_a_clean_stop_or_where_the_broker_started(
+      boolean clean, boolean startedThere, long start) throws Exception {
+    DiskFolder.Log log = disk.log(P).fill(0, 100).fill(1, 130);
+    if (startedThere) {
+      Files.createFile(log.folder.resolve("%020d.snapshot".formatted(110)));
+    }
+    write(EPOCHS, "0\n1\n1 110\n", -5);
     write(STARTS, "0\n0\n", 0);
     if (clean) {
       write(".kafka_cleanshutdown", "", 0);
