@@ -278,8 +278,9 @@ final class BrokersPane {
     }
     if (broker.uptime().isPresent() && !coming && !lost) {
       Broker.Uptime uptime = broker.uptime().get();
+      // The broker may have stopped long before a snapshot could show that.
       String record =
-          "for "
+          "for at least "
               + Words.duration(Duration.between(uptime.since(), snapshot.takenAt()))
               + (uptime.drops() > 1 ? ", " + JournalText.drops(uptime) : "");
       if (x + Text.width(record) + Text.width(benefit) + 2 <= canvas.width()
