@@ -129,20 +129,28 @@ record TopicDetails(IncidentReport report) {
     TextTable table = new TextTable().column("partition", Align.RIGHT);
     Stream.of("seen offline", "leader back", "outcome", "truncated", "original offsets", "written")
         .forEach(title -> table.column(title, Align.LEFT));
+    Set<Outage> latest = new HashSet<>(topic.latest());
     for (Outage outage : topic.outages()) {
       Optional<Impact> impact = outage.impact();
+      String scope = mayIncludeLater(outage, latest) ? "by this or a later election: " : "";
       table.row(
           "" + outage.partition(),
           time(outage.offlineSince()),
           outage.backOnlineAt().map(this::time).orElse("-"),
           TopicText.outcome(topic.topic(), outage),
-          impact.map(ImpactText::truncated).orElse("-"),
-          impact.map(known -> offsets(topic, outage, known)).orElse("-"),
+          scope + impact.map(ImpactText::truncated).orElse("-"),
+          scope + impact.map(known -> offsets(topic, outage, known)).orElse("-"),
           impact
               .map(known -> ImpactText.written(known, topic.lostWrites(outage), report.begunAt()))
               .orElse("-"));
     }
     return table;
+  }
+
+  /** An election by others is counted against the present leader, whose log others have cut too. */
+  static boolean mayIncludeLater(Outage outage, Set<Outage> latest) {
+    return !latest.contains(outage)
+        && outage.external().filter(election -> election.lostAtLeast() > 0).isPresent();
   }
 
   /** An impact has the offsets of the current history, as far as its logs were read. */

@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -30,6 +31,21 @@ final class TopicDetailsTest {
         List.of(outage(0, 50, byOthers), outage(laterPartition, laterLoss, /* byOthers= */ false));
 
     assertThat(TopicDetails.mayCountTwice(outages)).isEqualTo(twice);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, false, 50, true",
+    "true, true, 50, false",
+    "false, false, 50, false",
+    "true, false, 0, false"
+  })
+  void the_count_of_an_earlier_election_by_others_may_include_later_ones(
+      boolean byOthers, boolean latest, long lost, boolean mayInclude) {
+    Outage outage = outage(0, lost, byOthers);
+
+    assertThat(TopicDetails.mayIncludeLater(outage, latest ? Set.of(outage) : Set.of()))
+        .isEqualTo(mayInclude);
   }
 
   private static Outage outage(int partition, long lost, boolean byOthers) {
