@@ -122,6 +122,19 @@ final class ElectionEvidenceTest {
   }
 
   @Test
+  void the_disk_of_a_live_replica_is_no_missing_reading() {
+    incident.holds(3, plain(0, 10, "a b"));
+    cluster.put(pay().alive(1, "0:10").onDisk(3, "0:12").isr(3));
+    cluster.missingWhenReadAgain.add(
+        new MissingEvidence(MissingEvidence.Kind.LOG_DIRS, "1", MissingEvidence.LIVE));
+
+    Rig.Run run = elect();
+
+    assertThat(cluster.elections()).containsExactly(Set.of(PAY));
+    assertThat(run.out() + run.err()).doesNotContain(MissingEvidence.LIVE);
+  }
+
+  @Test
   void an_election_says_that_the_second_reading_of_a_disk_failed() {
     incident.holds(3, plain(0, 10, "a b"));
     cluster.put(pay().alive(1, "0:10").onDisk(3, "0:12").isr(3));

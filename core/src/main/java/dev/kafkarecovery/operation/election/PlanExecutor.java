@@ -386,7 +386,7 @@ public final class PlanExecutor {
   /** Notes the replicas of these elections that the last reading missed. */
   private void noteUnread(List<ReadyElection> elected) {
     for (MissingEvidence gap : snapshots.missing()) {
-      boolean disk = gap.kind() == MissingEvidence.Kind.LOG_DIRS;
+      boolean disk = gap.kind() == MissingEvidence.Kind.LOG_DIRS && !gap.isDiskOfLiveBroker();
       if ((disk || gap.kind() == MissingEvidence.Kind.BROKER_LOGS)
           && elected.stream()
               .flatMap(election -> election.partition().assignment().stream())
