@@ -38,13 +38,13 @@ public record RecordsAtRisk(
   /**
    * Returns by how much an election changes a partition's totals. Records of internal topics stay
    * at risk when they are saved.
+   *
+   * @param most how many offsets of the newest log the elected one lacks. What earlier elections of
+   *     the incident have dropped is restored too, but no choice of a leader loses it
    */
-  static RecordsAtRisk between(RecordTotals before, RecordTotals after, DataLoss loss) {
+  static RecordsAtRisk between(RecordTotals before, RecordTotals after, DataLoss loss, long most) {
     long all = after.atRisk() + after.lost() - before.atRisk() - before.lost();
     long current = all - (after.abandonedUnsaved() - before.abandonedUnsaved());
-    // What earlier elections of the incident have dropped is restored too, but no choice of a
-    // leader loses it.
-    long most = loss.unreadBrokers().isEmpty() ? loss.lost().orElse(0) : Long.MAX_VALUE;
     long unsaved = Math.max(0, Math.min(current, most));
     return new RecordsAtRisk(
         unsaved,

@@ -209,10 +209,13 @@ public final class SalvageLedger {
     List<Outage> outages = new ArrayList<>(history.outages(id));
     outages.removeIf(outage -> outage.state().open());
     outages.add(Outage.ifElected(partition, leader));
-    return RecordsAtRisk.between(
-        summary(id).totals(),
-        new PartitionAccount(history, of(id), observations, outages).sum().totals(),
-        loss);
+    PartitionAccount after = new PartitionAccount(history, of(id), observations, outages);
+    long current = loss.lost().getAsLong();
+    if (!loss.unreadBrokers().isEmpty()) {
+      // An earlier run may have read the logs that are unread now.
+      current = Math.max(current, after.statuses().ledger().droppedOfNewestLog().size());
+    }
+    return RecordsAtRisk.between(summary(id).totals(), after.sum().totals(), loss, current);
   }
 
   /** Returns the divergences to journal for the leaders that came back with less, oldest first. */

@@ -392,14 +392,23 @@ public final class RecordLedger {
    */
   public OffsetSet current() {
     OffsetSet current = OffsetSet.EMPTY;
-    OffsetSet known = seen.union(leaders.kept());
     for (OfflinePeriod period : anyReading() ? periods : List.<OfflinePeriod>of()) {
-      OffsetSet written = known.inEpochs(epoch -> epoch <= period.epoch);
-      // An earlier election may have replaced the newest records with an older history.
-      current =
-          current.union(historyOf(written)).union(historyOf(written.minus(period.droppedBefore)));
+      current = current.union(currentBefore(period));
     }
     return current;
+  }
+
+  /** Returns the dropped records that consumers could still read before the last outage. */
+  public OffsetSet droppedOfNewestLog() {
+    return periods.isEmpty()
+        ? OffsetSet.EMPTY
+        : currentBefore(periods.get(periods.size() - 1)).intersect(dropped());
+  }
+
+  private OffsetSet currentBefore(OfflinePeriod period) {
+    OffsetSet written = seen.union(leaders.kept()).inEpochs(epoch -> epoch <= period.epoch);
+    // An earlier election may have replaced the newest records with an older history.
+    return historyOf(written).union(historyOf(written.minus(period.droppedBefore)));
   }
 
   private OffsetSet historyOf(OffsetSet records) {

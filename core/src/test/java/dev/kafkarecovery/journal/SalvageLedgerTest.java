@@ -3,14 +3,20 @@ package dev.kafkarecovery.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.check.RepairRig;
+import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.ledger.PartitionReading;
+import dev.kafkarecovery.plan.DataLoss;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class SalvageLedgerTest {
   @Test
@@ -44,5 +50,56 @@ final class SalvageLedgerTest {
 
     assertThat(ledger.servedUntil(tail, leaderEpoch)).isEqualTo(120);
     assertThat(ledger.servedUntil(tail, leaderEpoch + 1)).isEqualTo(100);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0:50 6:105, 0, 28", "0:50, 28, 0"})
+  void beside_an_unread_log_only_records_of_the_newest_history_are_at_risk(
+      String leader, long atRisk, long abandoned, @TempDir Path folder)
+      throws InterruptedException {
+    RepairRig rig = new RepairRig(folder);
+    rig.cluster.put(Partitions.partition("orders", 0).alive(1, "0:50").dead(4).dead(3).isr(3));
+    rig.elect();
+    PartitionState again =
+        Partitions.partition("orders", 0)
+            .alive(1, leader)
+            .alive(4, "0:78")
+            .dead(3)
+            .isr(3)
+            .passedOn(9)
+            .build();
+
+    RecordsAtRisk risk =
+        rig.context()
+            .log()
+            .history()
+            .salvage()
+            .ifElected(again, 1, DataLoss.of(again, 1, Set.of()));
+
+    assertThat(List.of(risk.unsaved(), risk.abandoned())).containsExactly(atRisk, abandoned);
+  }
+
+  @Test
+  void records_that_an_earlier_run_read_stay_at_risk_while_their_disk_is_unread(
+      @TempDir Path folder) throws InterruptedException {
+    RepairRig rig = new RepairRig(folder);
+    rig.cluster.put(Partitions.partition("orders", 0).alive(1, "0:50").dead(4).dead(3).isr(3));
+    rig.elect();
+    Partitions again = Partitions.partition("orders", 0).alive(1, "0:50 6:60").isr(3).passedOn(9);
+    PartitionReading read =
+        PartitionReading.ofOffline(again.onDisk(3, "0:50 6:120").build(), ElectionSources.NONE)
+            .orElseThrow();
+    rig.context().log().record(List.of(new IncidentEvent.Read(read)));
+    PartitionState unread =
+        Partitions.partition("orders", 0).alive(1, "0:50 6:60").dead(3).isr(3).passedOn(9).build();
+
+    RecordsAtRisk risk =
+        rig.context()
+            .log()
+            .history()
+            .salvage()
+            .ifElected(unread, 1, DataLoss.of(unread, 1, Set.of()));
+
+    assertThat(List.of(risk.unsaved(), risk.abandoned())).containsExactly(60L, 0L);
   }
 }
