@@ -32,6 +32,10 @@ public record Review(
     return new Review(title + " on " + cluster, warnings, remarks, problems, layout, rows);
   }
 
+  public Review titled(String other) {
+    return new Review(other, warnings, remarks, problems, layout, rows);
+  }
+
   /** With these warnings before its own. */
   public Review warning(List<String> first) {
     List<String> all = new ArrayList<>(first);

@@ -100,6 +100,21 @@ final class ElectedByOthersTest {
         .contains("not lost: 3");
   }
 
+  @ParameterizedTest
+  @CsvSource({"2, true", "3, false"})
+  void a_returned_brokers_log_is_asked_for_unless_it_was_read(int read, boolean asked) {
+    rig.cluster.put(
+        partition("kept", 0).alive(2, "0:10").alive(3, "0:10").leader(2).isr(2, 3),
+        partition("theirs", 0).alive(2, "0:100 2:200").alive(3, "0:100 2:200").leader(2).isr(2, 3));
+    rig.cluster.change(THEIRS, state -> ScenarioState.inEpoch(state, 2));
+    rig.tools.file("other.log", "[2026-11-29 11:59:00,000] INFO Kafka Server started\n");
+
+    JsonNode check =
+        ask(read == 2 ? "check" : "check --broker-log=3=@other.log", "2026-11-29 11:58:00");
+
+    assertThat(check.toString().contains("--broker-log ID=")).isEqualTo(asked);
+  }
+
   @Test
   void a_broker_that_has_logged_its_truncation_has_no_disk_to_read() {
     rig.cluster.put(

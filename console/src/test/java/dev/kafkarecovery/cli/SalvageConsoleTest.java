@@ -56,6 +56,21 @@ final class SalvageConsoleTest {
   }
 
   @Test
+  void the_step_of_a_save_counts_what_its_review_copies() throws Exception {
+    incident.rig.tools.checkDisks();
+    Partitions led = pay().alive(1, "0:10").onDisk(3, "0:12").leader(1).isr(1);
+    Partitions offline = Partitions.partition("other", 0).alive(1, "0:5").onDisk(3, "0:45").isr(3);
+    incident.rig.cluster.put(led, offline);
+    DiskFolder disk = new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID);
+    disk.log(led.build()).fill(0, 12);
+    disk.log(offline.build()).fill(0, 45);
+    HeadlessConsole console = incident.rig.console("--log-dirs", "@disk");
+
+    assertThat(console.select("Save up to")).contains("Save up to 42 records");
+    assertThat(console.press("c")).contains("Save up to 42 records");
+  }
+
+  @Test
   void a_log_of_a_partition_that_waits_for_its_broker_is_not_said_to_be_truncated()
       throws Exception {
     incident.leaveRecordsOnDisk();
@@ -94,7 +109,7 @@ final class SalvageConsoleTest {
     console.select("1 doubtful record");
     console.press("c");
 
-    assertThat(console.press("y")).contains("Leave out: 1 abandoned");
+    assertThat(console.press("y")).contains("Leave out: 1 abandoned").doesNotContain("the report");
     console.press("^a");
     console.press("restore 1", "enter");
     assertThat(incident.restored()).isEqualTo("lost abandoned");

@@ -30,7 +30,6 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 /** Reads the offsets and leader epochs of one broker's replicas, whether it leads them or not. */
 final class ReplicaLogReader {
 
-  /** A fetch far beyond every log end is answered with an epoch of the log, without records. */
   private static final OptionalLong NO_TIMESTAMP = OptionalLong.empty();
 
   private final int brokerId;

@@ -160,6 +160,11 @@ final class ElectionFindingText {
       }
     }
     returned.retainAll(all.health().liveBrokers());
+    for (ElectionTraces.Searched searched : all.searched()) {
+      if (searched.source() == ElectionTraces.Source.LOG && searched.current()) {
+        returned.remove(searched.node());
+      }
+    }
     String hint =
         returned.isEmpty()
             ? ""

@@ -65,7 +65,7 @@ public record WaitOrElectText(WaitOrElect choice) {
           text.records(current)
               + (TopicKind.suggestsApplication(topic)
                   ? " saved, but may be left out"
-                  : " can come back out of order"));
+                  : " to restore, out of order"));
     }
     if (abandoned > 0) {
       parts.add(text.records(abandoned, "abandoned record") + " saved");

@@ -138,7 +138,7 @@ public record RecordTotalsText(RecordTotals net) {
         terms,
         offline.internal(),
         /* bound= */ false,
-        "at risk in internal topics",
+        "internal, saved but at risk",
         Part.Kind.AT_RISK);
     addTerm(terms, offline.abandoned(), offline.upperBound(), "abandoned", Part.Kind.AT_RISK);
     addTerm(terms, net.restorable() + offline.saved(), net.interrupted(), "saved", Part.Kind.SAVED);

@@ -171,7 +171,7 @@ final class RepairReviewText {
               case RECORDS ->
                   "These records stay missing from their topics. The files are kept, and kafka-recovery restore can still restore them.";
               case UNSAVED ->
-                  "Their broker truncates these records when it starts, if it has not already. Its start verdict no longer waits for them.";
+                  "These records are lost for good when their broker starts, if it has not truncated them already. Its start verdict no longer waits for them.";
               case SETTINGS ->
                   "These settings stay in force, and this tool will no longer revert them.";
               case FOLDERS ->

@@ -58,7 +58,7 @@ public final class FindingStepText {
       case ELECTIONS -> "the leaders are back";
       case COORDINATORS -> "all groups are checked";
       case REWINDS -> "the rewind";
-      case TRANSACTIONS -> "the abort";
+      case TRANSACTIONS -> "the transactions end";
       case FOLLOWERS -> "the followers have caught up";
       default -> "the move";
     };

@@ -246,6 +246,9 @@ public final class RestorePresenter {
       RestoreKeys keys) {
     Review review =
         new RestoreReview(proposal).withKeys(console.app().clock().instant(), movesGroups);
+    if (nothingChosen(proposal).isPresent()) {
+      review = review.titled("Choose which doubtful records to restore");
+    }
 
     List<Binding> choices = keys.bindings(operations.failure(KEY).isPresent());
     if (!proposal.repeatingGroups().isEmpty()) {

@@ -387,12 +387,17 @@ public final class SavePresenter {
   private String reason(Compared comparison) {
     long all = comparison.offsets();
     long byVerdicts = askedByVerdicts();
-    if (advised() && all != byVerdicts) {
-      return all > byVerdicts
-          ? "with the other unsaved logs, it copies up to " + Words.number(all)
-          : "it can copy up to %s of them from the disks".formatted(Words.number(all));
+    if (advised()) {
+      List<Integer> waiting = List.copyOf(console.state().advice().nodesTo(Action.SAVE));
+      String before =
+          "before %s %s"
+              .formatted(Words.brokers(waiting), waiting.size() == 1 ? "starts" : "start");
+      return all < byVerdicts
+          ? "%s; up to %s more are not on these disks"
+              .formatted(before, Words.number(byVerdicts - all))
+          : before;
     }
-    if (advised() || comparison.offlineLogs() == 0) {
+    if (comparison.offlineLogs() == 0) {
       return "a start may truncate them";
     }
     return (comparison.onlyOffline() ? "an election" : "a start or an election")

@@ -67,7 +67,7 @@ public final class VerifyPresenter {
                         KEY,
                         StepRow.State.RUNNING,
                         title(run.broker()),
-                        "it must not serve these logs meanwhile",
+                        "too late if the broker serves first",
                         List.of())
                     .reviewedBy(this::ask))
         .toList();

@@ -18,7 +18,6 @@ import dev.kafkarecovery.text.steps.RecoveringText;
 import dev.kafkarecovery.tui.presenter.CheckPresenter;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.presenter.RecordSum;
-import dev.kafkarecovery.tui.presenter.SavePresenter;
 import dev.kafkarecovery.tui.presenter.StepRow;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -64,7 +63,9 @@ final class StepList {
               row.key(),
               row.state(),
               row.title(),
-              "may help " + Words.count(step.get().partitionCount(), "partition"),
+              step.get().stage() == Stage.OTHER_LOGS
+                  ? "may reduce the loss"
+                  : "may bring partitions back",
               row.details())
           : row;
     }
@@ -243,13 +244,11 @@ final class StepList {
     for (int i = 0; i < rows.size(); i++) {
       if (rows.get(i).takes(step)) {
         StepRow row = rows.remove(i);
-        boolean saves = row.review().isEmpty() || row.key().equals(SavePresenter.KEY);
-        boolean namesBrokers = step.movesReplicas() || (step.action() == Action.SAVE && saves);
+        // A save has its own title once it knows its size.
         boolean prepares = step.action() == Action.SAVE && row.review().isEmpty();
+        boolean awaitsMove = step.movesReplicas() && row.state() != StepRow.State.RUNNING;
         return new Item(
-            namesBrokers && (prepares || row.state() != StepRow.State.RUNNING)
-                ? row.titled(item.row().title())
-                : row,
+            prepares || awaitsMove ? row.titled(item.row().title()) : row,
             item.step(),
             item.caveat());
       }
