@@ -83,7 +83,7 @@ final class MetadataReader {
   }
 
   ClusterMetadata read(Targets targets) throws BrokerException, InterruptedException {
-    MetadataResponseData metadata = metadata(targets.listed().map(MetadataReader::topics));
+    MetadataResponseData metadata = consistent(targets.listed().map(MetadataReader::topics));
     Observed<List<DescribeClusterBroker>> described = described();
     Map<Integer, Broker> brokers = brokers(metadata, described.asOptional().orElse(List.of()));
     Broker.State absent = described.isKnown() ? Broker.State.NOT_REGISTERED : Broker.State.NOT_LIVE;
@@ -125,6 +125,39 @@ final class MetadataReader {
         gaps,
         broker.node(),
         leader -> ledBy(metadata, leader));
+  }
+
+  /**
+   * A response lists its brokers after its partitions. A broker that is unfenced in between looks
+   * live with failed log directories, so that is confirmed with one topic for each such broker.
+   */
+  private MetadataResponseData consistent(Optional<Set<String>> topics)
+      throws BrokerException, InterruptedException {
+    MetadataResponseData metadata = metadata(topics);
+    Map<Integer, String> failed = liveWithOfflineReplica(metadata);
+    if (failed.isEmpty()) {
+      return metadata;
+    }
+    MetadataResponseData sample = metadata(Optional.of(new TreeSet<>(failed.values())));
+    boolean confirmed = liveWithOfflineReplica(sample).keySet().containsAll(failed.keySet());
+    return confirmed ? metadata : metadata(topics);
+  }
+
+  /** Returns a topic for each live broker that has an offline replica. */
+  private static Map<Integer, String> liveWithOfflineReplica(MetadataResponseData metadata) {
+    Set<Integer> live = new HashSet<>();
+    metadata.brokers().forEach(broker -> live.add(broker.nodeId()));
+    Map<Integer, String> topics = new HashMap<>();
+    for (MetadataResponseTopic topic : metadata.topics()) {
+      for (MetadataResponsePartition partition : topic.partitions()) {
+        for (Integer id : partition.offlineReplicas()) {
+          if (live.contains(id)) {
+            topics.putIfAbsent(id, String.valueOf(topic.name()));
+          }
+        }
+      }
+    }
+    return topics;
   }
 
   private static List<TopicPartition> ledBy(MetadataResponseData metadata, int leader) {

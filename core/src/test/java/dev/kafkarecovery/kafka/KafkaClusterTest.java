@@ -11,6 +11,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.Targets;
@@ -38,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -78,6 +80,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a cluster tells while some of its brokers are sick, over real sockets. */
@@ -590,5 +593,38 @@ final class KafkaClusterTest {
           .isEqualTo(Status.UNKNOWN);
     }
     assertThat(coordinator.heard).containsOnlyOnce(ApiKeys.INIT_PRODUCER_ID);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, ONLINE", "100, LOG_DIR_OFFLINE"})
+  void a_broker_that_is_unfenced_during_a_metadata_response_has_no_failed_directory(
+      int answersAsOffline, Replica.State state) throws Exception {
+    AtomicInteger left = new AtomicInteger(answersAsOffline);
+    broker(
+        1,
+        healthy()
+            .on(
+                ApiKeys.METADATA,
+                MetadataRequest.class,
+                request -> {
+                  MetadataResponseData metadata = metadata();
+                  if (left.getAndDecrement() > 0) {
+                    metadata
+                        .topics()
+                        .forEach(
+                            topic ->
+                                topic
+                                    .partitions()
+                                    .forEach(
+                                        partition -> partition.setOfflineReplicas(List.of(1))));
+                  }
+                  return metadata;
+                }));
+
+    try (KafkaCluster cluster = cluster(1)) {
+      PartitionState read = cluster.snapshot(Targets.ALL_OFFLINE, LIMIT).partitions().get(0);
+
+      assertThat(read.replica(1).orElseThrow().state()).isEqualTo(state);
+    }
   }
 }
