@@ -116,6 +116,16 @@ final class ElectedByOthersTest {
   }
 
   @Test
+  void the_report_names_a_source_that_a_later_check_has_searched() {
+    ask("check", "2026-11-29 11:58:00");
+    rig.tools.file("other.log", "[2026-11-29 11:59:00,000] INFO Kafka Server started\n");
+    ask("check --broker-log=3=@other.log", "2026-11-29 11:58:00");
+
+    assertThat(rig.tools.run(RepairCommand::new, "report", "--from-journals").out())
+        .contains("log of node 2", "log of node 3");
+  }
+
+  @Test
   void a_broker_that_has_logged_its_truncation_has_no_disk_to_read() {
     rig.cluster.put(
         partition("theirs", 0).alive(2, "0:100 2:200").alive(1, "0:100 2:200").leader(2).isr(1, 2));

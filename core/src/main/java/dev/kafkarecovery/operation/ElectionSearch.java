@@ -168,8 +168,9 @@ public final class ElectionSearch {
     List<RepairEvent> news = news(traced, leaders, groups, now);
     epochs.keySet().removeAll(leaders.keySet());
     List<IncidentEvent> events = new ArrayList<>(IncidentEvent.Repairs.of(news));
-    if (!news.isEmpty()) {
-      events.add(new IncidentEvent.Repairs(new RepairEvent.SourcesSearched(searched)));
+    List<Searched> toRecord = news.isEmpty() ? notListed(searched, history.searched()) : searched;
+    if (!news.isEmpty() || !toRecord.isEmpty()) {
+      events.add(new IncidentEvent.Repairs(new RepairEvent.SourcesSearched(toRecord)));
     }
     suspected.dropProven(news);
     suspected.dropRuledOut(traces);
@@ -182,6 +183,15 @@ public final class ElectionSearch {
     }
     return new Result(
         context.withEvents(history, events, notJournalled), searched, List.copyOf(epochs.keySet()));
+  }
+
+  /** Returns what the report's list of sources lacks; nothing if it has no such list. */
+  private static List<Searched> notListed(List<Searched> searched, List<Searched> listed) {
+    List<Searched> more = new ArrayList<>(listed.isEmpty() ? List.of() : searched);
+    for (Searched known : listed) {
+      more.removeIf(source -> source.source() == known.source() && source.node() == known.node());
+    }
+    return more;
   }
 
   /**

@@ -14,6 +14,8 @@ import java.util.stream.Stream;
 
 /** What a new leader costs, with bounds where it cannot be counted. */
 public final class ImpactText {
+  public static final String UNKNOWN = "unknown";
+
   private ImpactText() {}
 
   /** The count, or the lower bound that a committed offset proves. */
@@ -75,7 +77,7 @@ public final class ImpactText {
 
   private static String tail(Impact impact) {
     if (impact.fromOffset().isEmpty()) {
-      return impact.loss().none() ? "-" : "unknown";
+      return impact.loss().none() ? "-" : UNKNOWN;
     }
     long from = impact.fromOffset().getAsLong();
     return impact.toOffset().isPresent()
@@ -90,7 +92,7 @@ public final class ImpactText {
                 lost.map(writes -> after(writes, day)).stream(),
                 impact.writesUntil().map(time -> "until " + Words.time(time, day)).stream())
             .collect(Collectors.joining(", "));
-    return !span.isEmpty() ? span : impact.loss().none() ? "-" : "unknown";
+    return !span.isEmpty() ? span : impact.loss().none() ? "-" : UNKNOWN;
   }
 
   public static List<String> groups(Map<String, Long> offsetsAhead) {

@@ -201,7 +201,7 @@ public record ReportText(IncidentReport report, String cluster) {
         .allWritableAt()
         .map(
             at ->
-                "Writes with acks=all are possible again since %sZ%s."
+                "Writes with acks=all were possible again by %sZ%s."
                     .formatted(Words.time(at, report.begunAt()), foundLater()));
   }
 

@@ -130,21 +130,33 @@ record TopicDetails(IncidentReport report) {
     Stream.of("seen offline", "leader back", "outcome", "truncated", "original offsets", "written")
         .forEach(title -> table.column(title, Align.LEFT));
     Set<Outage> latest = new HashSet<>(topic.latest());
+    Set<Integer> saved = new HashSet<>();
+    topic.saved().forEach(save -> saved.add(save.span().partition().partition()));
     for (Outage outage : topic.outages()) {
       Optional<Impact> impact = outage.impact();
       String scope = mayIncludeLater(outage, latest) ? "by this or a later election: " : "";
+      boolean anySaved = saved.contains(outage.partition());
       table.row(
           "" + outage.partition(),
           time(outage.offlineSince()),
           outage.backOnlineAt().map(this::time).orElse("-"),
           TopicText.outcome(topic.topic(), outage),
           scope + impact.map(ImpactText::truncated).orElse("-"),
-          scope + impact.map(known -> offsets(topic, outage, known)).orElse("-"),
+          scope + impact.map(known -> orSaves(offsets(topic, outage, known), anySaved)).orElse("-"),
           impact
-              .map(known -> ImpactText.written(known, topic.lostWrites(outage), report.begunAt()))
+              .map(
+                  known ->
+                      orSaves(
+                          ImpactText.written(known, topic.lostWrites(outage), report.begunAt()),
+                          anySaved))
               .orElse("-"));
     }
     return table;
+  }
+
+  /** The table of saves has the offsets and times that an outage's own count lacks. */
+  private static String orSaves(String cell, boolean anySaved) {
+    return anySaved && cell.equals(ImpactText.UNKNOWN) ? "see the saved ranges" : cell;
   }
 
   /** An election by others is counted against the present leader, whose log others have cut too. */

@@ -248,6 +248,8 @@ public final class RestorePresenter {
         new RestoreReview(proposal).withKeys(console.app().clock().instant(), movesGroups);
     if (nothingChosen(proposal).isPresent()) {
       review = review.titled("Choose which doubtful records to restore");
+    } else if (step().isEmpty() && !proposal.hasWork()) {
+      review = review.titled("Note that no doubtful record needs a restore");
     }
 
     List<Binding> choices = keys.bindings(operations.failure(KEY).isPresent());

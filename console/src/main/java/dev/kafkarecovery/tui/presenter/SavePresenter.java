@@ -330,7 +330,7 @@ public final class SavePresenter {
                   KEY,
                   awaited ? StepRow.State.RUNNING : StepRow.State.OPEN,
                   title,
-                  advised() ? "comparing ...; other unsaved logs can add to that" : "comparing ...",
+                  "comparing ...",
                   List.of(
                       "The logs of %s are being compared with the other replicas."
                           .formatted(Words.brokers(withDisks))))

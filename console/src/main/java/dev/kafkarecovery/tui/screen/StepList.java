@@ -18,6 +18,7 @@ import dev.kafkarecovery.text.steps.RecoveringText;
 import dev.kafkarecovery.tui.presenter.CheckPresenter;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
 import dev.kafkarecovery.tui.presenter.RecordSum;
+import dev.kafkarecovery.tui.presenter.SavePresenter;
 import dev.kafkarecovery.tui.presenter.StepRow;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -54,6 +55,7 @@ final class StepList {
     StepRow brief() {
       boolean aboutBrokers =
           step.isPresent()
+              && step.get().action() != Action.SAVE
               && !step.get().nodes().isEmpty()
               && step.get().stage().compareTo(Stage.SAFE_STARTS) >= 0
               && step.get().stage().compareTo(Stage.OTHER_LOGS) <= 0
@@ -63,9 +65,7 @@ final class StepList {
               row.key(),
               row.state(),
               row.title(),
-              step.get().stage() == Stage.OTHER_LOGS
-                  ? "may reduce the loss"
-                  : "may bring partitions back",
+              "concerns " + Words.count(step.get().partitionCount(), "partition"),
               row.details())
           : row;
     }
@@ -244,8 +244,11 @@ final class StepList {
     for (int i = 0; i < rows.size(); i++) {
       if (rows.get(i).takes(step)) {
         StepRow row = rows.remove(i);
-        // A save has its own title once it knows its size.
-        boolean prepares = step.action() == Action.SAVE && row.review().isEmpty();
+        // The row of a save counts its own records, which can be more than the step's.
+        boolean prepares =
+            step.action() == Action.SAVE
+                && row.review().isEmpty()
+                && !row.key().equals(SavePresenter.KEY);
         boolean awaitsMove = step.movesReplicas() && row.state() != StepRow.State.RUNNING;
         return new Item(
             prepares || awaitsMove ? row.titled(item.row().title()) : row,
