@@ -8,9 +8,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.cluster.EpochRange;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OffsetSet;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.common.Ticker;
+import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.salvage.KnownRecords;
 import dev.kafkarecovery.salvage.RestoredCopy;
 import dev.kafkarecovery.salvage.SalvageContents;
@@ -30,6 +34,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
@@ -147,7 +152,13 @@ final class RestoreOriginsTest extends RestoreFixture {
             PAY,
             SalvageContents.readAll(incident.rig.folder().resolve("saved")),
             Set.of(),
-            new KnownRecords(current, abandoned, OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY),
+            new KnownRecords(
+                current,
+                abandoned,
+                OffsetSet.EMPTY,
+                OffsetSet.EMPTY,
+                OffsetSet.EMPTY,
+                OffsetSet.EMPTY),
             List.of(),
             List.of(),
             /* dismissed= */ false);
@@ -397,6 +408,71 @@ final class RestoreOriginsTest extends RestoreFixture {
     incident.produce();
 
     assertThat(incident.restored()).isEqualTo("first second");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ABORT, a b, 0", "COMMIT, '', 0", ", '', 1"})
+  void a_truncated_commit_marker_brings_the_unsaved_records_of_its_transaction_into_the_save(
+      ControlRecordType sinceThen, String restored, int status) {
+    MemoryRecords[] revived = {
+      plain(0, 10, "x"),
+      RestoreRig.transactional(0, 11, 8, "open"),
+      RestoreRig.transactional(0, 12, 7, "a b")
+    };
+    incident.holds(1, revived);
+    incident.holds(3, RestoreRig.marker(2, 10, 7, ControlRecordType.COMMIT));
+    incident.elect(pay().alive(1, "0:14").onDisk(3, "0:10 2:11").isr(3));
+    incident.leaderGets(revived);
+    incident.leaderGets(RestoreRig.marker(9, 14, 8, ControlRecordType.ABORT));
+    if (sinceThen != null) {
+      incident.leaderGets(RestoreRig.marker(9, 15, 7, sinceThen));
+    }
+    assertThat(findings()).contains("NOT_RESTORED");
+
+    assertThat(incident.produce("--skip-abandoned").status()).isEqualTo(status);
+
+    assertThat(incident.restored()).isEqualTo(restored);
+    assertThat(findings().contains("NOT_RESTORED")).isEqualTo(sinceThen == null);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"COMMIT, ABORT, a b", "ABORT, COMMIT, ''"})
+  void a_transaction_ended_as_its_earliest_marker_says_whichever_log_has_that(
+      ControlRecordType own, ControlRecordType later, String restored) {
+    MemoryRecords ended = RestoreRig.marker(2, 10, 7, own);
+    incident.holds(
+        3, RestoreRig.transactional(0, 10, 7, "a b"), RestoreRig.marker(4, 12, 7, later));
+    incident.elect(pay().alive(1, "0:10 2:11").onDisk(3, "0:12 4:13").isr(3));
+    incident.leaderGets(ended);
+
+    incident.produce();
+
+    assertThat(incident.restored()).isEqualTo(restored);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--skip-possibly-resent, c", "--skip-abandoned, a b c"})
+  void records_that_a_disk_may_have_purged_are_saved_and_restored_only_on_request(
+      String option, String restored) {
+    incident.holds(3, plain(0, 10, "a b"), plain(0, 12, "c"));
+    ReplicaLog log = Partitions.log(0, "0:13").possiblyPurgedBefore(OptionalLong.of(12));
+    incident.elect(
+        pay().alive(1, "0:10").replica(3, Replica.State.ON_DISK, Observed.known(log)).isr(3));
+
+    incident.produce(option);
+
+    assertThat(incident.restored()).isEqualTo(restored);
+  }
+
+  @Test
+  void a_stale_disks_records_that_the_in_sync_replica_had_deleted_are_left_out() {
+    incident.holds(2, plain(0, 10, "a b"));
+    incident.holds(3, plain(0, 12, "c"));
+    incident.elect(pay().alive(1, "0:10").onDisk(2, "0:12").onDisk(3, 12, "0:13").isr(3));
+
+    incident.produce("--skip-possibly-resent");
+
+    assertThat(incident.restored()).isEqualTo("c");
   }
 
   private List<String> findings() {

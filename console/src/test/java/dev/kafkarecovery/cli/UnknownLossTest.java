@@ -256,6 +256,30 @@ final class UnknownLossTest extends RestoreFixture {
     assertThat(causes(sum("check"))).isEqualTo("TRANSACTION_CUT");
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, TRANSACTION_CUT", "false, ''"})
+  void a_return_that_truncates_a_transactional_log_unsaved_may_have_cut_a_marker(
+      boolean transactional, String cause) {
+    rig.cluster.put(
+        pay()
+            .alive(1, "0:10")
+            .onDisk(3, "0:11")
+            .with(
+                replica ->
+                    replica.withLog(
+                        replica
+                            .log()
+                            .map(log -> log.sparseIf(true).transactionalIf(transactional))))
+            .isr(3));
+    sum("check");
+    rig.cluster.put(pay().alive(1, "0:10").alive(3, "0:10").leader(1).isr(1, 3).passedOn(2));
+
+    JsonNode sum = sum("check");
+
+    assertThat(sum.at("/counted/lost").asInt()).isEqualTo(1);
+    assertThat(causes(sum)).isEqualTo(cause);
+  }
+
   @Test
   void a_group_is_rewound_if_others_elect_an_older_and_longer_history() {
     rig.cluster.put(pay().alive(1, "0:15").killed(3, "0:10 2:13").isr(3));

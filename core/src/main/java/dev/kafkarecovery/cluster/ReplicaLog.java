@@ -18,6 +18,9 @@ import java.util.OptionalLong;
  *     markers
  * @param epochsLost present if its broker misstates where an epoch ends, so that followers truncate
  *     too little
+ * @param mayBePurgedBefore present if its disk does not show whether DeleteRecords has removed the
+ *     records before this offset
+ * @param transactional present if one of the batches that were read belongs to a transaction
  */
 public record ReplicaLog(
     long startOffset,
@@ -27,7 +30,9 @@ public record ReplicaLog(
     OptionalLong lastTimestampMs,
     OptionalLong localStartOffset,
     Optional<Boolean> sparse,
-    Optional<Boolean> epochsLost) {
+    Optional<Boolean> epochsLost,
+    OptionalLong mayBePurgedBefore,
+    Optional<Boolean> transactional) {
   /** The epoch of a log that knows none: nothing was written, or all records were deleted. */
   public static final int NO_EPOCH = -1;
 
@@ -54,6 +59,8 @@ public record ReplicaLog(
         lastTimestampMs,
         OptionalLong.empty(),
         Optional.empty(),
+        Optional.empty(),
+        OptionalLong.empty(),
         Optional.empty());
   }
 
@@ -108,7 +115,9 @@ public record ReplicaLog(
         lastTimestampMs,
         localStartOffset,
         sparse,
-        epochsLost);
+        epochsLost,
+        mayBePurgedBefore,
+        transactional);
   }
 
   public ReplicaLog withEpochsLost() {
@@ -120,7 +129,23 @@ public record ReplicaLog(
         lastTimestampMs,
         localStartOffset,
         sparse,
-        Optional.of(true));
+        Optional.of(true),
+        mayBePurgedBefore,
+        transactional);
+  }
+
+  public ReplicaLog possiblyPurgedBefore(OptionalLong offset) {
+    return new ReplicaLog(
+        startOffset,
+        endOffset,
+        epochs,
+        highWatermark,
+        lastTimestampMs,
+        localStartOffset,
+        sparse,
+        epochsLost,
+        offset,
+        transactional);
   }
 
   /** The same log without its records before this offset. */
@@ -133,7 +158,9 @@ public record ReplicaLog(
         lastTimestampMs,
         localStartOffset,
         sparse,
-        epochsLost);
+        epochsLost,
+        mayBePurgedBefore,
+        transactional);
   }
 
   /** The same log, whose records before this offset are only in tiered storage. */
@@ -147,7 +174,9 @@ public record ReplicaLog(
         lastTimestampMs,
         localStart > startOffset ? OptionalLong.of(localStart) : OptionalLong.empty(),
         sparse,
-        epochsLost);
+        epochsLost,
+        mayBePurgedBefore,
+        transactional);
   }
 
   /** True if it ends in message format v0 or v1, which has no leader epochs. */
@@ -171,7 +200,26 @@ public record ReplicaLog(
             lastTimestampMs,
             localStartOffset,
             Optional.of(true),
-            epochsLost)
+            epochsLost,
+            mayBePurgedBefore,
+            transactional)
+        : this;
+  }
+
+  /** The same log, marked as {@link #transactional} and {@link #sparse} if the condition holds. */
+  public ReplicaLog transactionalIf(boolean condition) {
+    return condition
+        ? new ReplicaLog(
+            startOffset,
+            endOffset,
+            epochs,
+            highWatermark,
+            lastTimestampMs,
+            localStartOffset,
+            Optional.of(true),
+            epochsLost,
+            mayBePurgedBefore,
+            Optional.of(true))
         : this;
   }
 }

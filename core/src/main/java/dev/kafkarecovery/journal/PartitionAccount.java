@@ -559,11 +559,15 @@ final class PartitionAccount {
     boolean lostUnsaved =
         terms.getOrDefault(RecordTotals.Term.UNSAVED, 0L)
             > terms.getOrDefault(RecordTotals.Term.ABANDONED, 0L);
-    return lostUnsaved
-        && (history.repairs().abortedIn(id)
-            || outages.stream()
-                .flatMap(outage -> outage.impact().stream())
-                .anyMatch(impact -> impact.openTransactions() > 0));
+    boolean anyWasOpen = history.repairs().abortedIn(id);
+    for (Outage outage : outages) {
+      // Only our own elections count the open transactions before a producer can end them.
+      boolean uncounted =
+          ledger.transactional() && !outage.change().byUs() && !outage.state().open();
+      anyWasOpen |=
+          uncounted || outage.impact().filter(impact -> impact.openTransactions() > 0).isPresent();
+    }
+    return lostUnsaved && anyWasOpen;
   }
 
   private void addUnread(Map<Integer, UnknownLoss.Cause> unread, OptionalLong from) {

@@ -293,7 +293,8 @@ public final class SalvageLedger {
         ambiguous ? OffsetSet.EMPTY : statuses.abandoned(),
         statuses.served(),
         statuses.revived(),
-        statuses.ledger().flawsOfLeaders());
+        statuses.ledger().flawsOfLeaders(),
+        ambiguous ? OffsetSet.EMPTY : statuses.ledger().mayBePurged());
   }
 
   /**

@@ -98,8 +98,20 @@ record SavedStatuses(
       if (ledger.anyReading() && save.getValue() < offsets.lastEpoch()) {
         current = current.union(ledger.records(offsets));
       }
+      current = current.union(committedBy(save.getKey(), offsets));
     }
     return current;
+  }
+
+  /** Returns the records of an older history whose commit markers a save holds. */
+  private static OffsetSet committedBy(Saved save, SavedOffsets offsets) {
+    if (offsets.epochs().isEmpty() || offsets.offsets().isEmpty()) {
+      return OffsetSet.EMPTY;
+    }
+    int firstEpoch = offsets.epochs().get(offsets.epochs().size() - 1).epoch();
+    return offsets(PartitionEvents.statuses(save))
+        .inEpochs(epoch -> epoch >= 0 && epoch < firstEpoch)
+        .from(offsets.offsets().ranges().get(0).from());
   }
 
   OffsetSet revived() {
@@ -122,7 +134,7 @@ record SavedStatuses(
     return recast(
         statuses,
         status -> status == RecordStatus.PENDING,
-        ledger.deleted(),
+        ledger.mayBePurged(),
         RecordStatus.POSSIBLY_RESENT);
   }
 

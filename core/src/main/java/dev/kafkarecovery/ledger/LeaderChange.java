@@ -25,7 +25,7 @@ public record LeaderChange(
     RETURNED
   }
 
-  boolean byUs() {
+  public boolean byUs() {
     return kind == Kind.ELECTED || kind == Kind.RECREATED_EMPTY;
   }
 }

@@ -27,6 +27,7 @@ import java.util.OptionalLong;
  * @param localStart present if the offsets before it are only in tiered storage
  * @param flawed the offsets that its broker may not serve after a start
  * @param writtenAt when its broker last ran on the disk, if it may have missed an election
+ * @param mayBePurgedBefore as in {@link ReplicaLog}
  */
 public record LogReading(
     int broker,
@@ -37,7 +38,8 @@ public record LogReading(
     List<Mark> marks,
     OptionalLong localStart,
     Optional<List<Offsets>> flawed,
-    Optional<Instant> writtenAt) {
+    Optional<Instant> writtenAt,
+    OptionalLong mayBePurgedBefore) {
   /** A disk can have hundreds of epochs, of which the shared older ones tell nothing. */
   private static final int RECENT_EPOCHS = 4;
 
@@ -61,7 +63,8 @@ public record LogReading(
     /** It has flaws, and each is {@link LogFlaw#repairable}. */
     REPAIRABLE,
     /** Its broker misstates where an epoch ends, so that followers truncate too little. */
-    EPOCHS_LOST
+    EPOCHS_LOST,
+    TRANSACTIONAL
   }
 
   /** Returns the reading of a replica; empty if it is unknown what it holds. */
@@ -92,7 +95,8 @@ public record LogReading(
             flawed.isEmpty() ? Optional.empty() : Optional.of(flawed),
             replica.onDisk() && !lastInSync
                 ? disks.lastUsed(replica.broker(), log)
-                : Optional.empty()));
+                : Optional.empty(),
+            log.mayBePurgedBefore()));
   }
 
   /** Returns the recent epochs, and those that show where the log leaves each other one. */
@@ -151,6 +155,9 @@ public record LogReading(
     if (replica.latestLog().flatMap(ReplicaLog::sparse).isPresent()) {
       marks.add(Mark.SPARSE);
     }
+    if (replica.latestLog().flatMap(ReplicaLog::transactional).isPresent()) {
+      marks.add(Mark.TRANSACTIONAL);
+    }
     if (replica.storage().flatMap(Replica.Storage::trimmed).isPresent()) {
       marks.add(Mark.TRIMMED);
     }
@@ -172,12 +179,22 @@ public record LogReading(
         List.of(),
         OptionalLong.empty(),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        OptionalLong.empty());
   }
 
   LogReading withFlaws(List<Offsets> offsets) {
     return new LogReading(
-        broker, start, end, committed, epochs, marks, localStart, Optional.of(offsets), writtenAt);
+        broker,
+        start,
+        end,
+        committed,
+        epochs,
+        marks,
+        localStart,
+        Optional.of(offsets),
+        writtenAt,
+        mayBePurgedBefore);
   }
 
   boolean is(Mark mark) {

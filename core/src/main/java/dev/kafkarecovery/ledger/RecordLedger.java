@@ -71,6 +71,7 @@ public final class RecordLedger {
   private OffsetSet differing = OffsetSet.EMPTY;
   private OptionalInt answeredIn = OptionalInt.empty();
   private boolean sparse;
+  private boolean transactional;
   private boolean cutUnseen;
 
   /** How many of the periods have begun, while the observations are taken in order. */
@@ -130,6 +131,7 @@ public final class RecordLedger {
     } else if (observation instanceof PartitionReading reading) {
       for (LogReading log : reading.logs()) {
         sparse |= log.is(LogReading.Mark.SPARSE);
+        transactional |= log.is(LogReading.Mark.TRANSACTIONAL);
         tree.add(log.epochs(), log.start(), log.is(LogReading.Mark.ON_DISK));
         for (LogReading other : reading.logs()) {
           if (other.lastEpoch() < log.lastEpoch()) {
@@ -297,6 +299,11 @@ public final class RecordLedger {
     return !observations.isEmpty();
   }
 
+  /** Whether any log was seen to have a transaction. */
+  public boolean transactional() {
+    return transactional;
+  }
+
   public OffsetSet records(SavedOffsets save) {
     return save.records(tree);
   }
@@ -320,7 +327,7 @@ public final class RecordLedger {
    * them.
    */
   public OffsetSet served() {
-    return leaders.served().union(deletedIn(OfflinePeriod::provesPurge));
+    return leaders.served().union(deletedIn(OfflinePeriod::provesPurge).minus(everDropped()));
   }
 
   /**
@@ -350,11 +357,18 @@ public final class RecordLedger {
     return OffsetSet.EMPTY;
   }
 
-  /** Returns the records on the disks of the {@link #holders}. */
+  /**
+   * Returns the records on the disks of the {@link #holders}, and on live replicas that have no
+   * leader to follow yet.
+   */
   public OffsetSet onDisks() {
     OffsetSet held = OffsetSet.EMPTY;
-    for (int broker : holders()) {
-      held = held.union(heldBy(broker).orElseThrow());
+    Set<Integer> holders = holders();
+    for (LogReading log : latest.values()) {
+      boolean waits = awaitsLeader() && !log.is(LogReading.Mark.REMEMBERED);
+      if (waits || holders.contains(log.broker())) {
+        held = held.union(heldBy(log.broker()).orElseThrow());
+      }
     }
     return held;
   }
@@ -420,10 +434,21 @@ public final class RecordLedger {
 
   /**
    * Returns the records of stale logs that the in-sync replicas no longer had when their outage
-   * began.
+   * began, and those of which a disk does not show whether they were purged.
    */
-  public OffsetSet deleted() {
-    return deletedIn(period -> true);
+  public OffsetSet mayBePurged() {
+    OffsetSet doubtful = deletedIn(period -> true);
+    for (Observation observation : observations) {
+      if (observation instanceof PartitionReading reading) {
+        for (LogReading log : reading.logs()) {
+          if (log.mayBePurgedBefore().isPresent()) {
+            doubtful =
+                doubtful.union(log.records(tree).before(log.mayBePurgedBefore().getAsLong()));
+          }
+        }
+      }
+    }
+    return doubtful;
   }
 
   private OffsetSet deletedIn(Predicate<OfflinePeriod> counts) {
@@ -436,7 +461,7 @@ public final class RecordLedger {
       }
       later = later.minus(written);
     }
-    return deleted.minus(everDropped());
+    return deleted;
   }
 
   /** The records that a leader had dropped before the outage which followed them. */

@@ -12,10 +12,21 @@ import dev.kafkarecovery.cluster.OffsetSet;
  * @param revived current records that one election dropped and a later one brought back, so that
  *     their producers may have sent them again
  * @param holes offsets that a leader was found to lack, although no cleaner removed them
+ * @param mayBePurged records that the in-sync replicas had deleted, or may have
  */
 public record KnownRecords(
-    OffsetSet current, OffsetSet abandoned, OffsetSet served, OffsetSet revived, OffsetSet holes) {
+    OffsetSet current,
+    OffsetSet abandoned,
+    OffsetSet served,
+    OffsetSet revived,
+    OffsetSet holes,
+    OffsetSet mayBePurged) {
   public static final KnownRecords NONE =
       new KnownRecords(
-          OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY, OffsetSet.EMPTY);
+          OffsetSet.EMPTY,
+          OffsetSet.EMPTY,
+          OffsetSet.EMPTY,
+          OffsetSet.EMPTY,
+          OffsetSet.EMPTY,
+          OffsetSet.EMPTY);
 }

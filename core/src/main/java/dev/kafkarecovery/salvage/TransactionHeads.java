@@ -4,10 +4,10 @@ import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -19,8 +19,9 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Saves the first batches of committed transactions that begin before a saved range. The leader has
- * them without their marker: an abort there hides them, and the cleaner then deletes them.
+ * Saves the batches of committed transactions that the leader has without their marker, which is in
+ * a saved range: an abort there hides them, and the cleaner then deletes them. They lie before the
+ * range, or in an older history that the election brings back.
  */
 public final class TransactionHeads {
   /** The search delays an election. What lies further back is read from the leader later. */
@@ -29,16 +30,23 @@ public final class TransactionHeads {
   private static final long FIRST_WINDOW = 256;
 
   private final ReadAhead.Reader log;
+  private final ReadAhead.Reader leader;
   private final long truncationOffset;
 
-  /** Producers whose transaction may have begun still earlier. */
-  private final Set<Long> sought = new HashSet<>();
+  /** The producer epoch of each commit marker whose transaction began outside the range. */
+  private final Map<Long, Short> committed = new HashMap<>();
 
   private final Map<Long, Long> firstOffsets = new HashMap<>();
+
+  /** The same in the leader's own history, where those batches end before {@link #revivedEnd}. */
+  private final Map<Long, Long> firstRevived = new HashMap<>();
+
+  private long revivedEnd;
   private long bytesRead;
 
-  private TransactionHeads(ReadAhead.Reader log, long truncationOffset) {
+  private TransactionHeads(ReadAhead.Reader log, ReadAhead.Reader leader, long truncationOffset) {
     this.log = log;
+    this.leader = leader;
     this.truncationOffset = truncationOffset;
   }
 
@@ -63,12 +71,17 @@ public final class TransactionHeads {
     return saved.deleted().isEmpty() && saved.abandonedFrom() > saved.range().from();
   }
 
-  static void save(Path salvage, SavedRange saved, ReadAhead.Reader log)
+  static void save(Path salvage, SavedRange saved, RangeSaver saver)
       throws IOException, InterruptedException {
-    if (saved.range().from() == 0 || saved.range().partition().internal() || !continuesLog(saved)) {
+    TruncatedRange range = saved.range();
+    if (range.partition().internal() || !continuesLog(saved)) {
       return;
     }
-    TransactionHeads heads = new TransactionHeads(log, saved.range().from());
+    TransactionHeads heads =
+        new TransactionHeads(
+            saver.reader(range),
+            saver.reader(range.on(range.leader(), range.from(), range.to())),
+            range.from());
     Set<Long> decided = new HashSet<>();
     SavedBatches.forEach(
         salvage,
@@ -79,11 +92,18 @@ public final class TransactionHeads {
               && decided.add(batch.producerId())
               && batch.isControlBatch()
               && TransactionOutcomes.marker(batch) == Kind.COMMIT_MARKER) {
-            heads.sought.add(batch.producerId());
+            heads.committed.put(batch.producerId(), batch.producerEpoch());
           }
         });
+    if (heads.committed.isEmpty()) {
+      return;
+    }
     heads.search();
-    if (!heads.firstOffsets.isEmpty()) {
+    if (range.leader() != range.broker() && range.leaderEnd().orElse(0) > range.from()) {
+      heads.searchLeader(
+          SavedBatches.epochs(salvage, saved).get(0).epoch(), range.leaderEnd().orElseThrow());
+    }
+    if (!heads.firstOffsets.isEmpty() || !heads.firstRevived.isEmpty()) {
       heads.copyTo(file(salvage, saved));
     }
   }
@@ -95,6 +115,7 @@ public final class TransactionHeads {
 
   /** Reads backwards, in windows that double. */
   private void search() throws InterruptedException {
+    Set<Long> sought = new HashSet<>(committed.keySet());
     long to = truncationOffset;
     for (long window = FIRST_WINDOW;
         !sought.isEmpty() && to > 0 && bytesRead < SEARCH_BYTES;
@@ -103,8 +124,10 @@ public final class TransactionHeads {
       Map<Long, Long> open = new HashMap<>();
       Set<Long> bounded = new HashSet<>();
       read(
+          log,
           from,
           to,
+          Integer.MAX_VALUE,
           batch -> {
             if (sought.contains(batch.producerId())) {
               if (isBoundary(batch)) {
@@ -122,40 +145,77 @@ public final class TransactionHeads {
     }
   }
 
+  /** Finds the transactions that are open where the leader's epochs reach that of the range. */
+  private void searchLeader(int savedEpoch, long leaderEnd) throws InterruptedException {
+    read(
+        leader,
+        truncationOffset,
+        leaderEnd,
+        savedEpoch,
+        batch -> {
+          Short markerEpoch = committed.get(batch.producerId());
+          if (markerEpoch == null) {
+            return;
+          }
+          if (batch.isControlBatch()
+              || !TransactionOutcomes.mayEnd(batch.producerEpoch(), markerEpoch)) {
+            firstRevived.remove(batch.producerId());
+          } else {
+            firstRevived.putIfAbsent(batch.producerId(), batch.baseOffset());
+            revivedEnd = batch.nextOffset();
+          }
+        });
+  }
+
   private void copyTo(Path file) throws IOException, InterruptedException {
     Path unfinished = file.resolveSibling(file.getFileName() + ".tmp");
     try (FileOutputStream out =
         new FileOutputStream(PrivateFiles.createIfMissing(unfinished).toFile())) {
-      read(
-          Collections.min(firstOffsets.values()),
-          truncationOffset,
-          batch -> {
-            if (batch.baseOffset() >= firstOffsets.getOrDefault(batch.producerId(), Long.MAX_VALUE)
-                && batch.lastOffset() < truncationOffset
-                && batch.isValid()) {
-              ByteBuffer bytes = ByteBuffer.allocate(batch.sizeInBytes());
-              batch.writeTo(bytes);
-              try {
-                out.write(bytes.array());
-              } catch (IOException e) {
-                throw new SalvageException("%s cannot be written".formatted(unfinished), e);
-              }
-            }
-          });
+      copy(log, firstOffsets, truncationOffset, out);
+      copy(leader, firstRevived, revivedEnd, out);
       out.getFD().sync();
+    } catch (UncheckedIOException e) {
+      throw new SalvageException("%s cannot be written".formatted(unfinished), e.getCause());
     }
     Utils.atomicMoveWithFallback(unfinished, file);
   }
 
-  private void read(long from, long to, Consumer<RecordBatch> visitor) throws InterruptedException {
+  /** Copies each producer's batches from its first offset on. */
+  private void copy(ReadAhead.Reader source, Map<Long, Long> first, long end, FileOutputStream out)
+      throws InterruptedException {
+    read(
+        source,
+        first.values().stream().reduce(end, Math::min),
+        end,
+        Integer.MAX_VALUE,
+        batch -> {
+          if (batch.baseOffset() >= first.getOrDefault(batch.producerId(), Long.MAX_VALUE)
+              && batch.lastOffset() < end
+              && batch.isValid()) {
+            ByteBuffer bytes = ByteBuffer.allocate(batch.sizeInBytes());
+            batch.writeTo(bytes);
+            try {
+              out.write(bytes.array());
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          }
+        });
+  }
+
+  /** Visits the batches up to an offset, or up to the first of a leader epoch. */
+  private void read(
+      ReadAhead.Reader source, long from, long to, int epoch, Consumer<RecordBatch> visitor)
+      throws InterruptedException {
     for (long position = from; position < to; ) {
-      LogChunk chunk = log.read(position);
+      LogChunk chunk = source.read(position);
       bytesRead += chunk.batches().remaining();
       long next = chunk.startOffset();
       for (RecordBatch batch : MemoryRecords.readableRecords(chunk.batches()).batches()) {
-        if (batch.baseOffset() < to) {
-          visitor.accept(batch);
+        if (batch.baseOffset() >= to || batch.partitionLeaderEpoch() >= epoch) {
+          return;
         }
+        visitor.accept(batch);
         next = batch.nextOffset();
       }
       position = next > position ? next : to;

@@ -50,6 +50,14 @@ public final class TransactionOutcomes implements AutoCloseable {
     return outcome == COMMITTED ? Kind.COMMITTED : outcome == ABORTED ? Kind.ABORTED : Kind.OPEN;
   }
 
+  /**
+   * Whether a marker can be that of a batch's transaction, whose end raises the epoch by at most
+   * one.
+   */
+  public static boolean mayEnd(short producerEpoch, short markerEpoch) {
+    return markerEpoch == producerEpoch || markerEpoch == producerEpoch + 1;
+  }
+
   /** The marker in a control batch, which compaction may have emptied. */
   public static Kind marker(RecordBatch batch) {
     Iterator<Record> records = batch.iterator();

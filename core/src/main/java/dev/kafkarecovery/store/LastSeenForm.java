@@ -74,7 +74,9 @@ record LastSeenForm(
               form.lastWriteMs,
               form.localStart,
               form.sparse,
-              /* epochsLost= */ Optional.empty()),
+              /* epochsLost= */ Optional.empty(),
+              /* mayBePurgedBefore= */ OptionalLong.empty(),
+              /* transactional= */ Optional.empty()),
           form.onDisk.orElse(false));
     }
   }

@@ -249,7 +249,9 @@ public final class Partitions {
         log.lastTimestampMs(),
         log.localStartOffset(),
         log.sparse(),
-        log.epochsLost());
+        log.epochsLost(),
+        log.mayBePurgedBefore(),
+        log.transactional());
   }
 
   /** The log that these epochs make. */

@@ -85,6 +85,18 @@ final class RecordLedgerTest {
   }
 
   @Test
+  void a_live_replica_has_its_dropped_records_while_it_has_no_leader() {
+    PartitionState led = pay().alive(1, "0:50 2:90").onDisk(3, "0:60").leader(1).isr(1).build();
+    seen.add(PartitionReading.besideLeader(led, ElectionSources.NONE));
+    PartitionState offline =
+        pay().dead(1).alive(3, "0:60").alive(2, "0:50 2:90").isr(1).passedOn(3).build();
+    seen.add(PartitionReading.ofOffline(offline, ElectionSources.NONE).orElseThrow());
+
+    assertThat(ledger().onDisks().from(50).inEpochs(epoch -> epoch == 0))
+        .isEqualTo(OffsetSet.of(0, 50, 60));
+  }
+
+  @Test
   void an_answer_at_the_log_start_proves_nothing() {
     elect(pay().alive(1, "0:100").onDisk(3, "0:150").isr(3).build(), 1);
     answer(5, 200, Map.of(0, new EpochEnd(0, 200)));

@@ -15,6 +15,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +35,7 @@ final class LogScan {
   private final Set<String> damage;
   private final LogFlawCollector plain;
   private final SegmentCache cache;
+  private OptionalLong mayBePurgedBefore = OptionalLong.empty();
 
   /**
    * @param damage takes each sign that the log held more than can be read
@@ -96,7 +98,8 @@ final class LogScan {
                     ? OptionalLong.empty()
                     : OptionalLong.of(last.maxTimestamp()))
             .offloadedBefore(localStart)
-            .sparseIf(
+            .possiblyPurgedBefore(mayBePurgedBefore)
+            .transactionalIf(
                 (last != null && last.transactional())
                     || (first != null && first.transactional())));
   }
@@ -162,7 +165,8 @@ final class LogScan {
    * Kafka moves the first entry of the epoch checkpoint with the log start at once, and writes the
    * log start checkpoint up to a minute later.
    */
-  private long start(@Nullable BatchHeader first, long end, boolean mayBeTiered) {
+  private long start(@Nullable BatchHeader first, long end, boolean mayBeTiered)
+      throws IOException {
     long localStart = segments.present().firstKey();
     long start = directory.logStarts().offset(id).filter(offset -> offset <= end).orElse(0L);
     if (epochFile.offsets().isEmpty()) {
@@ -176,36 +180,48 @@ final class LogScan {
           directory.logStarts().written().filter(epochsWritten::isAfter).isPresent()
               ? byEpochs
               : start;
-    } else if (byEpochs <= localStart
-        || (byEpochs <= end && deletedBefore(byEpochs, first, epochsWritten))) {
+    } else if (byEpochs <= localStart) {
       start = byEpochs;
+    } else if (byEpochs <= end && first != null && mayBeDeleted(byEpochs, first, epochsWritten)) {
+      if (mayHaveStartedAt(byEpochs, first)) {
+        mayBePurgedBefore = OptionalLong.of(byEpochs);
+      } else {
+        start = byEpochs;
+      }
     }
     return mayBeTiered && byEpochs < localStart ? start : Math.max(start, localStart);
   }
 
   /**
-   * Whether batches before the first epoch entry were deleted. They were not if they predate leader
-   * epochs, or if a later log start checkpoint keeps them, as after the epoch file was rebuilt.
+   * Whether batches before the first epoch entry may have been deleted. They were not if they
+   * predate leader epochs, or if a later log start checkpoint keeps them, as after the epoch file
+   * was rebuilt.
    */
-  private boolean deletedBefore(long offset, @Nullable BatchHeader first, Instant epochsWritten) {
+  private boolean mayBeDeleted(long offset, BatchHeader first, Instant epochsWritten) {
     // A clean shutdown writes the log starts as they are.
     Instant current =
         plain.closedCleanly() ? epochsWritten : epochsWritten.plus(LOG_START_INTERVAL);
-    return first != null
-        && first.baseOffset() < offset
+    return first.baseOffset() < offset
         && first.epoch() >= 0
-        && !directory.logStarts().writtenAfter(current)
-        && !startedAt(offset);
+        && !directory.logStarts().writtenAfter(current);
   }
 
   /**
-   * Whether the broker has loaded this log with that end, so that a lost epoch file would begin
-   * there. Kafka writes a producer snapshot at each start and stop, and otherwise only for a new
-   * segment.
+   * Whether the broker may have loaded this log with that end, so that a lost epoch file would
+   * begin there. A start leaves a producer snapshot, until the next one removes it, and a leader
+   * begins a new epoch.
    */
-  private boolean startedAt(long offset) {
-    return !segments.present().containsKey(offset)
-        && SegmentFiles.file(folder, offset, "snapshot").exists();
+  private boolean mayHaveStartedAt(long offset, BatchHeader first) throws IOException {
+    if (SegmentFiles.file(folder, offset, "snapshot").exists()) {
+      return true;
+    }
+    int epoch = epochFile.epochStarts().firstKey();
+    if (first.epoch() >= epoch) {
+      return false;
+    }
+    NavigableMap<Integer, Long> written = new TreeMap<>();
+    scanEpochs(written);
+    return written.getOrDefault(epoch, Long.MAX_VALUE) >= offset;
   }
 
   /** All leader epochs with their ends, newest first; none for message format v0 or v1. */

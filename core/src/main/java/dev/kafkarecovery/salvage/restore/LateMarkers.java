@@ -3,21 +3,22 @@ package dev.kafkarecovery.salvage.restore;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
-import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.TransactionOutcomes;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
- * Finds in the leader's log, and in what later outages have cut from it, how the transactions ended
- * that are open in the salvage.
+ * Finds how the saved transactions ended that a leader epoch left open. A transaction's own marker
+ * is its producer's next one in time, whichever log has it. A log that lacks that marker continues
+ * with an abort by an operator, or with the marker of a later transaction.
  */
 final class LateMarkers {
   private record Ended(Position first, Position marker, Kind kind) {}
@@ -27,16 +28,21 @@ final class LateMarkers {
   private final Set<Long> awaited = new HashSet<>();
   private final Map<Long, List<Ended>> ended = new HashMap<>();
 
-  /**
-   * The newest range of each outage that the leader's batches have not passed yet, oldest first.
-   */
-  private final Deque<RangeOutline> ahead = new ArrayDeque<>();
+  /** For each leader epoch that is not passed yet, the range that has most of it. */
+  private final TreeMap<Integer, RangeOutline> ahead = new TreeMap<>();
 
-  LateMarkers(List<RangeOutline> ranges) {
-    for (RangeOutline range :
-        ranges.stream().sorted(RangeOutline.OLDEST_FIRST.reversed()).toList()) {
-      if (ahead.isEmpty() || range.lastEpoch() < ahead.getFirst().firstEpoch()) {
-        ahead.addFirst(range);
+  /** The offset after the leader's last batch of each epoch. */
+  private final Map<Integer, Long> leaderEnds;
+
+  LateMarkers(List<RangeOutline> ranges, Map<Integer, Long> leaderEnds) {
+    this.leaderEnds = leaderEnds;
+    for (RangeOutline range : ranges) {
+      for (int epoch : range.epochEnds.keySet()) {
+        Comparator<RangeOutline> best =
+            Comparator.<RangeOutline>comparingLong(outline -> outline.endOf(epoch))
+                .thenComparing(RangeOutline::inSync)
+                .thenComparing(outline -> outline.unfinishedAfter(epoch).size());
+        ahead.merge(epoch, range, BinaryOperator.maxBy(best));
       }
     }
   }
@@ -47,20 +53,41 @@ final class LateMarkers {
     follow(batch);
   }
 
-  /** Takes the saved ranges that were written before this epoch. */
-  void passEpochsBefore(int epoch) {
-    while (!ahead.isEmpty() && ahead.getFirst().lastEpoch() < epoch) {
-      RangeOutline range = ahead.removeFirst();
-      if (!open.isEmpty()) {
-        range.forEachBatch(this::follow);
+  /** Takes the saved batches that were written before this epoch. */
+  void passEpochsBefore(int limit) {
+    while (!ahead.isEmpty() && ahead.firstKey() < limit) {
+      int first = ahead.firstKey();
+      RangeOutline range = ahead.firstEntry().getValue();
+      int last = first;
+      while (!ahead.isEmpty()
+          && ahead.firstKey() < limit
+          && range.equals(ahead.firstEntry().getValue())) {
+        last = ahead.pollFirstEntry().getKey();
       }
-      continued.clear();
-      // The transaction of a lagging replica may have ended in a log that was not saved.
-      if (range.saved.election().map(SavedRange.Election::inSync).orElse(true)) {
-        range.unfinished.forEach(open::putIfAbsent);
-      } else {
-        open.clear();
-      }
+      pass(range, first, last);
+    }
+  }
+
+  private void pass(RangeOutline range, int firstEpoch, int lastEpoch) {
+    if (!open.isEmpty()) {
+      range.forEachBatch(
+          batch -> {
+            int epoch = batch.partitionLeaderEpoch();
+            if (firstEpoch <= epoch && epoch <= lastEpoch) {
+              follow(batch);
+            }
+          });
+    }
+    continued.clear();
+    if (leaderEnds.getOrDefault(lastEpoch, 0L) > range.endOf(lastEpoch)) {
+      // The leader has more of this epoch, and may have ended the range's transactions in it.
+      return;
+    }
+    // The transaction of a lagging replica may have ended in a log that was not saved.
+    if (range.inSync()) {
+      range.unfinishedAfter(lastEpoch).forEach(open::putIfAbsent);
+    } else {
+      open.clear();
     }
   }
 
@@ -70,11 +97,10 @@ final class LateMarkers {
       return;
     }
     open.remove(batch.producerId());
-    int bumps = batch.producerEpoch() - transaction.producerEpoch();
     if (batch.isControlBatch()) {
       Kind marker = TransactionOutcomes.marker(batch);
-      // Ending a transaction raises the producer's epoch by at most one.
-      if ((bumps == 0 || bumps == 1) && marker != Kind.OTHER_MARKER) {
+      if (TransactionOutcomes.mayEnd(transaction.producerEpoch(), batch.producerEpoch())
+          && marker != Kind.OTHER_MARKER) {
         Position at =
             new Position(
                 transaction.first().partition(), batch.partitionLeaderEpoch(), batch.baseOffset());
@@ -86,7 +112,8 @@ final class LateMarkers {
                     at,
                     marker == Kind.ABORT_MARKER ? Kind.ABORTED : Kind.COMMITTED));
       }
-    } else if (bumps == 0 && batch.baseSequence() <= transaction.lastSequence() + 1L) {
+    } else if (batch.producerEpoch() == transaction.producerEpoch()
+        && batch.baseSequence() <= transaction.lastSequence() + 1L) {
       continued.add(batch.producerId());
       // After a gap, the next marker could belong to a later transaction.
       open.put(
@@ -100,7 +127,7 @@ final class LateMarkers {
   }
 
   SalvagedRecord resolve(SalvagedRecord record) {
-    if (record.kind() == Kind.OPEN) {
+    if (record.kind() != Kind.PLAIN) {
       for (Ended end : ended.getOrDefault(record.producerId(), List.of())) {
         if (end.first().compareTo(record.position()) <= 0
             && record.position().compareTo(end.marker()) < 0) {

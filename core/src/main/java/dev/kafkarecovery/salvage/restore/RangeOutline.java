@@ -16,7 +16,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** What the batch headers of one saved range say. */
 final class RangeOutline {
-  /** A transaction that has no marker in the range. */
+  /** A transaction that has no marker in the range so far. */
   record Unfinished(Position first, int lastLeaderEpoch, short producerEpoch, int lastSequence) {}
 
   static final Comparator<RangeOutline> OLDEST_FIRST =
@@ -29,7 +29,10 @@ final class RangeOutline {
   /** The offset after each leader epoch's last batch. */
   final TreeMap<Integer, Long> epochEnds = new TreeMap<>();
 
-  final Map<Long, Unfinished> unfinished = new HashMap<>();
+  private final Map<Long, Unfinished> unfinished = new HashMap<>();
+
+  /** Those at the end of each leader epoch but the last. */
+  private final Map<Integer, Map<Long, Unfinished>> unfinishedEarlier = new HashMap<>();
 
   private long maxTimestampMs = -1;
   private long firstTimestampMs = Long.MAX_VALUE;
@@ -58,6 +61,9 @@ final class RangeOutline {
     passGapsBefore(batch.baseOffset());
     end = batch.nextOffset();
     int epoch = batch.partitionLeaderEpoch();
+    if (epoch > lastEpoch() && !unfinished.isEmpty()) {
+      unfinishedEarlier.put(lastEpoch(), Map.copyOf(unfinished));
+    }
     epochEnds.put(epoch, batch.nextOffset());
     maxTimestampMs = Math.max(maxTimestampMs, batch.maxTimestamp());
     firstTimestampMs = Math.min(firstTimestampMs, batch.maxTimestamp());
@@ -76,6 +82,16 @@ final class RangeOutline {
     }
   }
 
+  /** Returns the transactions that are open at the end of one of its epochs, by producer. */
+  Map<Long, Unfinished> unfinishedAfter(int epoch) {
+    return epoch == lastEpoch() ? unfinished : unfinishedEarlier.getOrDefault(epoch, Map.of());
+  }
+
+  /** Whether its replica had every committed record, as far as is known. */
+  boolean inSync() {
+    return saved.election().map(SavedRange.Election::inSync).orElse(true);
+  }
+
   boolean hasMarkers() {
     return hasMarkers;
   }
@@ -87,6 +103,10 @@ final class RangeOutline {
 
   long firstTimestampMs() {
     return firstTimestampMs;
+  }
+
+  long endOf(int epoch) {
+    return epochEnds.getOrDefault(epoch, 0L);
   }
 
   int firstEpoch() {

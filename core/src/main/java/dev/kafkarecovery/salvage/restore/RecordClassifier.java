@@ -33,6 +33,9 @@ final class RecordClassifier implements AutoCloseable {
   /** The first records of cut transactions, which the leader has or had. */
   private final PositionSet heads = new PositionSet();
 
+  /** Those of the first records that lie before the histories diverge. */
+  private final PositionSet sharedHeads = new PositionSet();
+
   private final PositionSet takenPositions = new PositionSet();
   private final SpillMap takenSequences = new SpillMap();
   private final List<RecordStatus> uncertainties = new ArrayList<>();
@@ -97,6 +100,9 @@ final class RecordClassifier implements AutoCloseable {
           if (!visited.contains(record.position())) {
             visited.add(record.position());
             heads.add(record.position());
+            if (split.shares(record)) {
+              sharedHeads.add(record.position());
+            }
             visitor.accept(record);
           }
         });
@@ -151,7 +157,7 @@ final class RecordClassifier implements AutoCloseable {
   /** How the target already has this record; PENDING if it does not. */
   private RecordStatus find(SalvagedRecord record) {
     Position position = record.position();
-    boolean head = heads.contains(position);
+    boolean head = sharedHeads.contains(position);
     RecordStatus resent =
         home && !head ? log.resends.orElseThrow().judge(record) : RecordStatus.PENDING;
     if (log.restored.contains(position)) {
@@ -223,6 +229,9 @@ final class RecordClassifier implements AutoCloseable {
    * save does not know where the elected log ended, so the log and the journal come before it.
    */
   private boolean copyMayBeDeleted(Position position) {
+    if (source.known().mayBePurged().contains(position.leaderEpoch(), position.offset())) {
+      return true;
+    }
     if (!log.deletedSince()) {
       return log.overtook(position.offset());
     }
@@ -289,6 +298,7 @@ final class RecordClassifier implements AutoCloseable {
   @Override
   public void close() {
     heads.close();
+    sharedHeads.close();
     takenPositions.close();
     takenSequences.close();
   }

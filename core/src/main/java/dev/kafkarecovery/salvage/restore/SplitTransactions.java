@@ -47,6 +47,9 @@ final class SplitTransactions {
    */
   private final long cut;
 
+  /** The offset after the last of the copied batches. */
+  private long end;
+
   /**
    * @param outline of a range that continues the leader's log without a gap
    */
@@ -85,7 +88,13 @@ final class SplitTransactions {
             .filter(first -> first <= cut && !firstMarkers.isEmpty())
             .min();
 
-    forEachCopied(batch -> copied.putIfAbsent(batch.producerId(), batch.baseOffset()));
+    forEachCopied(
+        batch -> {
+          end = Math.max(end, batch.nextOffset());
+          if (batch.baseOffset() < range.from()) {
+            copied.putIfAbsent(batch.producerId(), batch.baseOffset());
+          }
+        });
     // The cleaner removes an aborted transaction together with the note of it.
     Map<Long, Long> cleaned = new HashMap<>(copied);
     leaderBatches(copied)
@@ -141,6 +150,15 @@ final class SplitTransactions {
   /** The offset of the first record; the truncation offset if there is none. */
   long start() {
     return Math.min(first(hidden), first(copied));
+  }
+
+  long end() {
+    return end;
+  }
+
+  /** Whether one of the first records lies before the range, where both logs are the same. */
+  boolean shares(SalvagedRecord record) {
+    return record.position().offset() < range.from();
   }
 
   /** Whether the first records belong before this saved one. */

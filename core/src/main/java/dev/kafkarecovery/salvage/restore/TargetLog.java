@@ -114,7 +114,7 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
     sources = SourceTopic.of(task);
 
     reader = new TargetReader(id, this);
-    markers = new LateMarkers(home);
+    markers = new LateMarkers(home, epochEnds);
     resends =
         task.home()
             .map(
@@ -376,7 +376,8 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
 
   @Override
   public void aborted(long producerId, long first, long after) {
-    if (home.stream().anyMatch(range -> first < range.saved.range().to())) {
+    if (home.stream().anyMatch(range -> first < range.saved.range().to())
+        || splits.stream().anyMatch(split -> first < split.end())) {
       aborted.computeIfAbsent(producerId, any -> new TreeMap<>()).put(first, after);
     }
   }

@@ -130,10 +130,10 @@ class CrashedDiskTest {
   void deleted_records_do_not_count_while_the_log_start_checkpoint_is_stale() throws Exception {
     disk.log(P).fill(0, 100).fill(1, 130);
     write(STARTS, "0\n0\n", -30);
-    write(EPOCHS, "0\n1\n1 100\n", 0);
+    write(EPOCHS, "0\n1\n1 110\n", 0);
 
-    sound(100, 130);
-    assertThat(batches()).containsExactly(100L, 110L, 120L);
+    sound(110, 130);
+    assertThat(batches()).containsExactly(110L, 120L);
   }
 
   @Test
@@ -146,20 +146,28 @@ class CrashedDiskTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, false, 0", "false, true, 0", "false, false, 110"})
-  void a_recent_first_epoch_entry_is_no_purge_after_a_clean_stop_or_where_the_broker_started(
-      boolean clean, boolean startedThere, long start) throws Exception {
+  @CsvSource({
+    "110, true, false, 0, -1",
+    "110, false, true, 0, 110",
+    "100, false, false, 0, 100",
+    "110, false, false, 110, -1"
+  })
+  void a_recent_first_epoch_entry_is_no_certain_purge_where_the_broker_may_have_started(
+      long entry, boolean clean, boolean snapshot, long start, long doubtful) throws Exception {
     DiskFolder.Log log = disk.log(P).fill(0, 100).fill(1, 130);
-    if (startedThere) {
+    if (snapshot) {
       Files.createFile(log.folder.resolve("%020d.snapshot".formatted(110)));
     }
-    write(EPOCHS, "0\n1\n1 110\n", -5);
+    write(EPOCHS, "0\n1\n1 " + entry + "\n", -5);
     write(STARTS, "0\n0\n", 0);
     if (clean) {
       write(".kafka_cleanshutdown", "", 0);
     }
 
-    assertThat(replica().log().asOptional().orElseThrow().startOffset()).isEqualTo(start);
+    ReplicaLog read = replica().log().asOptional().orElseThrow();
+
+    assertThat(List.of(read.startOffset(), read.mayBePurgedBefore().orElse(-1)))
+        .containsExactly(start, doubtful);
   }
 
   @Test
