@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -188,22 +189,13 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
       ClusterHealth health, Map<Integer, List<TopicPartition>> replicas, Duration timeLimit)
       throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
-    Map<Integer, Node> nodes = new Leaders(brokers, health).nodes();
-    nodes.keySet().retainAll(replicas.keySet());
-    Map<Integer, Map<TopicPartition, Observed<Long>>> ends = new HashMap<>();
-    brokers
-        .askAll(
-            nodes,
-            id ->
-                broker ->
-                    new ReplicaFetcher(broker, deadline)
-                        .offsets(
-                            replicas.getOrDefault(id, List.of()),
-                            RawRequests.DEBUGGING_REPLICA,
-                            ListOffsetsRequest.LATEST_TIMESTAMP),
-            deadline)
-        .forEach((id, answer) -> answer.asOptional().ifPresent(found -> ends.put(id, found)));
-    return ends;
+    return askEach(
+        health,
+        replicas,
+        (fetcher, ids) ->
+            fetcher.offsets(
+                ids, RawRequests.DEBUGGING_REPLICA, ListOffsetsRequest.LATEST_TIMESTAMP),
+        deadline);
   }
 
   @Override
@@ -213,21 +205,40 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
       Duration timeLimit)
       throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
+    return askEach(
+        health,
+        records,
+        (fetcher, dropped) ->
+            new TruncationReader(fetcher, id -> health.partition(id).orElseThrow().topicId())
+                .notTruncated(dropped),
+        deadline);
+  }
+
+  private interface ReplicaQuestion<S, A> {
+    A ask(ReplicaFetcher fetcher, S subject) throws BrokerException, InterruptedException;
+  }
+
+  /** Asks each live broker about its own subject; leaves out those that do not answer. */
+  private <S, A> Map<Integer, A> askEach(
+      ClusterHealth health,
+      Map<Integer, S> subjects,
+      ReplicaQuestion<S, A> question,
+      Deadline deadline)
+      throws InterruptedException {
     Map<Integer, Node> nodes = new Leaders(brokers, health).nodes();
-    nodes.keySet().retainAll(records.keySet());
-    Map<Integer, Map<TopicPartition, OffsetSet>> left = new HashMap<>();
+    nodes.keySet().retainAll(subjects.keySet());
+    Map<Integer, A> answers = new HashMap<>();
     brokers
-        .askAll(
+        .<A>askAll(
             nodes,
             id ->
                 broker ->
-                    new TruncationReader(
-                            new ReplicaFetcher(broker, deadline),
-                            partition -> health.partition(partition).orElseThrow().topicId())
-                        .notTruncated(records.getOrDefault(id, Map.of())),
+                    question.ask(
+                        new ReplicaFetcher(broker, deadline),
+                        Objects.requireNonNull(subjects.get(id))),
             deadline)
-        .forEach((id, answer) -> answer.asOptional().ifPresent(found -> left.put(id, found)));
-    return left;
+        .forEach((id, answer) -> answer.asOptional().ifPresent(found -> answers.put(id, found)));
+    return answers;
   }
 
   @Override
