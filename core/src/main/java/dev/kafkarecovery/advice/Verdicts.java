@@ -115,6 +115,9 @@ final class Verdicts {
               List.of(new StartRisk(StartRisk.Kind.ELECTION_SUSPECTED, suspected, List.of(), "")));
     }
     boolean outOfDate = outOfDate(node, own, verdict, evidence);
+    if (outOfDate) {
+      verdict = verdict.afterElections(node, StartVerdict.offlineOn(node, own));
+    }
     UnaryOperator<StartVerdict> limited =
         known -> withLimits(known.withLost(lost), outOfDate, evidence);
     Optional<Remedy> remedy =

@@ -136,6 +136,21 @@ public record StartVerdict(
         : this;
   }
 
+  /**
+   * Leaves out what held only while partitions had no leader. The node's start no longer decides
+   * which log they keep, so other brokers' records are not at stake.
+   */
+  public StartVerdict afterElections(int node, Set<TopicPartition> stillOffline) {
+    Set<TopicPartition> led = new HashSet<>(offline);
+    led.removeAll(stillOffline);
+    List<LogTail> tails = new ArrayList<>(unsaved);
+    tails.removeIf(tail -> tail.broker() != node && led.contains(tail.id()));
+    List<StartRisk> left = new ArrayList<>(risks);
+    left.removeIf(
+        risk -> risk.kind() == StartRisk.Kind.NOT_IN_SYNC && led.containsAll(risk.partitions()));
+    return new StartVerdict(left, tails, offline, live);
+  }
+
   public StartVerdict withUnsaved(List<LogTail> tails) {
     return new StartVerdict(risks, tails, offline, live);
   }

@@ -7,7 +7,9 @@ import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.MissingEvidence;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -15,6 +17,7 @@ import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.journal.RecordsAtRisk;
+import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.text.results.RepairText;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
 import java.nio.file.Path;
@@ -225,6 +228,28 @@ final class StepListTest {
     console.refresh();
 
     assertThat(console.session.state().verdict(4).orElseThrow().outcome().startable()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "4, true"})
+  void after_an_election_the_old_verdict_asks_only_for_a_save_of_its_own_broker(
+      int holder, boolean saves) {
+    ConsoleRig console = show(Scene.CONNECTING);
+    Partitions logs = partition("orders", 0).alive(1, "0:9").onDisk(4, "0:9").isr(4);
+    PartitionState offline = logs.build();
+    LogTail tail = LogTail.of(offline, offline.replica(holder).orElseThrow(), 5);
+    StartVerdict old = new StartVerdict(List.of(), List.of(tail), Set.of(ORDERS), Set.of(1));
+    console.recovery.put(4, Advised.node(4, BrokerRecovery.State.UNKNOWN, old));
+    console.cluster.put(logs);
+    console.refresh();
+    assertThat(console.session.state().verdict(4).orElseThrow().step())
+        .isEqualTo(StartAdvice.Need.SAVE);
+
+    console.cluster.put(logs.leader(1).isr(1));
+    console.refresh();
+
+    StartAdvice now = console.session.state().verdict(4).orElseThrow();
+    assertThat(now.step()).isEqualTo(saves ? StartAdvice.Need.SAVE : StartAdvice.Need.CHECK);
   }
 
   @Test
