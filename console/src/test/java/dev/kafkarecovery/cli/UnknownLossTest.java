@@ -187,6 +187,21 @@ final class UnknownLossTest extends RestoreFixture {
     assertThat(causes(sum("check"))).isEqualTo(cause);
   }
 
+  @ParameterizedTest
+  @CsvSource({"0:11, true", "0:10, false"})
+  void the_report_warns_of_an_abort_marker_only_if_the_election_truncated_something(
+      String disk, boolean warns) {
+    rig.cluster.put(pay().alive(1, "0:10").onDisk(3, disk).isr(3));
+    rig.cluster.commit(
+        new AffectedClients(
+            Map.of(), Map.of(RestoreRig.PAY, Map.of(1, 1)), /* complete= */ true, Map.of()));
+    sum("elect --all-offline-partitions --yes --salvage-dir none");
+    rig.cluster.put(pay().alive(1, "0:10").alive(3, "0:10").leader(1).isr(1, 3).passedOn(1));
+    sum("check");
+
+    assertThat(incident.tables().contains("abort marker")).isEqualTo(warns);
+  }
+
   @Test
   void a_tail_alone_does_not_show_all_that_the_last_leader_had() throws IOException {
     rig.cluster.put(

@@ -68,7 +68,7 @@ public final class RestoreText {
     List<TopicPartition> abandoned = targets(proposal, PartitionReview::restoresAbandoned);
     if (!abandoned.isEmpty()) {
       lines.add(
-          "This includes records of %s that their save took for abandoned. The election that dropped them is known too, so they count as lost in this incident."
+          "This includes records of %s that their save took for abandoned. The election that dropped them is known too, so they belong to this incident."
               .formatted(Words.partitions(abandoned)));
     }
     long renewed = proposal.partitions().stream().mapToLong(PartitionReview::renewed).sum();

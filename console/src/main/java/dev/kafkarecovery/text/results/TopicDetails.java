@@ -155,7 +155,7 @@ record TopicDetails(IncidentReport report) {
   }
 
   /** The table of saves has the offsets and times that an outage's own count lacks. */
-  private static String orSaves(String cell, boolean anySaved) {
+  static String orSaves(String cell, boolean anySaved) {
     return anySaved && cell.equals(ImpactText.UNKNOWN) ? "see the saved ranges" : cell;
   }
 

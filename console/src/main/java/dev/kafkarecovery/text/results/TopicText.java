@@ -132,10 +132,17 @@ record TopicText(IncidentReport report) {
   }
 
   private Optional<String> openTransactions(Topic topic, Outage outage) {
-    boolean open = outage.impact().isPresent() && outage.impact().get().openTransactions() > 0;
-    return open && !transactionsEnded(topic)
-        ? Optional.of("open transactions at the election may block read_committed consumers.")
-        : Optional.empty();
+    Impact impact = outage.impact().orElse(null);
+    if (impact == null || impact.openTransactions() == 0) {
+      return Optional.empty();
+    }
+    if (!transactionsEnded(topic)) {
+      return Optional.of("open transactions at the election may block read_committed consumers.");
+    }
+    return impact.loss().none()
+        ? Optional.empty()
+        : Optional.of(
+            "transactions were open at the election. If one lost its abort marker, and its producer committed before a repair, its records have become readable.");
   }
 
   private static Optional<String> choice(Outage outage) {

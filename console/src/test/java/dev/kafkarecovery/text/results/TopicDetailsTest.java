@@ -48,6 +48,13 @@ final class TopicDetailsTest {
         .isEqualTo(mayInclude);
   }
 
+  @ParameterizedTest
+  @CsvSource({"unknown, true, false", "unknown, false, true", "10-11, true, true"})
+  void a_cell_is_not_unknown_above_the_saves_of_its_partition(
+      String cell, boolean anySaved, boolean kept) {
+    assertThat(TopicDetails.orSaves(cell, anySaved).equals(cell)).isEqualTo(kept);
+  }
+
   private static Outage outage(int partition, long lost, boolean byOthers) {
     ExternalElection election =
         new ExternalElection(
