@@ -65,7 +65,7 @@ public record WaitOrElectText(WaitOrElect choice) {
           text.records(current)
               + (TopicKind.suggestsApplication(topic)
                   ? " saved, but may be left out"
-                  : " to restore, out of order"));
+                  : " to restore, after any new ones"));
     }
     if (abandoned > 0) {
       parts.add(text.records(abandoned, "abandoned record") + " saved");

@@ -68,16 +68,17 @@ public final class OverrideText {
   }
 
   /** Empty if no record is known to be lost. */
-  public static String warning(DataLoss loss) {
+  public static String warning(int leader, DataLoss loss) {
     if (loss.lost().orElse(0) == 0) {
       return "";
     }
     return loss.revived() > 0
-        ? "This removes %s, and brings back %s that an earlier election had dropped."
+        ? "Electing %d removes %s, and brings back %s that an earlier election had dropped."
             .formatted(
+                leader,
                 LossText.records(loss, loss.lost().getAsLong(), "current record"),
                 LossText.records(loss, loss.revived(), "record"))
-        : "This removes %s from the partition."
-            .formatted(LossText.records(loss, loss.lost().getAsLong(), "current record"));
+        : "Electing %d removes %s from the partition."
+            .formatted(leader, LossText.records(loss, loss.lost().getAsLong(), "current record"));
   }
 }

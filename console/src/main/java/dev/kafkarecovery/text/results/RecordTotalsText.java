@@ -180,7 +180,7 @@ public record RecordTotalsText(RecordTotals net) {
 
   private Part putBack() {
     String amount = (net.interrupted() ? "at least " : "") + Words.number(net.restored());
-    return new Part(net.restored(), amount, "put back", ", at new offsets", Part.Kind.PUT_BACK);
+    return new Part(net.restored(), amount, "put back", ", by appending them", Part.Kind.PUT_BACK);
   }
 
   private static void addTerm(

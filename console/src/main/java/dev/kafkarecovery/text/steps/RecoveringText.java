@@ -150,7 +150,7 @@ public record RecoveringText(Advice advice) {
             .filter(id -> Objects.requireNonNull(proposal.decisions().get(id)).savableMeanwhile())
             .toList();
     if (!saved.isEmpty() && proposal.salvageDirectory().isPresent()) {
-      notices.add(new Notice("Saved records come back out of order", cost(saved), saved));
+      notices.add(new Notice("Saved records come back after any new ones", cost(saved), saved));
     }
     return notices;
   }

@@ -254,6 +254,6 @@ final class LeaderScreen extends Screen {
     DataLoss loss = loss(decision, brokers.get(cursor));
     Replica leader = decision.partition().replica(brokers.get(cursor)).orElseThrow();
     String flaws = leader.hasHiddenFlaw() ? HistoryText.flawedLeader(leader) : "";
-    return (OverrideText.warning(loss) + " " + flaws).strip();
+    return (OverrideText.warning(leader.broker(), loss) + " " + flaws).strip();
   }
 }

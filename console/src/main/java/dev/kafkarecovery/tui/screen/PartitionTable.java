@@ -110,6 +110,8 @@ final class PartitionTable {
     if (!comparesWaiting) {
       view = View.TOPIC;
       restart();
+    } else if (cursor.filter(row -> row.group().key().online()).isPresent()) {
+      moveTo(0);
     }
   }
 
