@@ -475,6 +475,34 @@ final class RestoreOriginsTest extends RestoreFixture {
     assertThat(incident.restored()).isEqualTo("c");
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, ''", "9, a b"})
+  void the_first_records_stay_aborted_if_the_leaders_marker_is_older_than_the_saved_commit(
+      int abortedIn, String restored) {
+    MemoryRecords first = RestoreRig.transactional(0, 8, 7, "a b");
+    incident.holds(3, first, RestoreRig.marker(2, 10, 7, ControlRecordType.COMMIT));
+    incident.elect(pay().alive(1, abortedIn == 0 ? "0:11" : "0:10").onDisk(3, "0:10 2:11").isr(3));
+    incident.leaderGets(first, RestoreRig.marker(abortedIn, 10, 7, ControlRecordType.ABORT));
+    leader.aborted.put(7L, 8L);
+
+    incident.produce();
+
+    assertThat(incident.restored()).isEqualTo(restored);
+  }
+
+  @Test
+  void saved_records_stay_aborted_if_the_leader_has_their_marker_in_the_same_epoch() {
+    MemoryRecords records = RestoreRig.transactional(0, 10, 7, "a b");
+    incident.lose(records);
+    incident.holds(1, records, RestoreRig.marker(2, 12, 7, ControlRecordType.COMMIT));
+    incident.elect(pay().onDisk(1, "0:12 2:13").alive(3, "0:10").isr(1));
+    incident.leaderGets(records, RestoreRig.marker(0, 12, 7, ControlRecordType.ABORT));
+
+    incident.produce();
+
+    assertThat(incident.restored()).isEmpty();
+  }
+
   private List<String> findings() {
     return incident
         .rig

@@ -202,6 +202,18 @@ final class UnknownLossTest extends RestoreFixture {
     assertThat(incident.tables().contains("abort marker")).isEqualTo(warns);
   }
 
+  @ParameterizedTest
+  @CsvSource({"ABORT, true", "COMMIT, false"})
+  void a_saved_marker_tells_whether_aborted_records_may_have_become_readable(
+      ControlRecordType marker, boolean warns) {
+    incident.holds(
+        3, RestoreRig.transactional(0, 8, 7, "a b"), RestoreRig.marker(0, 10, 7, marker));
+
+    incident.elect(pay().alive(1, "0:10").onDisk(3, "0:11").isr(3));
+
+    assertThat(incident.tables().contains("abort marker")).isEqualTo(warns);
+  }
+
   @Test
   void a_tail_alone_does_not_show_all_that_the_last_leader_had() throws IOException {
     rig.cluster.put(
@@ -275,17 +287,10 @@ final class UnknownLossTest extends RestoreFixture {
   @CsvSource({"true, TRANSACTION_CUT", "false, ''"})
   void a_return_that_truncates_a_transactional_log_unsaved_may_have_cut_a_marker(
       boolean transactional, String cause) {
-    rig.cluster.put(
-        pay()
-            .alive(1, "0:10")
-            .onDisk(3, "0:11")
-            .with(
-                replica ->
-                    replica.withLog(
-                        replica
-                            .log()
-                            .map(log -> log.sparseIf(true).transactionalIf(transactional))))
-            .isr(3));
+    rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:11").isr(3));
+    if (transactional) {
+      rig.cluster.repairs().transactional.add(RestoreRig.PAY);
+    }
     sum("check");
     rig.cluster.put(pay().alive(1, "0:10").alive(3, "0:10").leader(1).isr(1, 3).passedOn(2));
 

@@ -19,6 +19,7 @@ import dev.kafkarecovery.cluster.PartitionHealth.Service;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.common.BackgroundTask;
+import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.operation.ElectionSearch;
 import dev.kafkarecovery.operation.LedgerUpdate;
@@ -28,6 +29,7 @@ import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.SalvagedEvidence;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -97,11 +99,11 @@ final class CheckInputReader {
     found.unknown(
         "A trace of an unclean election could not be compared with the leader of",
         search.unanswered());
-    IncidentHistory seen =
-        context.withEvents(
-            search.history(),
-            OlderMetadata.news(search.history().observations().hints(), stopped.values()),
-            found::notJournalled);
+    List<IncidentEvent> hints =
+        new ArrayList<>(
+            OlderMetadata.news(search.history().observations().hints(), stopped.values()));
+    hints.addAll(transactionsSeen(search.history(), producers));
+    IncidentHistory seen = context.withEvents(search.history(), hints, found::notJournalled);
     IncidentHistory incident =
         new FlawedReplicaCheck(context)
             .run(
@@ -132,6 +134,19 @@ final class CheckInputReader {
         offline,
         search.searched(),
         traces.storage());
+  }
+
+  /** Returns an event for the incident's partitions that are first seen to have transactions. */
+  private static List<IncidentEvent> transactionsSeen(
+      IncidentHistory history, OpenTransactions producers) {
+    List<TopicPartition> ids = new ArrayList<>();
+    for (TopicPartition id : producers.used()) {
+      if (history.hadLeaderSince(id) && !history.observations().hints().transactional(id)) {
+        ids.add(id);
+      }
+    }
+    Collections.sort(ids);
+    return ids.isEmpty() ? List.of() : List.of(new IncidentEvent.TransactionsSeen(ids));
   }
 
   /** The logs that the stopped brokers would truncate, where a verdict has compared their disks. */

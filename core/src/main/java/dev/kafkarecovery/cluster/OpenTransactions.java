@@ -13,6 +13,7 @@ import java.util.Set;
  * @param epochs of those, and of the IDs that were rolled back
  * @param lastWriteMs the latest timestamp of any producer, in the partitions with an open
  *     transaction
+ * @param used the partitions that know any transactional producer
  */
 public record OpenTransactions(
     List<OpenTransaction> open,
@@ -20,4 +21,5 @@ public record OpenTransactions(
     Map<TopicPartition, String> unread,
     Set<String> stuck,
     List<ProducerEpochs> epochs,
-    Map<TopicPartition, Long> lastWriteMs) {}
+    Map<TopicPartition, Long> lastWriteMs,
+    Set<TopicPartition> used) {}

@@ -20,7 +20,6 @@ import java.util.OptionalLong;
  *     too little
  * @param mayBePurgedBefore present if its disk does not show whether DeleteRecords has removed the
  *     records before this offset
- * @param transactional present if one of the batches that were read belongs to a transaction
  */
 public record ReplicaLog(
     long startOffset,
@@ -31,8 +30,7 @@ public record ReplicaLog(
     OptionalLong localStartOffset,
     Optional<Boolean> sparse,
     Optional<Boolean> epochsLost,
-    OptionalLong mayBePurgedBefore,
-    Optional<Boolean> transactional) {
+    OptionalLong mayBePurgedBefore) {
   /** The epoch of a log that knows none: nothing was written, or all records were deleted. */
   public static final int NO_EPOCH = -1;
 
@@ -60,8 +58,7 @@ public record ReplicaLog(
         OptionalLong.empty(),
         Optional.empty(),
         Optional.empty(),
-        OptionalLong.empty(),
-        Optional.empty());
+        OptionalLong.empty());
   }
 
   /** The leader epoch of the last record; {@link #NO_EPOCH} if there is none. */
@@ -116,8 +113,7 @@ public record ReplicaLog(
         localStartOffset,
         sparse,
         epochsLost,
-        mayBePurgedBefore,
-        transactional);
+        mayBePurgedBefore);
   }
 
   public ReplicaLog withEpochsLost() {
@@ -130,8 +126,7 @@ public record ReplicaLog(
         localStartOffset,
         sparse,
         Optional.of(true),
-        mayBePurgedBefore,
-        transactional);
+        mayBePurgedBefore);
   }
 
   public ReplicaLog possiblyPurgedBefore(OptionalLong offset) {
@@ -144,8 +139,7 @@ public record ReplicaLog(
         localStartOffset,
         sparse,
         epochsLost,
-        offset,
-        transactional);
+        offset);
   }
 
   /** The same log without its records before this offset. */
@@ -159,8 +153,7 @@ public record ReplicaLog(
         localStartOffset,
         sparse,
         epochsLost,
-        mayBePurgedBefore,
-        transactional);
+        mayBePurgedBefore);
   }
 
   /** The same log, whose records before this offset are only in tiered storage. */
@@ -175,8 +168,7 @@ public record ReplicaLog(
         localStart > startOffset ? OptionalLong.of(localStart) : OptionalLong.empty(),
         sparse,
         epochsLost,
-        mayBePurgedBefore,
-        transactional);
+        mayBePurgedBefore);
   }
 
   /** True if it ends in message format v0 or v1, which has no leader epochs. */
@@ -201,25 +193,7 @@ public record ReplicaLog(
             localStartOffset,
             Optional.of(true),
             epochsLost,
-            mayBePurgedBefore,
-            transactional)
-        : this;
-  }
-
-  /** The same log, marked as {@link #transactional} and {@link #sparse} if the condition holds. */
-  public ReplicaLog transactionalIf(boolean condition) {
-    return condition
-        ? new ReplicaLog(
-            startOffset,
-            endOffset,
-            epochs,
-            highWatermark,
-            lastTimestampMs,
-            localStartOffset,
-            Optional.of(true),
-            epochsLost,
-            mayBePurgedBefore,
-            Optional.of(true))
+            mayBePurgedBefore)
         : this;
   }
 }

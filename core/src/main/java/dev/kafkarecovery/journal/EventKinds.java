@@ -35,6 +35,7 @@ final class EventKinds {
         || event instanceof IncidentEvent.LeaderVerified
         || event instanceof IncidentEvent.ReplicaFlawed
         || event instanceof IncidentEvent.MetadataOlder
+        || event instanceof IncidentEvent.TransactionsSeen
         || event instanceof IncidentEvent.FilesMissing
         || event instanceof IncidentEvent.Declared
         || event instanceof IncidentEvent.DiskSupplied

@@ -75,6 +75,7 @@ import java.util.TreeMap;
   @JsonSubTypes.Type(name = "replica-flawed", value = IncidentEvent.ReplicaFlawed.class),
   @JsonSubTypes.Type(name = "metadata-older", value = IncidentEvent.MetadataOlder.class),
   @JsonSubTypes.Type(name = "suspected", value = IncidentEvent.ElectionsSuspected.class),
+  @JsonSubTypes.Type(name = "transactional", value = IncidentEvent.TransactionsSeen.class),
   @JsonSubTypes.Type(name = "whole-logs", value = IncidentEvent.WholeLogsSaved.class),
   @JsonSubTypes.Type(name = "quorum", value = IncidentEvent.QuorumSeen.class),
   @JsonSubTypes.Type(name = "quorum-rebuilt", value = IncidentEvent.QuorumRebuilt.class),
@@ -119,6 +120,9 @@ public sealed interface IncidentEvent {
    */
   record MetadataOlder(int node, boolean shown, Optional<List<TopicPartition>> partitions)
       implements IncidentEvent {}
+
+  /** Partitions of the incident whose leaders know a transactional producer. */
+  record TransactionsSeen(List<TopicPartition> partitions) implements IncidentEvent {}
 
   /** The unclean elections that no source has proven or ruled out. Replaces the last such event. */
   record ElectionsSuspected(List<Suspicion> open) implements IncidentEvent {

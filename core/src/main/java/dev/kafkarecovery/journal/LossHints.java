@@ -31,6 +31,7 @@ public final class LossHints {
   private Map<TopicPartition, List<Suspicion>> suspected = Map.of();
 
   private final FlawedReplicas flawed = new FlawedReplicas();
+  private final Set<TopicPartition> transactional = new HashSet<>();
 
   /** By node, the partitions on its disk that the cluster lacks. */
   private final Map<Integer, List<TopicPartition>> aheadOfControllers = new HashMap<>();
@@ -47,6 +48,8 @@ public final class LossHints {
     flawed.take(event);
     if (event instanceof IncidentEvent.ElectionsSuspected elections) {
       suspected = elections.open().stream().collect(Collectors.groupingBy(Suspicion::id));
+    } else if (event instanceof IncidentEvent.TransactionsSeen seen) {
+      transactional.addAll(seen.partitions());
     } else if (event instanceof IncidentEvent.MetadataOlder older) {
       aheadOfControllers.remove(older.node());
       if (older.shown()) {
@@ -79,6 +82,7 @@ public final class LossHints {
     verified.values().forEach(logs -> logs.removeIf(log -> !log.at().isAfter(before)));
     aheadOfControllers.clear();
     startedAhead.clear();
+    transactional.clear();
     wholeLogs.values().removeIf(log -> !log.at().isAfter(before));
   }
 
@@ -89,6 +93,10 @@ public final class LossHints {
 
   public FlawedReplicas flawed() {
     return flawed;
+  }
+
+  public boolean transactional(TopicPartition id) {
+    return transactional.contains(id);
   }
 
   public boolean aheadOfControllers(int node) {

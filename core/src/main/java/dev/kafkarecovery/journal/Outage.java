@@ -1,6 +1,7 @@
 package dev.kafkarecovery.journal;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -126,7 +127,8 @@ public record Outage(
           LeaderChange.Kind.ELECTED_BY_OTHERS,
           elected,
           election.unread(),
-          election.at().or(() -> seenOffline));
+          election.at().or(() -> seenOffline),
+          election.elected().map(ElectionTraces.Elected::lastInSync).orElse(List.of()));
     }
     boolean asChosen = choice.isPresent() && !result.equals(Optional.of(ResultCode.OTHER_LEADER));
     LeaderChange.Kind kind =
@@ -146,7 +148,8 @@ public record Outage(
         kind,
         elected,
         impact.map(known -> known.loss().unreadBrokers()).orElse(List.of()),
-        Optional.of(offlineSince));
+        Optional.of(offlineSince),
+        List.of());
   }
 
   /**

@@ -21,6 +21,7 @@ import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.salvage.RecordStatus;
 import dev.kafkarecovery.salvage.RestoredCopy;
+import dev.kafkarecovery.salvage.SavedContent;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.salvage.StatusRange;
 import java.util.ArrayList;
@@ -228,6 +229,7 @@ final class PartitionAccount {
             .sum();
     count(RecordTotals.Term.UNVERIFIED, offloaded - intact);
     flag(RecordTotals.Flag.NEEDS_REMOTE_COPY, !remote.isEmpty());
+    flag(RecordTotals.Flag.ABORT_CUT, mayHaveLostMarker() || droppedAbortMarker());
     flag(RecordTotals.Flag.INTERRUPTED, events.interrupted());
     flag(RecordTotals.Flag.OPEN, last().filter(outage -> outage.state().open()).isPresent());
     flag(RecordTotals.Flag.UNFLUSHED, ledger.mayLackUnflushed());
@@ -510,7 +512,7 @@ final class PartitionAccount {
       addUnknown(UnknownLoss.Cause.LAST_LEADER_UNKNOWN, Set.of());
     }
     history.observations().hints().causes(id).forEach(cause -> addUnknown(cause, Set.of()));
-    if (mayHaveLostCommitMarker()) {
+    if (mayHaveLostMarker()) {
       addUnknown(UnknownLoss.Cause.TRANSACTION_CUT, Set.of());
     }
     if (history.observations().recreated(id) && !saved.isEmpty()) {
@@ -555,7 +557,7 @@ final class PartitionAccount {
   }
 
   /** Without its marker, a committed transaction loses the records that the leader has kept too. */
-  private boolean mayHaveLostCommitMarker() {
+  private boolean mayHaveLostMarker() {
     boolean lostUnsaved =
         terms.getOrDefault(RecordTotals.Term.UNSAVED, 0L)
             > terms.getOrDefault(RecordTotals.Term.ABANDONED, 0L);
@@ -563,11 +565,23 @@ final class PartitionAccount {
     for (Outage outage : outages) {
       // Only our own elections count the open transactions before a producer can end them.
       boolean uncounted =
-          ledger.transactional() && !outage.change().byUs() && !outage.state().open();
+          history.observations().hints().transactional(id)
+              && !outage.change().byUs()
+              && !outage.state().open();
       anyWasOpen |=
           uncounted || outage.impact().filter(impact -> impact.openTransactions() > 0).isPresent();
     }
     return lostUnsaved && anyWasOpen;
+  }
+
+  private boolean droppedAbortMarker() {
+    for (Saved save : events.saves().keySet()) {
+      if (save.detail().flatMap(SavedContent.Detail::cutAbort).isPresent()
+          && !ledger.records(PartitionEvents.offsets(save)).intersect(ledger.dropped()).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void addUnread(Map<Integer, UnknownLoss.Cause> unread, OptionalLong from) {

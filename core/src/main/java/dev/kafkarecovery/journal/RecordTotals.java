@@ -55,6 +55,10 @@ public record RecordTotals(
 
   /** What limits the counts. */
   public enum Flag {
+    /**
+     * A leader may lack an abort marker, so that its producer's next commit covers those records.
+     */
+    ABORT_CUT,
     /** A restore may have written more. */
     INTERRUPTED,
     /**

@@ -7,6 +7,7 @@ import dev.kafkarecovery.common.Chunks;
 import dev.kafkarecovery.common.Deadline;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,17 +28,19 @@ import org.apache.kafka.common.requests.DescribeProducersResponse;
  * @param unread partitions that could not be read, and why
  * @param newest the highest epoch of each producer that has had more than one
  * @param lastWriteMs the latest timestamp of any producer, in the partitions of {@code found}
+ * @param transactional the partitions in which any transaction is open or has ended
  */
 record ProducerStates(
     List<OpenTransaction> found,
     Map<TopicPartition, String> unread,
     Map<Long, Integer> newest,
-    Map<TopicPartition, Long> lastWriteMs) {
+    Map<TopicPartition, Long> lastWriteMs,
+    Set<TopicPartition> transactional) {
   static final Predicate<OpenTransaction> OPEN = transaction -> transaction.startOffset() >= 0;
   private static final int PARTITIONS_PER_REQUEST = 1_000;
 
   private ProducerStates() {
-    this(new ArrayList<>(), new TreeMap<>(), new HashMap<>(), new HashMap<>());
+    this(new ArrayList<>(), new TreeMap<>(), new HashMap<>(), new HashMap<>(), new HashSet<>());
   }
 
   /** As the leaders have them. */
@@ -64,6 +67,7 @@ record ProducerStates(
                 some.newest.forEach(
                     (producer, epoch) -> all.newest.merge(producer, epoch, Math::max));
                 all.lastWriteMs.putAll(some.lastWriteMs);
+                all.transactional.addAll(some.transactional);
               });
     }
     return all;
@@ -124,6 +128,9 @@ record ProducerStates(
               Observed.unknown(Observed.Reason.NOT_REQUESTED, ""));
       if (state.producerEpoch() > 0) {
         newest.merge(state.producerId(), state.producerEpoch(), Math::max);
+      }
+      if (OPEN.test(state) || producer.coordinatorEpoch() >= 0) {
+        transactional.add(id);
       }
       if (wanted.test(state)) {
         found.add(state);

@@ -246,7 +246,7 @@ final class ReplicaLogReader {
                     epoch < 0 ? List.of() : List.of(new EpochEnd(epoch, end)),
                     committed,
                     last.maxTimestamp() < 0 ? NO_TIMESTAMP : OptionalLong.of(last.maxTimestamp()))
-                .transactionalIf(last.isTransactional())));
+                .sparseIf(last.isTransactional())));
   }
 
   /**

@@ -127,7 +127,8 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
             .filter(epochs -> epochs.rolledBack() || stuck.contains(epochs.name()))
             .sorted(Comparator.comparing(ProducerEpochs::name))
             .toList(),
-        second.lastWriteMs());
+        second.lastWriteMs(),
+        first.transactional());
   }
 
   /**

@@ -12,9 +12,15 @@ import java.util.OptionalInt;
  * @param leader who was elected; empty if it is only known who led some time later
  * @param unread the brokers whose logs the election went without
  * @param notBefore a time at which it had not happened yet
+ * @param lastInSync by the controller's record of an election by others; otherwise empty
  */
 public record LeaderChange(
-    int epoch, Kind kind, OptionalInt leader, List<Integer> unread, Optional<Instant> notBefore) {
+    int epoch,
+    Kind kind,
+    OptionalInt leader,
+    List<Integer> unread,
+    Optional<Instant> notBefore,
+    List<Integer> lastInSync) {
   /** Who gave the partition its leader. */
   public enum Kind {
     NOT_YET,

@@ -63,8 +63,7 @@ public record LogReading(
     /** It has flaws, and each is {@link LogFlaw#repairable}. */
     REPAIRABLE,
     /** Its broker misstates where an epoch ends, so that followers truncate too little. */
-    EPOCHS_LOST,
-    TRANSACTIONAL
+    EPOCHS_LOST
   }
 
   /** Returns the reading of a replica; empty if it is unknown what it holds. */
@@ -154,9 +153,6 @@ public record LogReading(
     }
     if (replica.latestLog().flatMap(ReplicaLog::sparse).isPresent()) {
       marks.add(Mark.SPARSE);
-    }
-    if (replica.latestLog().flatMap(ReplicaLog::transactional).isPresent()) {
-      marks.add(Mark.TRANSACTIONAL);
     }
     if (replica.storage().flatMap(Replica.Storage::trimmed).isPresent()) {
       marks.add(Mark.TRIMMED);

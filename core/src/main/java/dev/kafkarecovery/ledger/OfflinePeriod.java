@@ -266,6 +266,7 @@ final class OfflinePeriod {
     }
     logs.addAll(readAfterwards);
     Set<Integer> inSync = inSync();
+    change.ifPresent(known -> inSync.addAll(known.lastInSync()));
     logs.removeIf(log -> !inSync.contains(log.broker()));
     return logs.stream()
         .mapToLong(

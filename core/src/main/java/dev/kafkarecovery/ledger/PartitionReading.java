@@ -47,6 +47,20 @@ public record PartitionReading(
     return Optional.of(reading);
   }
 
+  /**
+   * Returns the offset before which a log's records may have been purged. A purge reaches the
+   * leader first, so a newer log that certainly has them rules it out.
+   */
+  long mayBePurgedBefore(LogReading log) {
+    long end = log.mayBePurgedBefore().orElse(0);
+    for (LogReading other : logs) {
+      if (log.endsBefore(other) && other.mayBePurgedBefore().isEmpty()) {
+        end = Math.min(end, other.start());
+      }
+    }
+    return end;
+  }
+
   /** For disks that were compared with each other while no controller answered. */
   public static PartitionReading withoutCluster(PartitionState partition) {
     return leaderless(partition, ReplicaLog.NO_EPOCH, ElectionSources.NONE);

@@ -71,7 +71,6 @@ public final class RecordLedger {
   private OffsetSet differing = OffsetSet.EMPTY;
   private OptionalInt answeredIn = OptionalInt.empty();
   private boolean sparse;
-  private boolean transactional;
   private boolean cutUnseen;
 
   /** How many of the periods have begun, while the observations are taken in order. */
@@ -131,7 +130,6 @@ public final class RecordLedger {
     } else if (observation instanceof PartitionReading reading) {
       for (LogReading log : reading.logs()) {
         sparse |= log.is(LogReading.Mark.SPARSE);
-        transactional |= log.is(LogReading.Mark.TRANSACTIONAL);
         tree.add(log.epochs(), log.start(), log.is(LogReading.Mark.ON_DISK));
         for (LogReading other : reading.logs()) {
           if (other.lastEpoch() < log.lastEpoch()) {
@@ -299,11 +297,6 @@ public final class RecordLedger {
     return !observations.isEmpty();
   }
 
-  /** Whether any log was seen to have a transaction. */
-  public boolean transactional() {
-    return transactional;
-  }
-
   public OffsetSet records(SavedOffsets save) {
     return save.records(tree);
   }
@@ -441,9 +434,9 @@ public final class RecordLedger {
     for (Observation observation : observations) {
       if (observation instanceof PartitionReading reading) {
         for (LogReading log : reading.logs()) {
-          if (log.mayBePurgedBefore().isPresent()) {
-            doubtful =
-                doubtful.union(log.records(tree).before(log.mayBePurgedBefore().getAsLong()));
+          long end = reading.mayBePurgedBefore(log);
+          if (end > 0) {
+            doubtful = doubtful.union(log.records(tree).before(end));
           }
         }
       }

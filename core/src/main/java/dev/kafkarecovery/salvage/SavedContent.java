@@ -6,8 +6,10 @@ import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +27,14 @@ public record SavedContent(RecordSpan span, Detail detail) {
    * @param statuses the records, as far as the range alone tells what they are
    * @param epochs those of its batches, oldest first; empty before release 0.7.0
    * @param offsets all that are saved, abandoned ones included; empty before release 0.7.0
+   * @param cutAbort present if it has the abort marker of a transaction that may begin before it
    */
   public record Detail(
       List<Offsets> covered,
       @JsonProperty("fates") List<StatusRange> statuses,
       Optional<List<EpochRange>> epochs,
-      Optional<List<Offsets>> offsets) {}
+      Optional<List<Offsets>> offsets,
+      Optional<Boolean> cutAbort) {}
 
   static SavedContent read(Path salvage, SavedRange saved) {
     try (Reader reader = new Reader(salvage, saved)) {
@@ -46,6 +50,8 @@ public record SavedContent(RecordSpan span, Detail detail) {
     private final RangeKinds kinds;
     private final StatusRanges statuses = new StatusRanges();
     private final List<EpochRange> epochs = new ArrayList<>();
+    private final Set<Long> bounded = new HashSet<>();
+    private boolean cutAbort;
     private @Nullable RecordSpan span;
 
     Reader(Path salvage, SavedRange saved) {
@@ -69,6 +75,10 @@ public record SavedContent(RecordSpan span, Detail detail) {
     void add(RecordBatch batch) {
       if (batch.lastOffset() >= range.from() && batch.baseOffset() < range.to()) {
         SavedBatches.extend(epochs, batch);
+        if (TransactionHeads.isBoundary(batch) && bounded.add(batch.producerId())) {
+          cutAbort |=
+              batch.isControlBatch() && TransactionOutcomes.marker(batch) == Kind.ABORT_MARKER;
+        }
       }
       if (batch.isControlBatch()
           || batch.lastOffset() < range.from()
@@ -120,7 +130,8 @@ public record SavedContent(RecordSpan span, Detail detail) {
               new Offsets(range.from(), saved.abandonedFrom()).without(saved.deleted()),
               statuses.toList(),
               Optional.of(List.copyOf(epochs)),
-              Optional.of(new Offsets(range.from(), range.to()).without(saved.deleted()))));
+              Optional.of(new Offsets(range.from(), range.to()).without(saved.deleted())),
+              cutAbort ? Optional.of(true) : Optional.empty()));
     }
 
     @Override

@@ -87,8 +87,7 @@ public final class TransactionHeads {
         salvage,
         saved,
         batch -> {
-          if (batch.isTransactional()
-              && isBoundary(batch)
+          if (isBoundary(batch)
               && decided.add(batch.producerId())
               && batch.isControlBatch()
               && TransactionOutcomes.marker(batch) == Kind.COMMIT_MARKER) {
@@ -109,8 +108,8 @@ public final class TransactionHeads {
   }
 
   /** No transaction reaches back beyond its producer's previous marker or first sequence. */
-  private static boolean isBoundary(RecordBatch batch) {
-    return batch.isControlBatch() || batch.baseSequence() == 0;
+  static boolean isBoundary(RecordBatch batch) {
+    return batch.isTransactional() && (batch.isControlBatch() || batch.baseSequence() == 0);
   }
 
   /** Reads backwards, in windows that double. */

@@ -75,8 +75,7 @@ record LastSeenForm(
               form.localStart,
               form.sparse,
               /* epochsLost= */ Optional.empty(),
-              /* mayBePurgedBefore= */ OptionalLong.empty(),
-              /* transactional= */ Optional.empty()),
+              /* mayBePurgedBefore= */ OptionalLong.empty()),
           form.onDisk.orElse(false));
     }
   }

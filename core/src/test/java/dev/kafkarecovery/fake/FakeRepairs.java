@@ -35,6 +35,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,6 +61,7 @@ public final class FakeRepairs implements ClusterRepairs {
   public final Set<String> active = new TreeSet<>();
   public final Map<String, String> unchecked = new TreeMap<>();
   public final List<OpenTransaction> open = new ArrayList<>();
+  public final Set<TopicPartition> transactional = new HashSet<>();
   public final Map<SettingKey, String> settings = new HashMap<>();
   public final Map<Integer, Long> freeBytes = new HashMap<>();
   public final Map<Integer, String> racks = new HashMap<>();
@@ -384,7 +386,8 @@ public final class FakeRepairs implements ClusterRepairs {
             .map(Coordinated::transactionalId)
             .collect(Collectors.toSet()),
         List.copyOf(epochs),
-        lastWriteMs);
+        lastWriteMs,
+        Set.copyOf(transactional));
   }
 
   /** A record takes one KiB. */

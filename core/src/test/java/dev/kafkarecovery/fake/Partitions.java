@@ -250,8 +250,7 @@ public final class Partitions {
         log.localStartOffset(),
         log.sparse(),
         log.epochsLost(),
-        log.mayBePurgedBefore(),
-        log.transactional());
+        log.mayBePurgedBefore());
   }
 
   /** The log that these epochs make. */

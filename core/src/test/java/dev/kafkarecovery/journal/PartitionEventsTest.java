@@ -21,7 +21,8 @@ final class PartitionEventsTest {
     List<EpochRange> epochs =
         List.of(new EpochRange(0, 0, 40), new EpochRange(64, 40, 80), new EpochRange(2, 80, 120));
     SavedContent.Detail detail =
-        new SavedContent.Detail(List.of(), List.of(), Optional.of(epochs), Optional.empty());
+        new SavedContent.Detail(
+            List.of(), List.of(), Optional.of(epochs), Optional.empty(), Optional.empty());
 
     SavedOffsets offsets =
         PartitionEvents.offsets(new IncidentEvent.Saved(span, "saved", Optional.of(detail)));

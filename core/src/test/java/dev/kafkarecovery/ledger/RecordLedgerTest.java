@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.plan.DataLoss;
 import java.time.Instant;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,7 +40,8 @@ final class RecordLedgerTest {
             LeaderChange.Kind.ELECTED,
             OptionalInt.of(leader),
             DataLoss.of(offline, leader, Set.of()).unreadBrokers(),
-            Optional.of(Instant.MAX)));
+            Optional.of(Instant.MAX),
+            List.of()));
   }
 
   private void answer(int leaderEpoch, long start, Map<Integer, EpochEnd> ends) {
@@ -94,6 +97,48 @@ final class RecordLedgerTest {
 
     assertThat(ledger().onDisks().from(50).inEpochs(epoch -> epoch == 0))
         .isEqualTo(OffsetSet.of(0, 50, 60));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0:150, 0", "0:90, 110"})
+  void a_newer_log_that_has_the_records_rules_out_their_purge(String other, long doubtful) {
+    ReplicaLog log = Partitions.log(0, "0:120").possiblyPurgedBefore(OptionalLong.of(110));
+
+    elect(
+        pay()
+            .alive(1, "0:50")
+            .replica(2, Replica.State.ON_DISK, Observed.known(log))
+            .onDisk(3, other)
+            .isr(3)
+            .build(),
+        1);
+
+    assertThat(ledger().mayBePurged().size()).isEqualTo(doubtful);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 50", "4, 0"})
+  void after_an_unseen_election_the_disk_of_the_last_in_sync_broker_shows_a_purge(
+      int lastInSync, long purged) {
+    PartitionState led =
+        pay()
+            .alive(2, "0:100 2:110")
+            .onDisk(4, "0:150")
+            .onDisk(3, 170, "0:200")
+            .leader(2)
+            .isr(2)
+            .build();
+    seen.add(PartitionReading.besideLeader(led, ElectionSources.NONE));
+    changes.add(
+        new LeaderChange(
+            1,
+            LeaderChange.Kind.ELECTED_BY_OTHERS,
+            OptionalInt.of(2),
+            List.of(),
+            Optional.of(Instant.MAX),
+            List.of(lastInSync)));
+
+    assertThat(ledger().mayBePurged().from(100).size()).isEqualTo(purged);
   }
 
   @Test

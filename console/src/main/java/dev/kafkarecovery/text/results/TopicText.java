@@ -27,6 +27,7 @@ import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.findings.FindingTexts;
 import dev.kafkarecovery.text.partitions.ExternalElectionText;
 import dev.kafkarecovery.text.partitions.ImpactText;
+import dev.kafkarecovery.text.partitions.LossText;
 import dev.kafkarecovery.text.partitions.WarningText;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -61,7 +62,8 @@ record TopicText(IncidentReport report) {
     List<String> facts = new ArrayList<>(List.of(sums.sentence()));
 
     if (net.restored() > 0) {
-      facts.add("Those put back have new offsets, so consumers may get them late or twice.");
+      facts.add(
+          "Those put back were appended and may have new offsets, so consumers may get them late or twice.");
     }
     owners.missingOffsets(named).ifPresent(facts::add);
     owners.offsetsOutsideKafka(named).ifPresent(facts::add);
@@ -132,17 +134,10 @@ record TopicText(IncidentReport report) {
   }
 
   private Optional<String> openTransactions(Topic topic, Outage outage) {
-    Impact impact = outage.impact().orElse(null);
-    if (impact == null || impact.openTransactions() == 0) {
-      return Optional.empty();
-    }
-    if (!transactionsEnded(topic)) {
-      return Optional.of("open transactions at the election may block read_committed consumers.");
-    }
-    return impact.loss().none()
-        ? Optional.empty()
-        : Optional.of(
-            "transactions were open at the election. If one lost its abort marker, and its producer committed before a repair, its records have become readable.");
+    boolean open = outage.impact().isPresent() && outage.impact().get().openTransactions() > 0;
+    return open && !transactionsEnded(topic)
+        ? Optional.of("open transactions at the election may block read_committed consumers.")
+        : Optional.empty();
   }
 
   private static Optional<String> choice(Outage outage) {
@@ -194,7 +189,15 @@ record TopicText(IncidentReport report) {
               .formatted(Words.count(proven, "offset")));
     }
     new RecordTotalsText(net).unverified().ifPresent(facts::add);
-    ImpactText.revived(counted).ifPresent(facts::add);
+    if (net.has(RecordTotals.Flag.ABORT_CUT)) {
+      facts.add(
+          "An abort marker may have been truncated. If its producer committed another transaction before a repair, the aborted records have become readable.");
+    }
+    if (counted.revived() > 0) {
+      facts.add(
+          "An election brought back %s that an earlier one had dropped. Any that producers had resent were visible twice."
+              .formatted(LossText.records(counted, counted.revived(), "record")));
+    }
     long abandoned =
         net.untracked() > 0
             ? counted.abandoned()

@@ -335,7 +335,7 @@ public final class ProposalNotices {
       notices.add(
           new Notice(
               "Open transactions in " + Words.count(open.size(), "partition"),
-              "Open transactions in the new leaders' logs of %s: read_committed consumers may stop there until they are aborted."
+              "Open transactions in the new leaders' logs of %s: read_committed consumers may stop there until they are aborted. Keep their producers stopped until the repair: if a marker is truncated, a producer's next commit also covers records that it had aborted."
                   .formatted(Words.few(open.stream().map(TopicPartition::toString).toList())),
               open));
     }

@@ -99,7 +99,7 @@ final class LogScan {
                     : OptionalLong.of(last.maxTimestamp()))
             .offloadedBefore(localStart)
             .possiblyPurgedBefore(mayBePurgedBefore)
-            .transactionalIf(
+            .sparseIf(
                 (last != null && last.transactional())
                     || (first != null && first.transactional())));
   }

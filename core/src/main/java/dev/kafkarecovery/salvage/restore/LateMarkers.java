@@ -31,11 +31,7 @@ final class LateMarkers {
   /** For each leader epoch that is not passed yet, the range that has most of it. */
   private final TreeMap<Integer, RangeOutline> ahead = new TreeMap<>();
 
-  /** The offset after the leader's last batch of each epoch. */
-  private final Map<Integer, Long> leaderEnds;
-
-  LateMarkers(List<RangeOutline> ranges, Map<Integer, Long> leaderEnds) {
-    this.leaderEnds = leaderEnds;
+  LateMarkers(List<RangeOutline> ranges) {
     for (RangeOutline range : ranges) {
       for (int epoch : range.epochEnds.keySet()) {
         Comparator<RangeOutline> best =
@@ -49,7 +45,14 @@ final class LateMarkers {
 
   /** Takes the leader's next batch. */
   void add(RecordBatch batch) {
-    passEpochsBefore(batch.partitionLeaderEpoch());
+    int epoch = batch.partitionLeaderEpoch();
+    passEpochsBefore(epoch);
+    RangeOutline shorter = ahead.get(epoch);
+    if (shorter != null && batch.baseOffset() >= shorter.endOf(epoch)) {
+      // The leader has all of that range's batches in this epoch, and goes on without a gap.
+      ahead.remove(epoch);
+      shorter.unfinishedAfter(epoch).forEach(open::putIfAbsent);
+    }
     follow(batch);
   }
 
@@ -79,10 +82,6 @@ final class LateMarkers {
           });
     }
     continued.clear();
-    if (leaderEnds.getOrDefault(lastEpoch, 0L) > range.endOf(lastEpoch)) {
-      // The leader has more of this epoch, and may have ended the range's transactions in it.
-      return;
-    }
     // The transaction of a lagging replica may have ended in a log that was not saved.
     if (range.inSync()) {
       range.unfinishedAfter(lastEpoch).forEach(open::putIfAbsent);
@@ -93,7 +92,7 @@ final class LateMarkers {
 
   private void follow(RecordBatch batch) {
     RangeOutline.Unfinished transaction = open.get(batch.producerId());
-    if (transaction == null || batch.partitionLeaderEpoch() <= transaction.lastLeaderEpoch()) {
+    if (transaction == null) {
       return;
     }
     open.remove(batch.producerId());
@@ -120,7 +119,6 @@ final class LateMarkers {
           batch.producerId(),
           new RangeOutline.Unfinished(
               transaction.first(),
-              transaction.lastLeaderEpoch(),
               transaction.producerEpoch(),
               Math.max(transaction.lastSequence(), batch.lastSequence())));
     }

@@ -17,7 +17,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 /** What the batch headers of one saved range say. */
 final class RangeOutline {
   /** A transaction that has no marker in the range so far. */
-  record Unfinished(Position first, int lastLeaderEpoch, short producerEpoch, int lastSequence) {}
+  record Unfinished(Position first, short producerEpoch, int lastSequence) {}
 
   static final Comparator<RangeOutline> OLDEST_FIRST =
       Comparator.comparingInt(RangeOutline::lastEpoch)
@@ -77,8 +77,7 @@ final class RangeOutline {
               ? known.first()
               : new Position(saved.range().partition(), epoch, batch.baseOffset());
       unfinished.put(
-          batch.producerId(),
-          new Unfinished(first, epoch, batch.producerEpoch(), batch.lastSequence()));
+          batch.producerId(), new Unfinished(first, batch.producerEpoch(), batch.lastSequence()));
     }
   }
 

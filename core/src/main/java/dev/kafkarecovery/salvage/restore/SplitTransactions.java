@@ -64,11 +64,15 @@ final class SplitTransactions {
         client.call(topics -> topics.producers(range.partition()));
     hidden.putAll(client.call(topics -> topics.abortedAt(range.partition(), cut)));
     Map<Long, Kind> firstMarkers = new HashMap<>();
+    Map<Long, Integer> markerEpochs = new HashMap<>();
     Set<Long> endedBeforeCut = new HashSet<>();
     SavedBatches.forEach(
         salvage,
         saved,
         batch -> {
+          if (batch.isControlBatch() && batch.baseOffset() >= cut) {
+            markerEpochs.putIfAbsent(batch.producerId(), batch.partitionLeaderEpoch());
+          }
           if (batch.isControlBatch() && batch.baseOffset() < cut) {
             endedBeforeCut.add(batch.producerId());
           } else if (batch.isControlBatch()
@@ -106,6 +110,31 @@ final class SplitTransactions {
             });
     cleaned.keySet().removeAll(endedBeforeCut);
     cleaned.forEach(hidden::putIfAbsent);
+    markerEpochs.keySet().retainAll(hidden.keySet());
+    hidden.keySet().removeAll(endedEarlier(markerEpochs));
+  }
+
+  /**
+   * Returns the producers whose marker on the leader is older than their saved one, which then
+   * belongs to a later transaction.
+   */
+  private Set<Long> endedEarlier(Map<Long, Integer> markerEpochs) {
+    Set<Long> ended = new HashSet<>();
+    int last = markerEpochs.values().stream().reduce(-1, Math::max);
+    if (last < 0) {
+      return ended;
+    }
+    long to = client.call(topics -> topics.epochEnd(range.partition(), last)).orElse(0);
+    new LeaderBatches(client, range.partition(), cut, to, batch -> false)
+        .forEachRemaining(
+            batch -> {
+              if (batch.isControlBatch()
+                  && batch.partitionLeaderEpoch()
+                      <= markerEpochs.getOrDefault(batch.producerId(), -1)) {
+                ended.add(batch.producerId());
+              }
+            });
+    return ended;
   }
 
   private long sharedEnd(RangeOutline outline) {

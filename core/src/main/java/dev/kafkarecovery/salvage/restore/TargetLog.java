@@ -114,7 +114,7 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
     sources = SourceTopic.of(task);
 
     reader = new TargetReader(id, this);
-    markers = new LateMarkers(home, epochEnds);
+    markers = new LateMarkers(home);
     resends =
         task.home()
             .map(
