@@ -503,6 +503,17 @@ final class RestoreOriginsTest extends RestoreFixture {
     assertThat(incident.restored()).isEmpty();
   }
 
+  @Test
+  void a_marker_behind_deleted_offsets_does_not_end_a_saved_transaction() {
+    incident.lose(RestoreRig.transactional(0, 10, 7, "a b"));
+    incident.leaderGets(RestoreRig.marker(0, 20, 7, ControlRecordType.ABORT));
+    leader.logStart = 20;
+
+    incident.produce();
+
+    assertThat(incident.restored()).isEqualTo("a b");
+  }
+
   private List<String> findings() {
     return incident
         .rig

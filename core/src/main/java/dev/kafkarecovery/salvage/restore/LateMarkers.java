@@ -31,6 +31,9 @@ final class LateMarkers {
   /** For each leader epoch that is not passed yet, the range that has most of it. */
   private final TreeMap<Integer, RangeOutline> ahead = new TreeMap<>();
 
+  /** The offset of the leader's first batch. */
+  private long firstRead = Long.MAX_VALUE;
+
   LateMarkers(List<RangeOutline> ranges) {
     for (RangeOutline range : ranges) {
       for (int epoch : range.epochEnds.keySet()) {
@@ -47,11 +50,14 @@ final class LateMarkers {
   void add(RecordBatch batch) {
     int epoch = batch.partitionLeaderEpoch();
     passEpochsBefore(epoch);
+    firstRead = Math.min(firstRead, batch.baseOffset());
     RangeOutline shorter = ahead.get(epoch);
     if (shorter != null && batch.baseOffset() >= shorter.endOf(epoch)) {
-      // The leader has all of that range's batches in this epoch, and goes on without a gap.
+      // The leader continues that range's epoch, unless retention has left a gap between them.
       ahead.remove(epoch);
-      shorter.unfinishedAfter(epoch).forEach(open::putIfAbsent);
+      if (firstRead <= shorter.endOf(epoch)) {
+        shorter.unfinishedAfter(epoch).forEach(open::putIfAbsent);
+      }
     }
     follow(batch);
   }
