@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.common.record.internal.FileRecords;
@@ -174,7 +175,8 @@ public final class TransactionHeads {
       copy(leader, firstRevived, revivedEnd, out);
       out.getFD().sync();
     } catch (UncheckedIOException e) {
-      throw new SalvageException("%s cannot be written".formatted(unfinished), e.getCause());
+      throw new SalvageException(
+          "%s cannot be written".formatted(unfinished), Objects.requireNonNull(e.getCause()));
     }
     Utils.atomicMoveWithFallback(unfinished, file);
   }
