@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +69,16 @@ final class SalvageConsoleTest {
 
     assertThat(console.select("Save up to")).contains("Save up to 42 records");
     assertThat(console.press("c")).contains("Save up to 42 records");
+  }
+
+  @Test
+  void a_comparison_with_the_leaders_offers_no_save_while_no_broker_answers() {
+    incident.leaveRecordsOnDisk();
+    HeadlessConsole console = incident.rig.console("--log-dirs", "@disk");
+    console.select("Save up to");
+
+    assertThat(console.stepsWithoutCluster())
+        .noneMatch(title -> title.toLowerCase(Locale.ROOT).contains("save"));
   }
 
   @Test

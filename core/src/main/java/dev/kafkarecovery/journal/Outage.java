@@ -161,7 +161,10 @@ public record Outage(
     }
     List<Integer> unread = new ArrayList<>(cut.unread().keySet());
     long lost = cut.dropped().size();
-    boolean anyRemoved = lost + cut.abandoned() > 0;
+    // A cut leaves out what an earlier leader had dropped, and a follower has truncated only now.
+    long seenAbandoned = impact.map(known -> known.loss().abandoned()).orElse(0L);
+    long abandoned = Math.max(cut.abandoned(), seenAbandoned - lost);
+    boolean anyRemoved = lost + abandoned > 0;
     Optional<Boolean> upperBound =
         cut.sparse() && anyRemoved ? Optional.of(true) : Optional.empty();
     boolean noLoss =
@@ -170,7 +173,7 @@ public record Outage(
         new DataLoss(
             OptionalLong.of(lost),
             0,
-            cut.abandoned(),
+            abandoned,
             0,
             noLoss ? List.of() : unread,
             List.of(),

@@ -314,6 +314,10 @@ public final class SavePresenter {
     if (running.isPresent()) {
       return List.of(running.get().get());
     }
+    if (console.state().withoutCluster()) {
+      // The save of the differences between the disks covers these records.
+      return List.of();
+    }
     boolean anyFound =
         console.state().advice().unsaved().open().stream()
             .anyMatch(tail -> withDisks.contains(tail.broker()));

@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.common.Backoff;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
+import dev.kafkarecovery.tui.presenter.StepRow;
 import dev.kafkarecovery.tui.terminal.Canvas;
 import dev.kafkarecovery.tui.terminal.Role;
 import java.time.Duration;
@@ -65,6 +66,13 @@ public final class HeadlessConsole {
   public void findsNoBroker() {
     rig.session.trouble(
         Optional.of(new ClusterException(ClusterException.Kind.CONNECTION, "no answer")));
+  }
+
+  /** Returns the titles of the steps once the disks have shown that all brokers stopped. */
+  public List<String> stepsWithoutCluster() {
+    rig.session.state().collector().forgetCluster();
+    rig.session.state().evidenceChanged();
+    return rig.session.steps().stream().map(StepRow::title).toList();
   }
 
   /** The colour of the frame that says "Done". */
