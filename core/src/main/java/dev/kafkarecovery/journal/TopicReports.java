@@ -104,6 +104,7 @@ final class TopicReports {
   private static List<IncidentReport.Parting> partings(TopicPartition id, IncidentHistory history) {
     List<IncidentReport.Parting> partings = new ArrayList<>(1);
     List<RepairHistory.Election> elections = history.repairs().withUnproven(id);
+    List<Divergence> all = elections.stream().map(RepairHistory.Election::divergence).toList();
     for (RepairHistory.Election election : elections) {
       Divergence divergence = election.divergence();
       Optional<Outage> outage =
@@ -119,23 +120,16 @@ final class TopicReports {
       boolean found = !history.repairs().journalled(id).contains(election);
       boolean ended = outage.filter(seen -> seen.state() != Outage.State.OFFLINE).isPresent();
       if ((found || ended) && !divergence.branches().isEmpty()) {
+        long offset = found ? divergence.lowestAmong(all) : divergence.lowest();
         partings.add(
             new IncidentReport.Parting(
                 id.partition(),
-                divergence.lowest(),
+                offset,
                 outage.flatMap(Outage::backOnlineAt),
                 divergence.branches().stream().anyMatch(Divergence.Branch::current),
-                found && divergence.lowest() > 0 && mayBeUndone(divergence, elections)));
+                found && offset > 0 && divergence.mayBeUndone(all)));
       }
     }
     return partings;
-  }
-
-  /** Whether a later election chose a log without any record of this one's leader. */
-  private static boolean mayBeUndone(Divergence earlier, List<RepairHistory.Election> all) {
-    return all.stream()
-        .map(RepairHistory.Election::divergence)
-        .anyMatch(
-            later -> later.epoch() > earlier.epoch() && later.leaderEnd() <= earlier.leaderEnd());
   }
 }

@@ -194,6 +194,31 @@ public record DataLoss(
     return log.get().startOffset() < end ? OptionalLong.of(end) : OptionalLong.empty();
   }
 
+  /**
+   * Returns how many offsets of a broker's log the last leader may have led without. A leader that
+   * wrote nothing leaves no newer epoch, so {@link #revived} cannot count them.
+   */
+  public static long mayRevive(PartitionState partition, int broker) {
+    ReplicaLog elected = partition.log(broker).orElse(null);
+    if (elected == null
+        || !PartitionState.hadLeaderBetween(elected.lastEpoch(), partition.leaderEpoch())) {
+      return 0;
+    }
+    long shared = elected.endOffset();
+    for (Replica other : partition.replicas()) {
+      ReplicaLog log = other.log().asOptional().orElse(null);
+      if (log == null || !partition.wasInSync(other.broker())) {
+        continue;
+      }
+      if (!UncertainReplicas.lacksCommitted(partition, log)
+          || !log.endsBefore(elected.lastEpoch(), elected.endOffset())) {
+        return 0;
+      }
+      shared = Math.min(shared, Truncation.divergence(elected, log).orElse(0));
+    }
+    return elected.endOffset() - Math.max(shared, elected.startOffset());
+  }
+
   /** Whether a salvage directory would get any record. */
   public boolean anyToSave() {
     return removed() > 0 || lost.isEmpty();

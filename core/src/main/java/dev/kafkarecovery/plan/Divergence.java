@@ -96,6 +96,28 @@ public record Divergence(
     return branches.stream().mapToLong(Branch::from).min().orElse(leaderEnd);
   }
 
+  /** Whether a later one of these elections chose a log without any record of this one's leader. */
+  public boolean mayBeUndone(List<Divergence> all) {
+    return all.stream().anyMatch(later -> later.epoch > epoch && later.leaderEnd <= leaderEnd);
+  }
+
+  /**
+   * Returns the lowest offset at which this election is seen to have parted the histories, if it
+   * was only measured afterwards. The log of an undone election may be any branch that a later
+   * election has cut.
+   */
+  public long lowestAmong(List<Divergence> all) {
+    long lowest = lowest();
+    if (mayBeUndone(all)) {
+      for (Divergence later : all) {
+        if (later.epoch > epoch && !later.mayBeUndone(all)) {
+          lowest = Math.min(lowest, later.lowest());
+        }
+      }
+    }
+    return lowest;
+  }
+
   /** What holds if the present leader's log had this end; another end means another log. */
   public Divergence endingAt(long end) {
     if (end == leaderEnd || branches.isEmpty()) {

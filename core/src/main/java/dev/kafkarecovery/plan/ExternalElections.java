@@ -334,16 +334,19 @@ public final class ExternalElections {
               earlier.map(ExternalElection::leaderEnd).orElse(OptionalLong.empty()));
       draft.notBefore = earlier.map(ExternalElection::notBefore).orElse(OptionalLong.empty());
     }
+    boolean anyLater =
+        own.stream().anyMatch(ours -> ours.epoch() > election.epoch())
+            || elections.keySet().stream().anyMatch(epoch -> epoch > election.epoch());
     for (Tail tail : tails) {
       // A later election went back to another log, whose end says nothing about the elected one.
-      boolean ofElectedLog =
-          tail.broker() == election.leader()
-              && tail.epoch() > election.epoch()
-              && tail.offsets() > 0;
+      boolean wroteAsLeader = tail.epoch() > election.epoch() && tail.offsets() > 0;
+      boolean stillOnDisk = anyLater && tail.whole();
+      boolean ofElectedLog = tail.broker() == election.leader() && (wroteAsLeader || stillOnDisk);
       if (ofElectedLog && tail.from() < draft.notBefore.orElse(draft.leaderEnd.orElse(0))) {
         draft.notBefore = OptionalLong.of(tail.from());
       }
     }
+
     draft.holders.addAll(
         election.lastInSync().isEmpty() ? partition.replicas() : election.lastInSync());
     draft.holders.remove(election.leader());

@@ -536,4 +536,40 @@ final class ExternalElectionsTest {
     assertThat(read.get(0).divergence().orElseThrow().lowest()).isEqualTo(60);
     assertThat(find(List.of(ours), read, found -> {})).isEqualTo(read);
   }
+
+  @Test
+  void the_disk_of_a_leader_that_wrote_nothing_shows_where_its_undone_election_cut() {
+    Consumer<ExternalElections> evidence =
+        all -> {
+          all.add(
+              new Elected(
+                  ID,
+                  "topic",
+                  0,
+                  3,
+                  List.of(2),
+                  List.of(),
+                  Optional.empty(),
+                  Optional.empty(),
+                  Source.METADATA_LOG));
+          all.add(disk(0, 50, 50, 50), STOPPED);
+        };
+    Divergence ours = new Divergence(ID, "topic", 5, 100, List.of());
+
+    assertThat(find(List.of(ours), List.of(), evidence).get(0).divergence().orElseThrow().lowest())
+        .isEqualTo(50);
+    assertThat(find(List.of(), List.of(), evidence).get(0).divergence().orElseThrow().lowest())
+        .isEqualTo(100);
+  }
+
+  @Test
+  void an_undone_election_may_have_chosen_any_branch_that_a_later_one_cut() {
+    Divergence earlier = new Divergence(ID, "topic", 3, 80, List.of(Divergence.Branch.unread(80)));
+    List<Divergence.Branch> cut = List.of(new Divergence.Branch(50, OptionalLong.of(78), true));
+
+    assertThat(earlier.lowestAmong(List.of(earlier, new Divergence(ID, "topic", 5, 80, cut))))
+        .isEqualTo(50);
+    assertThat(earlier.lowestAmong(List.of(earlier, new Divergence(ID, "topic", 5, 81, cut))))
+        .isEqualTo(80);
+  }
 }

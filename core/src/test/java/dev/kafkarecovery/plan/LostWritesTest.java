@@ -37,4 +37,20 @@ final class LostWritesTest {
   void a_time_in_the_future_bounds_nothing() {
     assertThat(at(4_999, 0)).isEmpty();
   }
+
+  @ParameterizedTest
+  @CsvSource({"0:50, 2, 55", "0:50, 0, 0", "0:50 2:105, 2, 0", "0:50 4:60, 2, 0"})
+  void a_last_leader_that_wrote_nothing_may_have_led_without_the_elected_records(
+      String disk, int laterEpochs, long mayRevive) {
+    PartitionState partition =
+        Partitions.partition("t", 0)
+            .alive(1, "0:50 2:105")
+            .highWatermark(1, 105)
+            .onDisk(3, disk)
+            .isr(3)
+            .passedOn(laterEpochs)
+            .build();
+
+    assertThat(DataLoss.mayRevive(partition, 1)).isEqualTo(mayRevive);
+  }
 }

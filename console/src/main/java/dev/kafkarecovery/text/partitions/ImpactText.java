@@ -14,7 +14,6 @@ import java.util.stream.Stream;
 
 /** What a new leader costs, with bounds where it cannot be counted. */
 public final class ImpactText {
-  public static final String UNKNOWN = "unknown";
 
   private ImpactText() {}
 
@@ -28,6 +27,9 @@ public final class ImpactText {
   /** The same with the records of older histories, and without a certainty that nobody has. */
   public static String truncated(Impact impact) {
     DataLoss loss = impact.loss();
+    if (loss.lost().isEmpty() && impact.atLeast().isEmpty()) {
+      return "unknown";
+    }
     if (loss.abandoned() == 0) {
       return impact.unreadLeader().isPresent() ? "none seen" : amount(impact);
     }
@@ -55,13 +57,17 @@ public final class ImpactText {
     return writes.orEarlier() ? ", or earlier if diverged" : "";
   }
 
-  /** {@code 100-129}, or {@code from 100} where the end is unknown. */
-  public static String offsets(Impact impact) {
+  /**
+   * {@code 100-129}, or {@code from 100} where the end is unknown.
+   *
+   * @param unknown stands for offsets that the impact lacks
+   */
+  public static String offsets(Impact impact, String unknown) {
     long older = impact.loss().older();
     if (older == 0) {
-      return tail(impact);
+      return tail(impact, unknown);
     }
-    return (impact.fromOffset().isEmpty() ? "" : tail(impact) + ", and ")
+    return (impact.fromOffset().isEmpty() ? "" : tail(impact, unknown) + ", and ")
         + Words.number(older)
         + " before the new log start";
   }
@@ -71,13 +77,13 @@ public final class ImpactText {
     return loss.revived() == 0
         ? Optional.empty()
         : Optional.of(
-            "Visible to consumers: %s that an earlier election had dropped. Any that producers had resent were visible before too."
+            "Made visible again: %s that an earlier election had dropped. Consumers can get them twice."
                 .formatted(LossText.records(loss, loss.revived(), "abandoned record")));
   }
 
-  private static String tail(Impact impact) {
+  private static String tail(Impact impact, String unknown) {
     if (impact.fromOffset().isEmpty()) {
-      return impact.loss().none() ? "-" : UNKNOWN;
+      return impact.loss().none() ? "-" : unknown;
     }
     long from = impact.fromOffset().getAsLong();
     return impact.toOffset().isPresent()
@@ -86,13 +92,14 @@ public final class ImpactText {
   }
 
   /** When the lost records were written. */
-  public static String written(Impact impact, Optional<LostWrites> lost, Instant day) {
+  public static String written(
+      Impact impact, Optional<LostWrites> lost, Instant day, String unknown) {
     String span =
         Stream.concat(
                 lost.map(writes -> after(writes, day)).stream(),
                 impact.writesUntil().map(time -> "until " + Words.time(time, day)).stream())
             .collect(Collectors.joining(", "));
-    return !span.isEmpty() ? span : impact.loss().none() ? "-" : UNKNOWN;
+    return !span.isEmpty() ? span : impact.loss().none() ? "-" : unknown;
   }
 
   public static List<String> groups(Map<String, Long> offsetsAhead) {

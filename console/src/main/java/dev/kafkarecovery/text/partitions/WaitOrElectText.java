@@ -65,7 +65,7 @@ public record WaitOrElectText(WaitOrElect choice) {
           text.records(current)
               + (TopicKind.suggestsApplication(topic)
                   ? " saved, but may be left out"
-                  : " to restore, after any new ones"));
+                  : " saved; a restore appends them"));
     }
     if (abandoned > 0) {
       parts.add(text.records(abandoned, "abandoned record") + " saved");

@@ -135,28 +135,28 @@ record TopicDetails(IncidentReport report) {
     for (Outage outage : topic.outages()) {
       Optional<Impact> impact = outage.impact();
       String scope = mayIncludeLater(outage, latest) ? "by this or a later election: " : "";
-      boolean anySaved = saved.contains(outage.partition());
+      String unknown = shownBySaves(outage, latest, saved) ? "see the saved ranges" : "unknown";
       table.row(
           "" + outage.partition(),
           time(outage.offlineSince()),
           outage.backOnlineAt().map(this::time).orElse("-"),
           TopicText.outcome(topic.topic(), outage),
           scope + impact.map(ImpactText::truncated).orElse("-"),
-          scope + impact.map(known -> orSaves(offsets(topic, outage, known), anySaved)).orElse("-"),
+          scope + impact.map(known -> offsets(topic, outage, known, unknown)).orElse("-"),
           impact
               .map(
                   known ->
-                      orSaves(
-                          ImpactText.written(known, topic.lostWrites(outage), report.begunAt()),
-                          anySaved))
+                      ImpactText.written(
+                          known, topic.lostWrites(outage), report.begunAt(), unknown))
               .orElse("-"));
     }
     return table;
   }
 
-  /** The table of saves has the offsets and times that an outage's own count lacks. */
-  static String orSaves(String cell, boolean anySaved) {
-    return anySaved && cell.equals(ImpactText.UNKNOWN) ? "see the saved ranges" : cell;
+  /** Whether the table of saves has the offsets and times that an outage's own count lacks. */
+  static boolean shownBySaves(Outage outage, Set<Outage> latest, Set<Integer> saved) {
+    boolean counted = outage.impact().filter(impact -> impact.loss().removed() > 0).isPresent();
+    return saved.contains(outage.partition()) && (counted || latest.contains(outage));
   }
 
   /** An election by others is counted against the present leader, whose log others have cut too. */
@@ -166,14 +166,14 @@ record TopicDetails(IncidentReport report) {
   }
 
   /** An impact has the offsets of the current history, as far as its logs were read. */
-  private static String offsets(Topic topic, Outage outage, Impact impact) {
+  private static String offsets(Topic topic, Outage outage, Impact impact, String unknown) {
     if (impact.fromOffset().isEmpty()) {
-      return ImpactText.offsets(impact);
+      return ImpactText.offsets(impact, unknown);
     }
     boolean mayBeLower =
         !impact.loss().unreadBrokers().isEmpty()
             && !topic.withOneHistory().contains(outage.partition());
-    return ImpactText.offsets(impact)
+    return ImpactText.offsets(impact, unknown)
         + (mayBeLower ? ", or lower if diverged" : "")
         + (impact.loss().abandoned() > 0 ? "; without the abandoned ones" : "");
   }

@@ -27,7 +27,6 @@ import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.findings.FindingTexts;
 import dev.kafkarecovery.text.partitions.ExternalElectionText;
 import dev.kafkarecovery.text.partitions.ImpactText;
-import dev.kafkarecovery.text.partitions.LossText;
 import dev.kafkarecovery.text.partitions.WarningText;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -193,11 +192,8 @@ record TopicText(IncidentReport report) {
       facts.add(
           "An abort marker may have been truncated. If its producer committed another transaction before a repair, the aborted records have become readable.");
     }
-    if (counted.revived() > 0) {
-      facts.add(
-          "An election brought back %s that an earlier one had dropped. Any that producers had resent were visible twice."
-              .formatted(LossText.records(counted, counted.revived(), "record")));
-    }
+    ImpactText.revived(counted).ifPresent(facts::add);
+
     long abandoned =
         net.untracked() > 0
             ? counted.abandoned()

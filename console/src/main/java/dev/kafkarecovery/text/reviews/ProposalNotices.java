@@ -184,8 +184,7 @@ public final class ProposalNotices {
         ids(
             election ->
                 election.loss().unseen().contains(election.leader())
-                    && Objects.requireNonNull(proposal.decisions().get(election.id()))
-                        .partition()
+                    && partition(election)
                         .replica(election.leader())
                         .filter(Replica::hasHiddenFlaw)
                         .isPresent());
@@ -370,11 +369,8 @@ public final class ProposalNotices {
     if (!choices.isEmpty()) {
       notices.add(choices(choices, overrides));
     }
-    Optional<String> revived = ImpactText.revived(summary.total());
-    if (revived.isPresent()) {
-      List<TopicPartition> ids = ids(election -> election.loss().revived() > 0);
-      notices.add(new Notice("Abandoned records become visible", revived.get(), ids));
-    }
+    revived().ifPresent(notices::add);
+
     deletedEarlier().ifPresent(notices::add);
     Optional<String> abandoned = summary.abandoned();
     if (abandoned.isPresent()) {
@@ -385,13 +381,43 @@ public final class ProposalNotices {
     return notices;
   }
 
+  private Optional<Notice> revived() {
+    List<String> sentences = new ArrayList<>();
+    ImpactText.revived(summary.total()).ifPresent(sentences::add);
+    String headline =
+        sentences.isEmpty()
+            ? "Dropped records may become visible again"
+            : "Abandoned records become visible";
+    List<TopicPartition> ids = new ArrayList<>();
+    List<TopicPartition> doubtful = new ArrayList<>();
+    long offsets = 0;
+    for (PlannedElection election : elections) {
+      long possible = DataLoss.mayRevive(partition(election), election.leader());
+      if (election.loss().revived() > 0) {
+        ids.add(election.id());
+      } else if (possible > 0) {
+        doubtful.add(election.id());
+        offsets += possible;
+      }
+    }
+    if (offsets > 0) {
+      sentences.add(
+          "The last leader may have led without up to %s, which then become visible again: %s."
+              .formatted(Words.count(offsets, "record"), Words.partitions(doubtful)));
+    }
+    ids.addAll(doubtful);
+    return ids.isEmpty() ? Optional.empty() : Optional.of(new Notice(headline, sentences, ids));
+  }
+
+  private PartitionState partition(PlannedElection election) {
+    return Objects.requireNonNull(proposal.decisions().get(election.id())).partition();
+  }
+
   private Optional<Notice> deletedEarlier() {
     List<TopicPartition> ids = new ArrayList<>();
     List<String> offsets = new ArrayList<>();
     for (PlannedElection election : elections) {
-      PartitionState partition =
-          Objects.requireNonNull(proposal.decisions().get(election.id())).partition();
-      OptionalLong end = DataLoss.deletedElsewhereBefore(partition, election.leader());
+      OptionalLong end = DataLoss.deletedElsewhereBefore(partition(election), election.leader());
       if (end.isPresent()) {
         ids.add(election.id());
         offsets.add(election.id() + " before offset " + end.getAsLong());

@@ -49,10 +49,13 @@ final class TopicDetailsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"unknown, true, false", "unknown, false, true", "10-11, true, true"})
-  void a_cell_is_not_unknown_above_the_saves_of_its_partition(
-      String cell, boolean anySaved, boolean kept) {
-    assertThat(TopicDetails.orSaves(cell, anySaved).equals(cell)).isEqualTo(kept);
+  @CsvSource({"50, false, 0, true", "0, true, 0, true", "0, false, 0, false", "50, true, 1, false"})
+  void an_earlier_outage_without_a_count_does_not_point_to_the_saves(
+      long lost, boolean latest, int saved, boolean shown) {
+    Outage outage = outage(0, lost, /* byOthers= */ true);
+
+    assertThat(TopicDetails.shownBySaves(outage, latest ? Set.of(outage) : Set.of(), Set.of(saved)))
+        .isEqualTo(shown);
   }
 
   private static Outage outage(int partition, long lost, boolean byOthers) {
