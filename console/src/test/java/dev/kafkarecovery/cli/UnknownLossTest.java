@@ -481,4 +481,18 @@ final class UnknownLossTest extends RestoreFixture {
                 .out())
         .contains("| " + cell + " + unknown");
   }
+
+  @ParameterizedTest
+  @CsvSource({"1, true", "0, false"})
+  void an_unread_log_may_have_the_marker_of_a_transaction_that_is_open_at_the_election(
+      int open, boolean mayBeCut) {
+    rig.cluster.put(pay().alive(1, "0:10").dead(3).isr(3));
+    rig.cluster.commit(
+        new AffectedClients(
+            Map.of(), Map.of(RestoreRig.PAY, Map.of(1, open)), /* complete= */ true, Map.of()));
+    sum("elect --all-offline-partitions --yes");
+
+    assertThat(causes(sum("check")).contains("TRANSACTION_CUT")).isEqualTo(mayBeCut);
+    assertThat(rig.tools.verb("check").out().contains("abort marker")).isEqualTo(mayBeCut);
+  }
 }

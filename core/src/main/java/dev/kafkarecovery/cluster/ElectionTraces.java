@@ -154,6 +154,10 @@ public record ElectionTraces(
       return new Searched(source, node, Optional.empty(), Optional.empty(), problem);
     }
 
+    public boolean sameSource(Searched other) {
+      return source == other.source && node == other.node;
+    }
+
     /** Whether it covers the time up to now. */
     public boolean current() {
       return problem.isEmpty() && until.isEmpty();

@@ -292,7 +292,7 @@ public final class IncidentHistory {
     if (event instanceof IncidentEvent.Repairs repair
         && repair.event() instanceof RepairEvent.SourcesSearched looked) {
       for (ElectionTraces.Searched source : looked.sources()) {
-        searched.removeIf(old -> old.source() == source.source() && old.node() == source.node());
+        searched.removeIf(source::sameSource);
         searched.add(source);
       }
     } else if (event instanceof Offline seen) {

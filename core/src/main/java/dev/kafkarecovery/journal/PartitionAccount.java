@@ -229,7 +229,7 @@ final class PartitionAccount {
             .sum();
     count(RecordTotals.Term.UNVERIFIED, offloaded - intact);
     flag(RecordTotals.Flag.NEEDS_REMOTE_COPY, !remote.isEmpty());
-    flag(RecordTotals.Flag.ABORT_CUT, mayHaveLostMarker() || droppedAbortMarker());
+    flag(RecordTotals.Flag.ABORT_CUT, droppedAbortMarker());
     flag(RecordTotals.Flag.INTERRUPTED, events.interrupted());
     flag(RecordTotals.Flag.OPEN, last().filter(outage -> outage.state().open()).isPresent());
     flag(RecordTotals.Flag.UNFLUSHED, ledger.mayLackUnflushed());
@@ -514,6 +514,7 @@ final class PartitionAccount {
     history.observations().hints().causes(id).forEach(cause -> addUnknown(cause, Set.of()));
     if (mayHaveLostMarker()) {
       addUnknown(UnknownLoss.Cause.TRANSACTION_CUT, Set.of());
+      flags.add(RecordTotals.Flag.ABORT_CUT);
     }
     if (history.observations().recreated(id) && !saved.isEmpty()) {
       addUnknown(UnknownLoss.Cause.NOT_COUNTED, Set.of());
@@ -561,6 +562,9 @@ final class PartitionAccount {
     boolean lostUnsaved =
         terms.getOrDefault(RecordTotals.Term.UNSAVED, 0L)
             > terms.getOrDefault(RecordTotals.Term.ABANDONED, 0L);
+    if (!lostUnsaved && unknown.stream().noneMatch(loss -> loss.cause().truncatedUnseen())) {
+      return false;
+    }
     boolean anyWasOpen = history.repairs().abortedIn(id);
     for (Outage outage : outages) {
       // Only our own elections count the open transactions before a producer can end them.
@@ -571,13 +575,18 @@ final class PartitionAccount {
       anyWasOpen |=
           uncounted || outage.impact().filter(impact -> impact.openTransactions() > 0).isPresent();
     }
-    return lostUnsaved && anyWasOpen;
+    return anyWasOpen;
   }
 
   private boolean droppedAbortMarker() {
     for (Saved save : events.saves().keySet()) {
-      if (save.detail().flatMap(SavedContent.Detail::cutAbort).isPresent()
-          && !ledger.records(PartitionEvents.offsets(save)).intersect(ledger.dropped()).isEmpty()) {
+      List<Offsets> aborts = save.detail().flatMap(SavedContent.Detail::aborts).orElse(List.of());
+      if (aborts.isEmpty()) {
+        continue;
+      }
+      OffsetSet dropped = ledger.records(PartitionEvents.offsets(save)).intersect(ledger.dropped());
+      long cut = dropped.isEmpty() ? -1 : dropped.withoutEpochs().ranges().get(0).from();
+      if (aborts.stream().anyMatch(offsets -> offsets.from() <= cut && cut < offsets.to())) {
         return true;
       }
     }

@@ -71,10 +71,12 @@ record SavedStatuses(
                           && range.status() != RecordStatus.RESTORED)
               .toList());
     }
+    OffsetSet abandoned = abandoned();
+    OffsetSet mayBePurged = ledger.mayBePurged();
     // The longest replica knows best how transactions ended.
     events.saves().keySet().stream()
         .sorted(Comparator.comparingLong(PartitionEvents::end).reversed())
-        .forEach(save -> layers.addBelow(whenSaved(save)));
+        .forEach(save -> layers.addBelow(whenSaved(save, abandoned, mayBePurged)));
     List<StatusRange> statuses =
         recast(
             layers.toList(),
@@ -122,19 +124,16 @@ record SavedStatuses(
     return ledger.abandoned().minus(current());
   }
 
-  private List<StatusRange> whenSaved(Saved save) {
+  private List<StatusRange> whenSaved(Saved save, OffsetSet abandoned, OffsetSet mayBePurged) {
     List<StatusRange> statuses = PartitionEvents.statuses(save);
     statuses = recast(statuses, any -> true, served, RecordStatus.NOT_TRUNCATED);
     statuses =
         recast(
-            statuses,
-            status -> status == RecordStatus.PENDING,
-            abandoned(),
-            RecordStatus.ABANDONED);
+            statuses, status -> status == RecordStatus.PENDING, abandoned, RecordStatus.ABANDONED);
     return recast(
         statuses,
         status -> status == RecordStatus.PENDING,
-        ledger.mayBePurged(),
+        mayBePurged,
         RecordStatus.POSSIBLY_RESENT);
   }
 

@@ -57,6 +57,14 @@ public record UnknownLoss(Cause cause, Set<String> topics, Set<Integer> brokers)
       return this != RETURNED_UNREAD && this != FILES_MISSING && !suspect();
     }
 
+    /** Whether a leader may lack batches that nobody has read. */
+    public boolean truncatedUnseen() {
+      return this == DISK_NOT_READ
+          || this == READ_TOO_LATE
+          || this == LOG_DAMAGED
+          || this == NOT_COUNTED;
+    }
+
     /** Whether something hints at a loss, and may have a harmless explanation too. */
     public boolean suspect() {
       return this == LAST_LEADER_UNKNOWN

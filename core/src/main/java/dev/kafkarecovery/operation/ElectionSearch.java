@@ -189,7 +189,7 @@ public final class ElectionSearch {
   private static List<Searched> notListed(List<Searched> searched, List<Searched> listed) {
     List<Searched> more = new ArrayList<>(listed.isEmpty() ? List.of() : searched);
     for (Searched known : listed) {
-      more.removeIf(source -> source.source() == known.source() && source.node() == known.node());
+      more.removeIf(known::sameSource);
     }
     return more;
   }

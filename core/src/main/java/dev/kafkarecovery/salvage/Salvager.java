@@ -476,7 +476,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
               Optional.empty(),
               files.epochBefore(range.to()),
               lostSegments.isEmpty() ? Optional.empty() : Optional.of(lostSegments));
-      TransactionHeads.save(directory, done, saver);
+      TransactionHeads.save(directory, done, saver, notes::add);
       manifest().add(done);
       listener.accept(SavedContent.read(directory, done));
       replicas.put(path, files);

@@ -6,10 +6,8 @@ import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.jspecify.annotations.Nullable;
@@ -27,14 +25,14 @@ public record SavedContent(RecordSpan span, Detail detail) {
    * @param statuses the records, as far as the range alone tells what they are
    * @param epochs those of its batches, oldest first; empty before release 0.7.0
    * @param offsets all that are saved, abandoned ones included; empty before release 0.7.0
-   * @param cutAbort present if it has the abort marker of a transaction that may begin before it
+   * @param aborts the truncation offsets that may cut an abort marker off its records, if any
    */
   public record Detail(
       List<Offsets> covered,
       @JsonProperty("fates") List<StatusRange> statuses,
       Optional<List<EpochRange>> epochs,
       Optional<List<Offsets>> offsets,
-      Optional<Boolean> cutAbort) {}
+      Optional<List<Offsets>> aborts) {}
 
   static SavedContent read(Path salvage, SavedRange saved) {
     try (Reader reader = new Reader(salvage, saved)) {
@@ -50,14 +48,14 @@ public record SavedContent(RecordSpan span, Detail detail) {
     private final RangeKinds kinds;
     private final StatusRanges statuses = new StatusRanges();
     private final List<EpochRange> epochs = new ArrayList<>();
-    private final Set<Long> bounded = new HashSet<>();
-    private boolean cutAbort;
+    private final RangeMarkers markers;
     private @Nullable RecordSpan span;
 
     Reader(Path salvage, SavedRange saved) {
       this.saved = saved;
       range = saved.range();
       kinds = new RangeKinds(salvage, saved);
+      markers = new RangeMarkers(range.from());
     }
 
     void addHead(RecordBatch batch) {
@@ -75,11 +73,9 @@ public record SavedContent(RecordSpan span, Detail detail) {
     void add(RecordBatch batch) {
       if (batch.lastOffset() >= range.from() && batch.baseOffset() < range.to()) {
         SavedBatches.extend(epochs, batch);
-        if (TransactionHeads.isBoundary(batch) && bounded.add(batch.producerId())) {
-          cutAbort |=
-              batch.isControlBatch() && TransactionOutcomes.marker(batch) == Kind.ABORT_MARKER;
-        }
+        markers.add(batch);
       }
+
       if (batch.isControlBatch()
           || batch.lastOffset() < range.from()
           || batch.baseOffset() >= range.to()) {
@@ -131,7 +127,7 @@ public record SavedContent(RecordSpan span, Detail detail) {
               statuses.toList(),
               Optional.of(List.copyOf(epochs)),
               Optional.of(new Offsets(range.from(), range.to()).without(saved.deleted())),
-              cutAbort ? Optional.of(true) : Optional.empty()));
+              Optional.of(markers.aborts()).filter(any -> !any.isEmpty())));
     }
 
     @Override

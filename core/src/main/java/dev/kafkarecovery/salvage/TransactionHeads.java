@@ -1,15 +1,17 @@
 package dev.kafkarecovery.salvage;
 
+import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.LogChunk;
-import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -25,30 +27,22 @@ import org.apache.kafka.common.utils.Utils;
  * range, or in an older history that the election brings back.
  */
 public final class TransactionHeads {
-  /** The search delays an election. What lies further back is read from the leader later. */
+  /** The limit of the search in one log, which delays an election. */
   private static final long SEARCH_BYTES = 256 * 1024 * 1024;
 
   private static final long FIRST_WINDOW = 256;
 
   private final ReadAhead.Reader log;
-  private final ReadAhead.Reader leader;
-  private final long truncationOffset;
 
-  /** The producer epoch of each commit marker whose transaction began outside the range. */
-  private final Map<Long, Short> committed = new HashMap<>();
+  /** The offset at which the transactions are open in that log. */
+  private final long end;
 
   private final Map<Long, Long> firstOffsets = new HashMap<>();
-
-  /** The same in the leader's own history, where those batches end before {@link #revivedEnd}. */
-  private final Map<Long, Long> firstRevived = new HashMap<>();
-
-  private long revivedEnd;
   private long bytesRead;
 
-  private TransactionHeads(ReadAhead.Reader log, ReadAhead.Reader leader, long truncationOffset) {
+  private TransactionHeads(ReadAhead.Reader log, long end) {
     this.log = log;
-    this.leader = leader;
-    this.truncationOffset = truncationOffset;
+    this.end = end;
   }
 
   private static Path file(Path salvage, SavedRange saved) {
@@ -72,107 +66,125 @@ public final class TransactionHeads {
     return saved.deleted().isEmpty() && saved.abandonedFrom() > saved.range().from();
   }
 
-  static void save(Path salvage, SavedRange saved, RangeSaver saver)
+  /**
+   * Saves the batches for a range whose own files are written.
+   *
+   * @param notes takes a line if the search of the leader's log ends at its limit
+   */
+  static void save(Path salvage, SavedRange saved, RangeSaver saver, Consumer<String> notes)
       throws IOException, InterruptedException {
     TruncatedRange range = saved.range();
     if (range.partition().internal() || !continuesLog(saved)) {
       return;
     }
-    TransactionHeads heads =
-        new TransactionHeads(
-            saver.reader(range),
-            saver.reader(range.on(range.leader(), range.from(), range.to())),
-            range.from());
-    Set<Long> decided = new HashSet<>();
+    RangeMarkers markers = new RangeMarkers(range.from());
+    List<EpochRange> epochs = new ArrayList<>();
     SavedBatches.forEach(
         salvage,
         saved,
         batch -> {
-          if (isBoundary(batch)
-              && decided.add(batch.producerId())
-              && batch.isControlBatch()
-              && TransactionOutcomes.marker(batch) == Kind.COMMIT_MARKER) {
-            heads.committed.put(batch.producerId(), batch.producerEpoch());
-          }
+          markers.add(batch);
+          SavedBatches.extend(epochs, batch);
         });
-    if (heads.committed.isEmpty()) {
+    Map<Long, Short> commits = markers.firstCommits();
+    if (commits.isEmpty()) {
       return;
     }
-    heads.search();
-    if (range.leader() != range.broker() && range.leaderEnd().orElse(0) > range.from()) {
-      heads.searchLeader(
-          SavedBatches.epochs(salvage, saved).get(0).epoch(), range.leaderEnd().orElseThrow());
+    TransactionHeads shared = new TransactionHeads(saver.reader(range), range.from());
+    // A restore reads what lies further back in the shared history from the leader.
+    shared.search(commits, 0);
+    TransactionHeads revived = inLeader(range, epochs.get(0).epoch(), saver);
+    long unsearchedEnd = revived.search(commits, range.from());
+    if (unsearchedEnd > range.from()) {
+      notes.accept(
+          "%s: offsets %d to %d of broker %d were not searched for transactions whose commit markers are truncated, so an abort may hide committed records there"
+              .formatted(range.partition(), range.from(), unsearchedEnd - 1, range.leader()));
     }
-    if (!heads.firstOffsets.isEmpty() || !heads.firstRevived.isEmpty()) {
-      heads.copyTo(file(salvage, saved));
+    if (!shared.firstOffsets.isEmpty() || !revived.firstOffsets.isEmpty()) {
+      copy(List.of(shared, revived), file(salvage, saved));
     }
   }
 
-  /** No transaction reaches back beyond its producer's previous marker or first sequence. */
-  static boolean isBoundary(RecordBatch batch) {
-    return batch.isTransactional() && (batch.isControlBatch() || batch.baseSequence() == 0);
+  /** Returns the search for the part of the leader's own history that is older than the range. */
+  private static TransactionHeads inLeader(TruncatedRange range, int savedEpoch, RangeSaver saver)
+      throws InterruptedException {
+    ReadAhead.Reader reader = saver.reader(range.on(range.leader(), range.from(), range.to()));
+    ReadAhead.Reader leader =
+        offset -> {
+          try {
+            return reader.read(offset);
+          } catch (SalvageException e) {
+            throw new SalvageException(
+                "the records of a cut transaction could not be read from broker " + range.leader(),
+                e);
+          }
+        };
+    long older = range.from();
+    long newer = range.leader() == range.broker() ? older : range.leaderEnd().orElse(older);
+    // The first probe settles the usual case, in which the leader has no older history.
+    for (long probe = older; older < newer; probe = (older + newer) / 2) {
+      LogChunk chunk = leader.read(probe);
+      RecordBatch batch = MemoryRecords.readableRecords(chunk.batches()).firstBatch();
+      if (chunk.startOffset() > probe) {
+        older = chunk.startOffset();
+      } else if (batch != null && batch.partitionLeaderEpoch() < savedEpoch) {
+        older = Math.max(probe + 1, batch.nextOffset());
+      } else {
+        newer = probe;
+      }
+    }
+    return new TransactionHeads(leader, older);
   }
 
-  /** Reads backwards, in windows that double. */
-  private void search() throws InterruptedException {
-    Set<Long> sought = new HashSet<>(committed.keySet());
-    long to = truncationOffset;
+  /**
+   * Reads backwards, in windows that double.
+   *
+   * @param commits the epoch of each producer's commit marker
+   * @return the offset before which such a transaction may have further batches, or else the floor
+   */
+  private long search(Map<Long, Short> commits, long floor) throws InterruptedException {
+    Map<Long, Short> sought = new HashMap<>(commits);
+    long to = end;
     for (long window = FIRST_WINDOW;
-        !sought.isEmpty() && to > 0 && bytesRead < SEARCH_BYTES;
+        !sought.isEmpty() && to > floor && bytesRead < SEARCH_BYTES;
         window *= 2) {
-      long from = Math.max(0, to - window);
+      long from = Math.max(floor, to - window);
       Map<Long, Long> open = new HashMap<>();
       Set<Long> bounded = new HashSet<>();
       read(
-          log,
           from,
           to,
-          Integer.MAX_VALUE,
           batch -> {
-            if (sought.contains(batch.producerId())) {
-              if (isBoundary(batch)) {
-                bounded.add(batch.producerId());
-                open.remove(batch.producerId());
-              }
-              if (!batch.isControlBatch()) {
-                open.putIfAbsent(batch.producerId(), batch.baseOffset());
-              }
+            Short markerEpoch = sought.get(batch.producerId());
+            if (markerEpoch == null) {
+              return;
+            }
+            boolean belongs =
+                !batch.isControlBatch()
+                    && TransactionOutcomes.mayEnd(batch.producerEpoch(), markerEpoch);
+            if (!belongs || RangeMarkers.isBoundary(batch)) {
+              bounded.add(batch.producerId());
+              open.remove(batch.producerId());
+            }
+            if (belongs) {
+              open.putIfAbsent(batch.producerId(), batch.baseOffset());
             }
           });
       firstOffsets.putAll(open);
-      sought.removeAll(bounded);
+      sought.keySet().removeAll(bounded);
       to = from;
     }
+    return sought.isEmpty() ? floor : to;
   }
 
-  /** Finds the transactions that are open where the leader's epochs reach that of the range. */
-  private void searchLeader(int savedEpoch, long leaderEnd) throws InterruptedException {
-    read(
-        leader,
-        truncationOffset,
-        leaderEnd,
-        savedEpoch,
-        batch -> {
-          Short markerEpoch = committed.get(batch.producerId());
-          if (markerEpoch == null) {
-            return;
-          }
-          if (batch.isControlBatch()
-              || !TransactionOutcomes.mayEnd(batch.producerEpoch(), markerEpoch)) {
-            firstRevived.remove(batch.producerId());
-          } else {
-            firstRevived.putIfAbsent(batch.producerId(), batch.baseOffset());
-            revivedEnd = batch.nextOffset();
-          }
-        });
-  }
-
-  private void copyTo(Path file) throws IOException, InterruptedException {
+  private static void copy(List<TransactionHeads> found, Path file)
+      throws IOException, InterruptedException {
     Path unfinished = file.resolveSibling(file.getFileName() + ".tmp");
     try (FileOutputStream out =
         new FileOutputStream(PrivateFiles.createIfMissing(unfinished).toFile())) {
-      copy(log, firstOffsets, truncationOffset, out);
-      copy(leader, firstRevived, revivedEnd, out);
+      for (TransactionHeads heads : found) {
+        heads.copyTo(out);
+      }
       out.getFD().sync();
     } catch (UncheckedIOException e) {
       throw new SalvageException(
@@ -182,15 +194,12 @@ public final class TransactionHeads {
   }
 
   /** Copies each producer's batches from its first offset on. */
-  private void copy(ReadAhead.Reader source, Map<Long, Long> first, long end, FileOutputStream out)
-      throws InterruptedException {
+  private void copyTo(FileOutputStream out) throws InterruptedException {
     read(
-        source,
-        first.values().stream().reduce(end, Math::min),
+        firstOffsets.values().stream().reduce(end, Math::min),
         end,
-        Integer.MAX_VALUE,
         batch -> {
-          if (batch.baseOffset() >= first.getOrDefault(batch.producerId(), Long.MAX_VALUE)
+          if (batch.baseOffset() >= firstOffsets.getOrDefault(batch.producerId(), Long.MAX_VALUE)
               && batch.lastOffset() < end
               && batch.isValid()) {
             ByteBuffer bytes = ByteBuffer.allocate(batch.sizeInBytes());
@@ -204,16 +213,14 @@ public final class TransactionHeads {
         });
   }
 
-  /** Visits the batches up to an offset, or up to the first of a leader epoch. */
-  private void read(
-      ReadAhead.Reader source, long from, long to, int epoch, Consumer<RecordBatch> visitor)
-      throws InterruptedException {
+  private void read(long from, long to, Consumer<RecordBatch> visitor) throws InterruptedException {
+
     for (long position = from; position < to; ) {
-      LogChunk chunk = source.read(position);
+      LogChunk chunk = log.read(position);
       bytesRead += chunk.batches().remaining();
       long next = chunk.startOffset();
       for (RecordBatch batch : MemoryRecords.readableRecords(chunk.batches()).batches()) {
-        if (batch.baseOffset() >= to || batch.partitionLeaderEpoch() >= epoch) {
+        if (batch.baseOffset() >= to) {
           return;
         }
         visitor.accept(batch);

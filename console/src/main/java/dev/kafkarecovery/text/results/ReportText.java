@@ -114,6 +114,7 @@ public record ReportText(IncidentReport report, String cluster) {
   public List<String> limits(RecordTotals net) {
     List<String> limits = new ArrayList<>(UnknownLossText.of(RecordTotals.of(report.topics())));
     suspected().ifPresent(limits::add);
+    TopicText.abortMarkers(report.topics()).ifPresent(limits::add);
     recreated().ifPresent(limits::add);
     internalLoss().ifPresent(limits::add);
     new RecordTotalsText(net).unverified().ifPresent(limits::add);

@@ -188,10 +188,8 @@ record TopicText(IncidentReport report) {
               .formatted(Words.count(proven, "offset")));
     }
     new RecordTotalsText(net).unverified().ifPresent(facts::add);
-    if (net.has(RecordTotals.Flag.ABORT_CUT)) {
-      facts.add(
-          "An abort marker may have been truncated. If its producer committed another transaction before a repair, the aborted records have become readable.");
-    }
+    abortMarkers(List.of(topic)).ifPresent(facts::add);
+
     ImpactText.revived(counted).ifPresent(facts::add);
 
     long abandoned =
@@ -209,6 +207,21 @@ record TopicText(IncidentReport report) {
                   (net.upperBound() || most > abandoned ? "up to " : "")
                       + Words.count(most, "abandoned record")));
     }
+  }
+
+  /** Returns the warning for those of the topics whose leaders may lack an abort marker. */
+  static Optional<String> abortMarkers(List<Topic> topics) {
+    List<String> names =
+        topics.stream()
+            .filter(topic -> topic.totals().has(RecordTotals.Flag.ABORT_CUT))
+            .map(Topic::topic)
+            .toList();
+    if (names.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "An abort marker may have been truncated in %s. If its producer committed another transaction before a repair, the aborted records have become readable."
+            .formatted(Words.few(names, 3)));
   }
 
   private void clients(Topic topic, Set<String> rewound, int named, List<String> facts) {

@@ -12,6 +12,7 @@ import dev.kafkarecovery.salvage.TransactionOutcomes;
 import dev.kafkarecovery.salvage.TruncatedRange;
 import dev.kafkarecovery.salvage.restore.RestoreBlocker.Cause;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -28,6 +29,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * are restored from {@link TransactionHeads}, or else from the leader's own log.
  */
 final class SplitTransactions {
+  private record Marker(Kind kind, int leaderEpoch) {}
+
   private RetryingClient client;
   private final TruncatedRange range;
   private final Path salvage;
@@ -63,33 +66,30 @@ final class SplitTransactions {
     Map<Long, TopicClient.ProducerState> producers =
         client.call(topics -> topics.producers(range.partition()));
     hidden.putAll(client.call(topics -> topics.abortedAt(range.partition(), cut)));
-    Map<Long, Kind> firstMarkers = new HashMap<>();
-    Map<Long, Integer> markerEpochs = new HashMap<>();
+    Map<Long, Marker> firstMarkers = new HashMap<>();
     Set<Long> endedBeforeCut = new HashSet<>();
     SavedBatches.forEach(
         salvage,
         saved,
         batch -> {
-          if (batch.isControlBatch() && batch.baseOffset() >= cut) {
-            markerEpochs.putIfAbsent(batch.producerId(), batch.partitionLeaderEpoch());
-          }
           if (batch.isControlBatch() && batch.baseOffset() < cut) {
             endedBeforeCut.add(batch.producerId());
-          } else if (batch.isControlBatch()
-              && (hidden.containsKey(batch.producerId())
-                  || producers.containsKey(batch.producerId()))) {
+          } else if (batch.isControlBatch()) {
             firstMarkers.computeIfAbsent(
-                batch.producerId(), id -> TransactionOutcomes.marker(batch));
+                batch.producerId(),
+                id -> new Marker(TransactionOutcomes.marker(batch), batch.partitionLeaderEpoch()));
           }
         });
-    firstMarkers.values().removeIf(marker -> marker != Kind.COMMIT_MARKER);
+    firstMarkers.values().removeIf(marker -> marker.kind() != Kind.COMMIT_MARKER);
     hidden.keySet().retainAll(firstMarkers.keySet());
+    boolean anyCommitCut =
+        !hidden.isEmpty() || !Collections.disjoint(producers.keySet(), firstMarkers.keySet());
 
     // Any open transaction also keeps the leader from listing the aborted ones behind it.
     blockedFrom =
         producers.values().stream()
             .flatMapToLong(state -> state.openTransaction().stream())
-            .filter(first -> first <= cut && !firstMarkers.isEmpty())
+            .filter(first -> first <= cut && anyCommitCut)
             .min();
 
     forEachCopied(
@@ -110,30 +110,31 @@ final class SplitTransactions {
             });
     cleaned.keySet().removeAll(endedBeforeCut);
     cleaned.forEach(hidden::putIfAbsent);
-    markerEpochs.keySet().retainAll(hidden.keySet());
-    hidden.keySet().removeAll(endedEarlier(markerEpochs));
+    firstMarkers.keySet().retainAll(hidden.keySet());
+    hidden.keySet().removeAll(endedEarlier(firstMarkers));
   }
 
   /**
    * Returns the producers whose marker on the leader is older than their saved one, which then
    * belongs to a later transaction.
    */
-  private Set<Long> endedEarlier(Map<Long, Integer> markerEpochs) {
+  private Set<Long> endedEarlier(Map<Long, Marker> markers) {
     Set<Long> ended = new HashSet<>();
-    int last = markerEpochs.values().stream().reduce(-1, Math::max);
+    int last = markers.values().stream().mapToInt(Marker::leaderEpoch).max().orElse(-1);
     if (last < 0) {
       return ended;
     }
     long to = client.call(topics -> topics.epochEnd(range.partition(), last)).orElse(0);
-    new LeaderBatches(client, range.partition(), cut, to, batch -> false)
-        .forEachRemaining(
-            batch -> {
-              if (batch.isControlBatch()
-                  && batch.partitionLeaderEpoch()
-                      <= markerEpochs.getOrDefault(batch.producerId(), -1)) {
-                ended.add(batch.producerId());
-              }
-            });
+    LeaderBatches batches = new LeaderBatches(client, range.partition(), cut, to, batch -> false);
+    while (ended.size() < markers.size() && batches.hasNext()) {
+      RecordBatch batch = batches.next();
+      Marker savedMarker = markers.get(batch.producerId());
+      if (savedMarker != null
+          && batch.isControlBatch()
+          && batch.partitionLeaderEpoch() <= savedMarker.leaderEpoch()) {
+        ended.add(batch.producerId());
+      }
+    }
     return ended;
   }
 
