@@ -214,7 +214,6 @@ public final class TransactionHeads {
   }
 
   private void read(long from, long to, Consumer<RecordBatch> visitor) throws InterruptedException {
-
     for (long position = from; position < to; ) {
       LogChunk chunk = log.read(position);
       bytesRead += chunk.batches().remaining();

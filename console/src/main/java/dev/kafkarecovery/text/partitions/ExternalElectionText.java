@@ -44,7 +44,7 @@ public final class ExternalElectionText {
   /** The present leader's log may not continue the elected one, so its end proves nothing. */
   private static String lossBeforeAnother(ExternalElection election) {
     if (election.lostAtLeast() > 0) {
-      return loss(election) + ", some perhaps only by a later election";
+      return "by this or a later election, " + loss(election);
     }
     return election.exact()
         ? loss(election)

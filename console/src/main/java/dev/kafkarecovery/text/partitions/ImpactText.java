@@ -74,11 +74,15 @@ public final class ImpactText {
 
   /** The records of an abandoned history that become current again; empty if there are none. */
   public static Optional<String> revived(DataLoss loss) {
-    return loss.revived() == 0
-        ? Optional.empty()
-        : Optional.of(
-            "Made visible again: %s that an earlier election had dropped. Consumers can get them twice."
-                .formatted(LossText.records(loss, loss.revived(), "abandoned record")));
+    if (loss.revived() == 0) {
+      return Optional.empty();
+    }
+    boolean allCounted = loss.lost().isPresent() && loss.unreadBrokers().isEmpty();
+    return Optional.of(
+        "Made visible again: %s that an earlier election had dropped%s. Consumers can get them twice."
+            .formatted(
+                LossText.records(loss, loss.revived(), "abandoned record"),
+                allCounted ? "" : ", and perhaps more that no log shows"));
   }
 
   private static String tail(Impact impact, String unknown) {

@@ -64,11 +64,11 @@ public record WaitOrElectText(WaitOrElect choice) {
       parts.add(
           text.records(current)
               + (TopicKind.suggestsApplication(topic)
-                  ? " saved, but may be left out"
-                  : " saved; a restore appends them"));
+                  ? " to save, which a restore may leave out"
+                  : " to save and append later"));
     }
     if (abandoned > 0) {
-      parts.add(text.records(abandoned, "abandoned record") + " saved");
+      parts.add(text.records(abandoned, "abandoned record") + " to save");
     }
     if (parts.isEmpty()) {
       parts.add("nothing is lost");

@@ -189,9 +189,7 @@ record TopicText(IncidentReport report) {
     }
     new RecordTotalsText(net).unverified().ifPresent(facts::add);
     abortMarkers(List.of(topic)).ifPresent(facts::add);
-
-    ImpactText.revived(counted).ifPresent(facts::add);
-
+    ImpactText.revived(DataLoss.sum(all.stream().map(Impact::loss).toList())).ifPresent(facts::add);
     long abandoned =
         net.untracked() > 0
             ? counted.abandoned()

@@ -370,7 +370,6 @@ public final class ProposalNotices {
       notices.add(choices(choices, overrides));
     }
     revived().ifPresent(notices::add);
-
     deletedEarlier().ifPresent(notices::add);
     Optional<String> abandoned = summary.abandoned();
     if (abandoned.isPresent()) {

@@ -269,7 +269,7 @@ public record AdviceStepText(Advice advice, Step step) {
       case ELECT -> cost(step.loss());
       case KEEP_DOWN ->
           judgedAgain()
-              ? "the last one is from before the latest change"
+              ? "it is being worked out"
               : "a start would lose records, or harm the quorum";
       case RECREATE ->
           step.anyOnDisk()
