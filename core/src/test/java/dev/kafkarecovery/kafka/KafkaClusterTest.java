@@ -307,6 +307,8 @@ final class KafkaClusterTest {
     broker(1, healthy());
     // A bound socket refuses connections, and keeps other tests from taking its port.
     Socket reserved = new Socket();
+    // A process that another test is just starting can hold the socket open beyond its close.
+    reserved.setReuseAddress(true);
     reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     ports.put(2, reserved.getLocalPort());
     CompletableFuture<Void> restarted =
