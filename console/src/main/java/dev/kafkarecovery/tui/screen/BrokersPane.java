@@ -184,12 +184,15 @@ final class BrokersPane {
       }
     }
     for (BrokerRecovery node : known) {
-      boolean early =
-          node.timeLeft().equals(LoadingRate.ESTIMATING) || LoadingRate.rough(node.timeLeft());
+      boolean rough = LoadingRate.rough(node.timeLeft());
+      boolean early = rough || node.timeLeft().equals(LoadingRate.ESTIMATING);
       if (early && node.logsLeft().isPresent()) {
         return Optional.of(
-            "%d: %s left; estimating can take 3 min"
-                .formatted(node.broker(), Words.count(node.logsLeft().getAsInt(), "log")));
+            "%d: %s left; %s can take 3 min"
+                .formatted(
+                    node.broker(),
+                    Words.count(node.logsLeft().getAsInt(), "log"),
+                    rough ? "a better estimate" : "estimating"));
       }
     }
     for (BrokerRecovery node : known) {
