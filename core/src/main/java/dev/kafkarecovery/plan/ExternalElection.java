@@ -208,7 +208,9 @@ public record ExternalElection(
     long from = from().orElseThrow();
     long lost = lostAtLeast();
     List<Integer> unread = unread();
-    Optional<Boolean> sparse = newest().filter(Tail::sparse).map(any -> true);
+    // Only a disk shows that each offset had a record. A log line or a commit has offsets alone.
+    boolean allRecords =
+        lost == 0 || newest().filter(tail -> !tail.sparse() && tail.offsets() == lost).isPresent();
     DataLoss loss =
         new DataLoss(
             OptionalLong.of(lost),
@@ -217,7 +219,7 @@ public record ExternalElection(
             Math.max(0, leaderEnd.getAsLong() - from),
             unread,
             List.of(),
-            sparse);
+            allRecords ? Optional.empty() : Optional.of(true));
     if (loss.none()) {
       return Impact.of(loss);
     }

@@ -165,7 +165,7 @@ public final class ExternalElections {
               truncation.to(),
               truncation.committed(),
               /* whole= */ false,
-              /* sparse= */ false,
+              /* sparse= */ true,
               OptionalInt.empty()));
     }
   }

@@ -100,6 +100,23 @@ final class ExternalElectionsTest {
   }
 
   @Test
+  void only_a_disk_shows_that_each_dropped_offset_had_a_record() {
+    Elected election = elected(Source.METADATA_LOG, List.of());
+    Truncated logged = new Truncated(ID, "", 3, 0, 100, 150, 150, Optional.empty());
+    GroupCommit commit = new GroupCommit(150, OptionalInt.of(4), "");
+    List<ExternalElection> recorded = find(List.of(), List.of(), found -> found.add(election));
+
+    assertThat(
+            List.of(
+                find(List.of(), recorded, found -> found.add(disk(4, 100, 150, 150), STOPPED)),
+                find(List.of(), recorded, found -> found.add(logged, LEADER.orElseThrow())),
+                find(List.of(), recorded, found -> {}, commit)))
+        .map(found -> found.get(0).impact().loss())
+        .map(loss -> loss.lost().orElseThrow() + " " + loss.upperBound().isPresent())
+        .containsExactly("50 false", "50 true", "50 true");
+  }
+
+  @Test
   void a_tail_stays_with_its_election_after_a_later_leader_has_less() {
     List<ExternalElection> first =
         find(
