@@ -218,7 +218,7 @@ record TopicText(IncidentReport report) {
       return Optional.empty();
     }
     return Optional.of(
-        "An abort marker may have been truncated in %s. If its producer committed another transaction before a repair, the aborted records have become readable."
+        "In %s, an abort marker may have been truncated, so that a later commit reveals aborted records."
             .formatted(Words.few(names, 3)));
   }
 

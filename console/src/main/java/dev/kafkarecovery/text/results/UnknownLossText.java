@@ -47,7 +47,7 @@ final class UnknownLossText {
           "which records the leaders kept, since their logs no longer tell. " + BY_SOURCE;
       case NOT_COUNTED -> "what a change of leader truncated, since no log shows it. " + BY_SOURCE;
       case TRANSACTION_CUT ->
-          "whether a committed transaction has lost its marker. An abort would hide its records before the truncation offset too. "
+          "whether a commit marker was truncated, so that an abort hides earlier records too. "
               + BY_SOURCE;
       case REPLICA_FLAWED ->
           "what consumers miss if the leader is a replica on %s, or one that has copied its flaw, which a check names. Transactions around a hole can end otherwise there. Save a hole with --verify-leaders. Let an intact replica lead and replace the others; only if there is none, restore it while that replica leads. Keep the saved records until then."
