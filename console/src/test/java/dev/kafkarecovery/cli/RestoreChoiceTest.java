@@ -88,7 +88,7 @@ final class RestoreChoiceTest extends RestoreFixture {
     incident.lose(plain(0, 10, "a"), plain(0, 11, "b"));
     incident.leaderGets(plain(0, 10, "a"));
 
-    assertThat(incident.produce().out()).contains("1 still in the leader's log");
+    assertThat(incident.produce().out()).contains("1 not truncated on the leader");
     assertThat(incident.restored()).isEqualTo("b");
   }
 

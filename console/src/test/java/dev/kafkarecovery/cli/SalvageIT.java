@@ -160,7 +160,7 @@ final class SalvageIT {
       assertThat(run(SalvageCommand::new, produce + " --dry-run").out())
           .contains("Dry run: 1,805 records", "Appends to clickstream.raw, ")
           // The disks differed in partitions without a leader, whose last leader then returned.
-          .contains("Leave out: 155 still in the leader's log");
+          .contains("Leave out: 155 not truncated on the leader");
       run(SalvageCommand::new, produce);
       assertThat(run(SalvageCommand::new, produce).out()).contains("no record is to be put back");
       Set<String> there = new TreeSet<>();

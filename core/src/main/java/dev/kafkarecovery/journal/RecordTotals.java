@@ -49,7 +49,7 @@ public record RecordTotals(
     UNTRACKED,
     /** Saved offsets that hold a transaction marker, or were compacted. */
     WITHOUT_RECORD,
-    /** Saved records that are duplicates, or still in the log. */
+    /** Saved records that are duplicates, or were not truncated. */
     NOT_LOST
   }
 

@@ -18,19 +18,19 @@ import java.util.TreeSet;
 public final class BalanceText {
   private BalanceText() {}
 
-  /** Follows a count: {@code 20 abandoned by an earlier election}. */
+  /** Follows a count: {@code 20 abandoned at an earlier change of leader}. */
   public static String status(RecordStatus status) {
     return switch (status) {
       case PENDING -> "can be restored";
       case RESTORED -> "restored";
       case REMOVED_SINCE -> "restored earlier and since deleted or compacted";
       case COPIED -> "produced to another topic";
-      case NOT_TRUNCATED -> "still in the leader's log";
+      case NOT_TRUNCATED -> "not truncated on the leader";
       case RESENT -> "resent by their producer";
       case DUPLICATE -> "duplicated on another replica";
       case ABORTED -> "of aborted transactions";
       case OPEN_TRANSACTION -> "of undecided transactions";
-      case ABANDONED -> "abandoned by an earlier election";
+      case ABANDONED -> "abandoned at an earlier change of leader";
       case POSSIBLY_RESENT -> "possibly resent or purged";
       case NEWER_VALUE -> "of keys with a newer value";
       case POSSIBLY_DELETED -> "of keys that may have been deleted since";

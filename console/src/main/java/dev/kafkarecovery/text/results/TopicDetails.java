@@ -81,7 +81,7 @@ record TopicDetails(IncidentReport report) {
     }
     if (net.count(RecordTotals.Term.NOT_LOST) > 0) {
       facts.add(
-          "Also saved, but not lost: %s (duplicate or still in the log)."
+          "Also saved, but not lost: %s (duplicate or not truncated)."
               .formatted(Words.number(net.count(RecordTotals.Term.NOT_LOST))));
     }
   }

@@ -249,7 +249,7 @@ public final class RestorePresenter {
     if (nothingChosen(proposal).isPresent()) {
       review = review.titled("Choose which doubtful records to restore");
     } else if (step().isEmpty() && !proposal.hasWork()) {
-      review = review.titled("Note that no doubtful record needs a restore");
+      review = review.titled("Close the review of doubtful records");
     }
 
     List<Binding> choices = keys.bindings(operations.failure(KEY).isPresent());
