@@ -285,7 +285,8 @@ public final class Operations {
             new QuestionScreen(
                 console.app(),
                 "This step is still running. STOP it after the requests in flight? You can continue later.",
-                run::cancel));
+                run::cancel,
+                () -> run.ending().isPresent()));
   }
 
   /** Why the last run with this key is not complete; empty if it is, or there was none. */

@@ -92,7 +92,10 @@ public final class VerifyPresenter {
       AtomicBoolean stop = running.get().stop();
       app.open(
           new QuestionScreen(
-              app, "STOP verifying? Finished segments stay verified.", () -> stop.set(true)));
+              app,
+              "STOP verifying? Finished segments stay verified.",
+              () -> stop.set(true),
+              () -> running.isEmpty()));
       return;
     }
     offer()

@@ -229,6 +229,7 @@ public final class App {
 
   /** Draws all screens from the last one on that fills the window. */
   public void draw(Canvas canvas) {
+    screens.removeIf(Screen::outdated);
     small = canvas.width() < SMALLEST.width() || canvas.height() < SMALLEST.height();
     if (small) {
       String words =

@@ -5,6 +5,7 @@ import dev.kafkarecovery.tui.terminal.Key;
 import dev.kafkarecovery.tui.terminal.Role;
 import dev.kafkarecovery.tui.terminal.Text;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** A question that is answered by yes or no. */
 public final class QuestionScreen extends Screen {
@@ -13,11 +14,25 @@ public final class QuestionScreen extends Screen {
   private final App app;
   private final String question;
   private final Runnable yes;
+  private final BooleanSupplier over;
 
   public QuestionScreen(App app, String question, Runnable yes) {
+    this(app, question, yes, () -> false);
+  }
+
+  /**
+   * @param over whether the work that the question is about has ended by itself
+   */
+  public QuestionScreen(App app, String question, Runnable yes, BooleanSupplier over) {
     this.app = app;
     this.question = question;
     this.yes = yes;
+    this.over = over;
+  }
+
+  @Override
+  public boolean outdated() {
+    return over.getAsBoolean();
   }
 
   @Override

@@ -34,6 +34,11 @@ public abstract class Screen {
     return false;
   }
 
+  /** True if what it asks about is over, which closes it. */
+  public boolean outdated() {
+    return false;
+  }
+
   /** Takes in changes before each frame that shows it. Keys act on what was drawn. */
   public void refresh() {}
 }

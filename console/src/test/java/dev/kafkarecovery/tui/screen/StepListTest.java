@@ -20,10 +20,12 @@ import dev.kafkarecovery.journal.RecordsAtRisk;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.text.results.RepairText;
 import dev.kafkarecovery.tui.presenter.ConsoleState;
+import dev.kafkarecovery.tui.widget.QuestionScreen;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -328,5 +330,23 @@ final class StepListTest {
     assertThat(console.session.state().advice().atRisk())
         .returns(28L, RecordsAtRisk::unsaved)
         .returns(true, RecordsAtRisk::unknown);
+  }
+
+  @Test
+  void a_question_closes_unanswered_once_its_work_is_over() {
+    ConsoleRig console = show(Scene.MAIN);
+    AtomicBoolean over = new AtomicBoolean();
+    AtomicBoolean stopped = new AtomicBoolean();
+    QuestionScreen question =
+        new QuestionScreen(console.app, "Stop?", () -> stopped.set(true), over::get);
+    console.app.open(question);
+    console.refresh();
+    assertThat(console.app.isOpen(question)).isTrue();
+
+    over.set(true);
+    console.refresh();
+
+    assertThat(console.app.isOpen(question)).isFalse();
+    assertThat(stopped).isFalse();
   }
 }
