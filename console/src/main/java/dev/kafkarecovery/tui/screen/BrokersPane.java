@@ -106,11 +106,15 @@ final class BrokersPane {
 
   /**
    * @param withCursor enter opens what is known about these brokers
+   * @param live whether the reading that the verdicts rest on is recent
    */
-  void draw(Canvas canvas, boolean withCursor) {
+  void draw(Canvas canvas, boolean withCursor, boolean live) {
     focused = withCursor;
     int all = snapshot.brokers().size();
-    String serving = holds() + "%d of %d serving".formatted(all - absent.size(), all);
+    String serving =
+        holds()
+            + "%d of %d serving".formatted(all - absent.size(), all)
+            + (live ? "" : "; all as last seen");
     Canvas inside =
         Frame.draw(
             canvas,

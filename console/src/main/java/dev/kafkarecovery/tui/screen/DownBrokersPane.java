@@ -230,7 +230,8 @@ record DownBrokersPane(App app, Session session) {
     int y = put(canvas, 1, above);
     int rows = brokers.height(Math.max(3, canvas.height() - y - below.size() - 7));
     if (rows > 0) {
-      brokers.draw(canvas.part(0, y, canvas.width(), rows), /* withCursor= */ false);
+      brokers.draw(
+          canvas.part(0, y, canvas.width(), rows), /* withCursor= */ false, /* live= */ true);
     }
     y += rows;
     // The step would be to add the disks that are being looked for.

@@ -411,7 +411,8 @@ final class MainScreen extends Screen {
             state, snapshot.get(), session.progress()::needsSource, session.collect()::note);
     int y = 1 + brokers.height(canvas.height() >= 27 ? 5 : 3);
     if (y > 1) {
-      brokers.draw(canvas.part(0, 1, canvas.width(), y - 1), cursor.on(Cursor.Pane.BROKERS));
+      brokers.draw(
+          canvas.part(0, 1, canvas.width(), y - 1), cursor.on(Cursor.Pane.BROKERS), session.live());
     }
     y += DiagnosisPane.draw(below(canvas, y), snapshot.get());
     y +=
