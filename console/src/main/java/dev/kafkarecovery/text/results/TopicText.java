@@ -199,7 +199,7 @@ record TopicText(IncidentReport report) {
         Math.max(abandoned, Math.min(counted.abandoned(), net.abandonedUnsaved() + net.leftOut()));
     if (most > 0) {
       facts.add(
-          "Among the %s: %s. An earlier election, or a broker that returned without them, had replaced that history. They may have been acknowledged, or resent since."
+          "Among the %s: %s. An earlier election, or a broker that returned without them, had replaced that history. They may have been acknowledged, or resent since; a record counts once for each leader that wrote it."
               .formatted(
                   net.untracked() > 0 ? "truncated records" : "records that are not put back",
                   (net.upperBound() || most > abandoned ? "up to " : "")

@@ -106,7 +106,7 @@ record CaveatText(Advice advice, Step step) {
                               when,
                               StartRiskText.costOfVerifying(bytes),
                               step.action() == Action.WAIT
-                                  ? ". In that case, stop the broker if its recovery would end before the verification"
+                                  ? ", and stop the broker if it would serve before that ends"
                                   : "")));
       if (!risk.brokers().isEmpty() && step.action() != Action.WAIT) {
         sentences.add(
