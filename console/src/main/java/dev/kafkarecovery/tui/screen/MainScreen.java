@@ -26,6 +26,8 @@ import java.util.Optional;
 
 /** The brokers that do not serve, the steps to take, and the offline partitions. */
 final class MainScreen extends Screen {
+  static final String REPORT_OUT_OF_DATE =
+      "OUT OF DATE: a step is under way, and the sums below may be from before it. Open the report again once that step is checked.";
   private static final String STEP_UNDER_WAY = "A step is under way. Wait for it to end.";
   private static final String ELECT_A_TOPIC =
       "To elect a topic now, select it with space, and press c.";
@@ -202,8 +204,9 @@ final class MainScreen extends Screen {
   private Binding takeStep(StepList.Item item) {
     StepRow row = item.row();
     if (row.state() == StepRow.State.RUNNING) {
+      String label = session.operations().awaitsCheck() ? "" : "stop";
       return row.review().isPresent()
-          ? Binding.of('c', "stop", TAKE_STEP, row.review().get())
+          ? Binding.of('c', label, TAKE_STEP, row.review().get())
           : Binding.of('c', "", TAKE_STEP, () -> app.say(STEP_UNDER_WAY));
     }
     if (steps.done() && steps.following()) {
@@ -352,6 +355,8 @@ final class MainScreen extends Screen {
     List<String> lines = new ArrayList<>(session.elections().report());
     if (lines.isEmpty()) {
       lines.add(noSnapshot().orElse("No incident has been found so far."));
+    } else if (session.operations().running()) {
+      lines.addAll(0, List.of(REPORT_OUT_OF_DATE, ""));
     }
     if (!events.isEmpty()) {
       lines.addAll(List.of("", "## Warnings and events, the newest first"));

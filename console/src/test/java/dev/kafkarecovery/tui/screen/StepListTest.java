@@ -349,4 +349,15 @@ final class StepListTest {
     assertThat(console.app.isOpen(question)).isFalse();
     assertThat(stopped).isFalse();
   }
+
+  @Test
+  void the_report_is_marked_while_a_step_is_missing_from_it() {
+    ConsoleRig console = show(Scene.ELECTING).window(200, 50);
+    assertThat(console.press("l").text()).contains(MainScreen.REPORT_OUT_OF_DATE);
+
+    console.press("escape").release();
+    console.refresh();
+
+    assertThat(console.press("l").text()).doesNotContain(MainScreen.REPORT_OUT_OF_DATE);
+  }
 }
