@@ -381,7 +381,7 @@ final class SaveCommand extends VerbCommand {
     if (segments == null && disks.brokers().isEmpty() && !connection.reachesDisks()) {
       throw new UsageException(
           !disks.withDirectories().isEmpty()
-              ? "--log-dirs names no partition directory of a stopped broker. If %s running, its logs are truncated already"
+              ? "--log-dirs names no partition directory of a stopped broker. If %s running, those logs are truncated already"
                   .formatted(
                       Words.brokers(disks.withDirectories())
                           + " "
