@@ -124,7 +124,7 @@ public final class ExternalElectionText {
       return Optional.empty();
     }
     return Optional.of(
-        "Dropped by a change of leader: %s. Nothing shows that these were committed, so it may have been clean%s."
+        "Dropped by a change of leader: %s. Nothing shows that these were committed, so that change may have been clean%s."
             .formatted(
                 Words.few(tails, 3),
                 ElectionTraces.anyCurrentMetadataLog(sources)

@@ -36,7 +36,7 @@ final class UnknownLossText {
       case DISK_NOT_READ ->
           "what only %s had. Reading the disk before a start could settle that.".formatted(brokers);
       case READ_TOO_LATE ->
-          "whether %s had more before an election that went without that log. It may have truncated before it could be read; a copy of the disk from that time would settle it."
+          "whether %s had more, and truncated it after an election before it was read. A copy of the disk from that time would settle that."
               .formatted(brokers);
       case LOG_DAMAGED ->
           "what only %s had, since a log is damaged or gone, lacks committed records, was still being written, or may be an old copy. Only a complete copy of that log, if one exists, can settle that."
