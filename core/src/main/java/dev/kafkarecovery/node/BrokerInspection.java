@@ -369,8 +369,12 @@ final class BrokerInspection implements AutoCloseable {
             diagnosis -> diagnosis.logged().equals(logged) && !(locked && diagnosis.allowsStart()));
     boolean noDiskError =
         coverage.flatMap(log -> disk.map(DiskCheck::lastServed).filter(log::covers)).isPresent();
+    boolean started = (locked || byLog.comingBack()) && logged.isEmpty() && disk.isPresent();
     Diagnosis known =
-        current
+        diagnosis
+            .filter(earlier -> started)
+            .flatMap(Diagnosis::onceStarted)
+            .or(() -> current)
             .map(found -> noDiskError ? found.withLogRead() : found)
             .orElse(Diagnosis.ofLog(logged, List.of()));
     List<StartFault> faults = known.faults();

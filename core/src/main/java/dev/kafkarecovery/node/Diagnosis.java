@@ -103,6 +103,18 @@ public record Diagnosis(
     return faults.isEmpty() && verdict.filter(StartVerdict::startable).isPresent();
   }
 
+  /**
+   * Returns what holds for a node that was started after its stopped disk was compared in full. Its
+   * logs are as they were then, and the next reading can take minutes.
+   */
+  Optional<Diagnosis> onceStarted() {
+    return verdict
+        .filter(stopped -> faults.isEmpty() && !stopped.has(StartRisk.Kind.RUNNING))
+        .map(StartVerdict::whileRunning)
+        .filter(running -> running.has(StartRisk.Kind.COMPARED_WHILE_RUNNING))
+        .map(ofRunning(List.of())::with);
+  }
+
   /** Adds that only the age of its files shows the node to be stopped. */
   Diagnosis withHiddenLock() {
     List<String> allNotes = new ArrayList<>(notes);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.causes.Causes;
@@ -95,5 +96,27 @@ final class DiskInspectionTest {
     assertThat(mended.faults()).isEmpty();
     assertThat(mended.remedy()).isEmpty();
     assertThat(mended.verdict().orElseThrow().has(StartRisk.Kind.RUNNING)).isTrue();
+  }
+
+  @Test
+  void a_complete_verdict_outlasts_the_start_that_it_allowed() {
+    Diagnosis compared = diagnosis(StartRisk.Kind.DROPS_UNCOMMITTED);
+
+    Diagnosis started = compared.onceStarted().orElseThrow();
+
+    assertThat(started.verdict().orElseThrow().risks())
+        .map(StartRisk::kind)
+        .containsExactlyInAnyOrder(
+            StartRisk.Kind.RUNNING,
+            StartRisk.Kind.COMPARED_WHILE_RUNNING,
+            StartRisk.Kind.DROPS_UNCOMMITTED);
+    assertThat(started.allowsStart()).isFalse();
+    assertThat(started.onceStarted()).isEmpty();
+    assertThat(diagnosis(StartRisk.Kind.NOT_COMPARED).onceStarted()).isEmpty();
+  }
+
+  private static Diagnosis diagnosis(StartRisk.Kind risk) {
+    return new Diagnosis(
+        List.of(), List.of(), List.of(), Optional.of(StartVerdict.of(risk, "")), Optional.empty());
   }
 }
