@@ -84,7 +84,7 @@ public record RecordTotalsText(RecordTotals net) {
   }
 
   private String scope() {
-    return net.has(RecordTotals.Flag.INTERNAL_LOSS) ? " outside Kafka's internal topics" : "";
+    return net.has(RecordTotals.Flag.INTERNAL_LOSS) ? " outside internal topics" : "";
   }
 
   private String allClear() {
@@ -180,7 +180,7 @@ public record RecordTotalsText(RecordTotals net) {
 
   private Part putBack() {
     String amount = (net.interrupted() ? "at least " : "") + Words.number(net.restored());
-    return new Part(net.restored(), amount, "put back", ", by appending them", Part.Kind.PUT_BACK);
+    return new Part(net.restored(), amount, "put back", ", by appending", Part.Kind.PUT_BACK);
   }
 
   private static void addTerm(
