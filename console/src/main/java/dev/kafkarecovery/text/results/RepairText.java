@@ -14,6 +14,7 @@ import dev.kafkarecovery.text.TextTable.Align;
 import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.text.findings.FindingText;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -149,14 +150,19 @@ public final class RepairText {
 
   private static List<String> lastCheck(
       IncidentReport report, RepairHistory.LastCheck check, int named) {
-    boolean rightAfterRecovery =
-        report.recoveredAt().filter(end -> check.at().isBefore(end.plusSeconds(10))).isPresent();
+    Instant recovered = report.recoveredAt().orElse(null);
+    String age = "";
+    if (recovered != null && !check.findings().isEmpty()) {
+      if (check.at().isBefore(recovered)) {
+        age = " That check is from before the last leaders were seen back, so these may be over.";
+      } else if (check.at().isBefore(recovered.plusSeconds(10))) {
+        age = " Right after leaders came back, these counts are still settling.";
+      }
+    }
     List<String> facts = new ArrayList<>();
     facts.add(
         "As of %s: %s".formatted(Words.moment(check.at()), FindingText.verdict(check.findings()))
-            + (rightAfterRecovery && !check.findings().isEmpty()
-                ? " Right after leaders came back, these counts are still settling."
-                : ""));
+            + age);
     for (FindingSummary finding : check.findings()) {
       List<String> names =
           finding.subjects().stream().limit(named).map(name -> subject(finding, name)).toList();
