@@ -174,6 +174,13 @@ public record StartVerdict(
         .with(List.of(StartRisk.of(StartRisk.Kind.COMPARED_WHILE_RUNNING, "")));
   }
 
+  /** Returns {@link #whileRunning} with the risk that tells of the process. */
+  public StartVerdict onceStarted() {
+    return has(StartRisk.Kind.RUNNING)
+        ? this
+        : whileRunning().with(List.of(StartRisk.of(StartRisk.Kind.RUNNING, "")));
+  }
+
   /**
    * Whether a later verdict is about the same state of the cluster, and names no harm that this one
    * lacks.

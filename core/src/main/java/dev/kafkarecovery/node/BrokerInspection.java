@@ -363,16 +363,15 @@ final class BrokerInspection implements AutoCloseable {
   private BrokerRecovery withDisk(BrokerRecovery byLog, Optional<DiskCheck> checked) {
     List<StartFault> logged = byLog.start().faults();
     boolean locked = checked.filter(DiskCheck::running).isPresent();
+    Optional<Diagnosis> last = diagnosis;
     // What was decided before the log changed, or a process took the lock, may no longer hold.
     Optional<Diagnosis> current =
-        diagnosis.filter(
-            diagnosis -> diagnosis.logged().equals(logged) && !(locked && diagnosis.allowsStart()));
+        last.filter(found -> found.logged().equals(logged) && !(locked && found.allowsStart()));
     boolean noDiskError =
         coverage.flatMap(log -> disk.map(DiskCheck::lastServed).filter(log::covers)).isPresent();
     boolean started = (locked || byLog.comingBack()) && logged.isEmpty() && disk.isPresent();
     Diagnosis known =
-        diagnosis
-            .filter(earlier -> started)
+        last.filter(earlier -> started)
             .flatMap(Diagnosis::onceStarted)
             .or(() -> current)
             .map(found -> noDiskError ? found.withLogRead() : found)

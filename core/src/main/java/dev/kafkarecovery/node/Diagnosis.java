@@ -110,7 +110,7 @@ public record Diagnosis(
   Optional<Diagnosis> onceStarted() {
     return verdict
         .filter(stopped -> faults.isEmpty() && !stopped.has(StartRisk.Kind.RUNNING))
-        .map(StartVerdict::whileRunning)
+        .map(StartVerdict::onceStarted)
         .filter(running -> running.has(StartRisk.Kind.COMPARED_WHILE_RUNNING))
         .map(ofRunning(List.of())::with);
   }

@@ -147,7 +147,7 @@ final class DiskInspection {
     if (!disk.serves()) {
       var unused = diagnose(disk, log, loading);
     }
-    StartVerdict verdict = judged.whileRunning();
+    StartVerdict verdict = judged.onceStarted();
     Diagnosis found = loading ? Diagnosis.ofRunning(log.faults()) : confirmStuck(disk, log);
     return found.with(
         runsNoBroker(disk)
@@ -237,6 +237,10 @@ final class DiskInspection {
     return diagnose(disk, log, /* loading= */ false);
   }
 
+  /**
+   * The last verdict stands if the broker begins to serve during the comparison. What it has copied
+   * or accepted since the other logs were read would count as unsaved.
+   */
   private Diagnosis diagnose(NodeDisk disk, FromLog log, boolean loading)
       throws IOException, InterruptedException {
     if (log.trouble() == DiskTrouble.IO_ERROR) {
@@ -258,10 +262,16 @@ final class DiskInspection {
       }
       ProbeInput evidence = new ProbeInput(disk, view, logged, ownerOnHost(disk, log), suffix);
       if (loading) {
-        judged = comparison.update(DiskVerdict.ofPartitions(evidence), Ticker.SYSTEM);
+        StartVerdict compared = DiskVerdict.ofPartitions(evidence);
+        if (!disk.servedSinceListed()) {
+          judged = comparison.update(compared, Ticker.SYSTEM);
+        }
         return Diagnosis.ofRunning(log.faults());
       }
       Diagnosis found = Diagnosis.of(evidence.withGap(metadataGap(disk, view)), log.faults());
+      if (disk.servedSinceListed()) {
+        return Diagnosis.ofRunning(log.faults()).with(judged.onceStarted());
+      }
       found.remedy().map(Remedy::after).or(found::verdict).ifPresent(verdict -> judged = verdict);
       return found;
     } finally {

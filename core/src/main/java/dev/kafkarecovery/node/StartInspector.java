@@ -94,13 +94,7 @@ public final class StartInspector implements BrokerDetailsSource {
                 start.notes(),
                 start.diskChecked(),
                 start.pending(),
-                start.running()
-                    ? start.verdict()
-                    : Optional.of(
-                        start
-                            .verdict()
-                            .map(ofDisk -> ofDisk.whileRunning().with(running.risks()))
-                            .orElse(running)),
+                Optional.of(start.verdict().map(StartVerdict::onceStarted).orElse(running)),
                 Optional.empty(),
                 Optional.empty()));
   }

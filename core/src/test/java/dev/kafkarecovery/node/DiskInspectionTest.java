@@ -1,12 +1,21 @@
 package dev.kafkarecovery.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Backoff;
+import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.node.DiskInspection.FromLog;
 import dev.kafkarecovery.node.causes.Causes;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.DiskFolder;
@@ -14,15 +23,25 @@ import dev.kafkarecovery.node.disk.LocalDisks;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import dev.kafkarecovery.node.log.DiskTrouble;
 import dev.kafkarecovery.node.log.Logs;
+import dev.kafkarecovery.node.log.ServerLogSources;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class DiskInspectionTest {
   @Test
@@ -118,5 +137,93 @@ final class DiskInspectionTest {
   private static Diagnosis diagnosis(StartRisk.Kind risk) {
     return new Diagnosis(
         List.of(), List.of(), List.of(), Optional.of(StartVerdict.of(risk, "")), Optional.empty());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void records_that_a_broker_copies_during_the_comparison_are_not_unsaved(
+      boolean loading, @TempDir Path folder) throws Exception {
+    TopicPartition id = new TopicPartition("orders", 0);
+    FakeCluster cluster =
+        new FakeCluster(Clock.systemUTC())
+            .put(
+                Partitions.partition("orders", 0).alive(2, "0:100 2:200").dead(3).leader(2).isr(2));
+    BrokerDisks disks = BrokerDisks.none();
+    disks.check(FakeCluster.ID);
+    DiskInspection inspection =
+        new DiskInspection(3, disks, supplied -> Optional.of(cluster), new LiveMetadata(disks));
+    DiskFolder disk = new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID);
+    DiskFolder.Log log = disk.log(cluster.state(id)).fill(0, 120);
+    Path highWatermarks =
+        Files.writeString(disk.directory.resolve("replication-offset-checkpoint"), "0\n0\n");
+    Files.setLastModifiedTime(highWatermarks, FileTime.from(Instant.now().minusSeconds(60)));
+    var unused = inspection.diagnose(LocalDisks.read(3, List.of(disk.directory)), FromLog.NOTHING);
+
+    log.fill(2, 290);
+    NodeDisk listed = LocalDisks.read(3, List.of(disk.directory));
+    cluster.before(
+        FakeCluster.Call.SNAPSHOT,
+        () ->
+            assertThat(highWatermarks.toFile().setLastModified(System.currentTimeMillis()))
+                .isTrue());
+    Diagnosis overtaken =
+        loading
+            ? inspection.diagnoseRunning(listed, FromLog.NOTHING, /* loading= */ true)
+            : inspection.diagnose(listed, FromLog.NOTHING);
+
+    StartVerdict verdict = overtaken.verdict().orElseThrow();
+    assertThat(verdict.has(StartRisk.Kind.RUNNING)).isTrue();
+    assertThat(verdict.unsaved())
+        .map(LogTail::from, LogTail::to)
+        .containsExactly(tuple(100L, 120L));
+  }
+
+  @Test
+  void the_verdict_on_the_stopped_disk_is_shown_while_the_started_one_is_compared(
+      @TempDir Path folder) throws Exception {
+    TopicPartition id = new TopicPartition("orders", 0);
+    FakeCluster cluster =
+        new FakeCluster(Clock.systemUTC())
+            .put(Partitions.partition("orders", 0).alive(2, "0:200").dead(3).leader(2).isr(2));
+    DiskFolder disk = new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID);
+    var unused = disk.log(cluster.state(id)).fill(0, 120);
+    BrokerDisks disks = LocalDisks.open(List.of(disk.directory.toString()));
+    disks.check(FakeCluster.ID);
+    Semaphore comparisons = new Semaphore(1);
+    StartInspector.Clusters once =
+        supplied -> {
+          comparisons.acquireUninterruptibly();
+          return Optional.of(cluster);
+        };
+
+    try (BrokerInspection inspection =
+            new BrokerInspection(
+                    Broker.unknown(3), ServerLogSources.NONE, disks, once, new LiveMetadata(disks))
+                .start();
+        FileChannel lock =
+            FileChannel.open(
+                disk.directory.resolve(".lock"),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE)) {
+      assertThat(awaited(inspection, BrokerStart::diskChecked).verdict().orElseThrow().obstacles())
+          .isEmpty();
+      assertThat(lock.lock().isValid()).isTrue();
+
+      BrokerStart started = awaited(inspection, start -> !start.diskChecked());
+
+      assertThat(started.running()).isTrue();
+      assertThat(started.logsCompared()).isTrue();
+    } finally {
+      comparisons.release();
+    }
+  }
+
+  private static BrokerStart awaited(BrokerInspection inspection, Predicate<BrokerStart> wanted)
+      throws InterruptedException {
+    Deadline.after(Duration.ofMinutes(1))
+        .poll(
+            new Backoff(50, 50),
+            () -> inspection.latest().map(BrokerRecovery::start).filter(wanted).isPresent());
+    return inspection.latest().orElseThrow().start();
   }
 }

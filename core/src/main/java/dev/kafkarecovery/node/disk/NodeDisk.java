@@ -218,6 +218,19 @@ public record NodeDisk(
                     .serves(disk.servedAtSecond()));
   }
 
+  /** Whether its broker has led or followed since the directories were listed. Does not wait. */
+  public boolean servedSinceListed() {
+    for (StorageDirectory directory : directories) {
+      Host.Stat listed = directory.entries().get(KafkaFiles.HIGH_WATERMARKS);
+      long written = listed == null ? 0 : listed.modified().getEpochSecond();
+      if (!directory.logs().isEmpty()
+          && new ServingSigns(new DiskFile(host, directory.path())).changedFrom(written)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /**
    * Whether a process in another container, or on another machine, could hold one of its locks
    * unseen.
