@@ -43,7 +43,7 @@ record CaveatText(Advice advice, Step step) {
       sentences.add(
           advice.needsReaders(step)
               ? "A pod needs a reader for that."
-              : "Correct its option, or leave that out if the source is gone for good.");
+              : "If it keeps failing, correct the option that leads to it, or leave that out if the source is gone for good.");
     }
     if (step.action() == Action.RESTORE_HOLD) {
       sentences.add("A new pod starts by itself, so take the next steps at once.");

@@ -75,7 +75,7 @@ final class StepKeys {
       return " R adds one.";
     }
     if (step.action() == Action.READ_SOURCES) {
-      return " Then start the console again.";
+      return " It is tried again; a changed option needs a restart of the console.";
     }
     boolean unread =
         step.action() == Action.SAVE

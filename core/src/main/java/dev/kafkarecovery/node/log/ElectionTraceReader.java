@@ -63,18 +63,29 @@ public final class ElectionTraceReader implements ElectionSources {
   /** A slow search is followed by a pause of this many times its duration. */
   private static final int REST = 3;
 
+  /**
+   * A failed search is repeated once without a pause. Each later pause is twice the last plus this.
+   */
+  private static final Duration RETRY = Duration.ofSeconds(10);
+
   /** The operator may move strays away, which changes nothing in the cluster. */
   private static final Duration LIST_STRAYS_AGAIN = Duration.ofMinutes(1);
 
   private record Search(Source source, int node, BackgroundTask<ElectionTraces> result) {}
 
-  private record Reading(List<Object> state, ElectionTraces traces, Deadline rest) {}
+  private record Reading(
+      List<Object> state, ElectionTraces traces, Deadline rest, Optional<Deadline> retry) {
+    boolean due(List<Object> now) {
+      return rest.passed() && (!state.equals(now) || retry.filter(Deadline::passed).isPresent());
+    }
+  }
 
   private final Supplier<ServerLogSources> logs;
   private final BrokerDisks disks;
   private final List<Path> metadataLogs;
 
   private Optional<Reading> last = Optional.empty();
+  private Duration beforeRetry = Duration.ZERO;
   private StorageTraces directories = StorageTraces.NONE;
   private Deadline nextListing = Deadline.after(Duration.ZERO);
 
@@ -127,7 +138,7 @@ public final class ElectionTraceReader implements ElectionSources {
     return disks.layouts().complete(broker);
   }
 
-  /** Searches again only when a leader, an ISR or the sources have changed. */
+  /** Searches again only after a failure, or when a leader, an ISR or the sources have changed. */
   @Override
   public synchronized ElectionTraces read(ClusterHealth health) throws InterruptedException {
     long leaderships = 0;
@@ -141,22 +152,30 @@ public final class ElectionTraceReader implements ElectionSources {
             logs.get(),
             disks.metadataSites().keySet(),
             disks.shells());
-    if (last.isEmpty() || (!last.get().state().equals(state) && last.get().rest().passed())) {
+    if (last.isEmpty() || last.get().due(state)) {
       long begun = Ticker.SYSTEM.nanoTime();
       List<Search> listings = startListings(health);
       ElectionTraces traces = search(health);
       takeListings(listings);
       Duration took = Ticker.SYSTEM.since(begun);
-      last =
-          Optional.of(
-              new Reading(
-                  state,
-                  traces,
-                  Deadline.after(took.toSeconds() < 1 ? Duration.ZERO : took.multipliedBy(REST))));
+      Deadline rest =
+          Deadline.after(took.toSeconds() < 1 ? Duration.ZERO : took.multipliedBy(REST));
+      last = Optional.of(new Reading(state, traces, rest, retry(traces)));
     } else if (!directories.strays().isEmpty() && nextListing.passed()) {
       takeListings(startListings(health));
     }
     return ElectionTraces.join(List.of(last.get().traces(), ElectionTraces.of(directories)));
+  }
+
+  /** Returns when to repeat a search; empty if no source has failed. */
+  private Optional<Deadline> retry(ElectionTraces traces) {
+    if (traces.searched().stream().allMatch(source -> source.problem().isEmpty())) {
+      beforeRetry = Duration.ZERO;
+      return Optional.empty();
+    }
+    Deadline retry = Deadline.after(beforeRetry);
+    beforeRetry = beforeRetry.multipliedBy(2).plus(RETRY);
+    return Optional.of(retry);
   }
 
   private List<Search> startListings(ClusterHealth health) {
@@ -214,7 +233,8 @@ public final class ElectionTraceReader implements ElectionSources {
               ElectionTraces.NO_NODE,
               () -> metadataLog(site, ElectionTraces.NO_NODE, health)));
     }
-    ElectionTraces found = await(named);
+    ElectionTraces ofNamed = await(named);
+    ElectionTraces found = ofNamed;
     List<Broker> reachable =
         health.cluster().brokers().stream()
             .filter(
@@ -231,7 +251,9 @@ public final class ElectionTraceReader implements ElectionSources {
                 Source.METADATA_LOG,
                 broker.id(),
                 () -> metadataLog(site(broker), broker.id(), health));
-        found = ElectionTraces.join(List.of(found, await(List.of(live))));
+        ElectionTraces copy = await(List.of(live));
+        // One current copy is enough, so another broker's failure leaves nothing unknown.
+        found = ElectionTraces.join(List.of(anyCurrent(copy) ? ofNamed : found, copy));
       }
     }
     List<Search> stopped = new ArrayList<>();

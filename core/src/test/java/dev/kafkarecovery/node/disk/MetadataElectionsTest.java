@@ -2,18 +2,26 @@ package dev.kafkarecovery.node.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.ElectionTraces.Searched;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.host.Host;
+import dev.kafkarecovery.node.log.ElectionTraceReader;
+import dev.kafkarecovery.node.log.ServerLogSources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,21 +38,23 @@ final class MetadataElectionsTest {
 
   private ElectionTraces read(String topic, int leaderEpoch) {
     Path folder = MetadataElections.folder(Host.local(), directory).orElseThrow();
-    PartitionHealth now =
-        new PartitionHealth(
-            new TopicPartition(topic, 0),
-            MetadataLogWriter.id(topic).toString(),
-            2,
-            leaderEpoch,
-            List.of(2),
-            List.of(2),
-            List.of(),
-            Reassignment.NONE,
-            OptionalInt.of(1),
-            true,
-            PartitionHealth.Service.READABLE,
-            "");
-    return MetadataElections.read(Host.local(), folder, 1, List.of(now));
+    return MetadataElections.read(Host.local(), folder, 1, List.of(health(topic, leaderEpoch)));
+  }
+
+  private static PartitionHealth health(String topic, int leaderEpoch) {
+    return new PartitionHealth(
+        new TopicPartition(topic, 0),
+        MetadataLogWriter.id(topic).toString(),
+        2,
+        leaderEpoch,
+        List.of(2),
+        List.of(2),
+        List.of(),
+        Reassignment.NONE,
+        OptionalInt.of(1),
+        true,
+        PartitionHealth.Service.READABLE,
+        "");
   }
 
   private static long second(Optional<ElectionTraces.Time> time) {
@@ -177,5 +187,29 @@ final class MetadataElectionsTest {
     assertThat(read("orders").elections())
         .map(ElectionTraces.Elected::returned)
         .containsExactly(returned);
+  }
+
+  @Test
+  void a_failed_search_is_repeated_although_no_leader_has_changed() throws Exception {
+    PartitionHealth orders = health("orders", 0);
+    ClusterHealth health =
+        new ClusterHealth(
+            Snapshots.of("cluster", Instant.EPOCH, List.of(), 1, List.of(), List.of()),
+            Map.of(orders.id(), orders),
+            /* reassignmentsKnown= */ true,
+            Set.of(),
+            List.of(),
+            Set.of(),
+            Set.of());
+    ElectionTraceReader reader =
+        new ElectionTraceReader(
+            () -> ServerLogSources.NONE, BrokerDisks.none(), List.of(directory));
+    try (MetadataLogWriter log = new MetadataLogWriter(directory)) {
+      log.create("other", 1);
+      assertThat(reader.read(health).searched()).map(Searched::current).containsExactly(false);
+      log.create("orders", 1);
+    }
+
+    assertThat(reader.read(health).searched()).map(Searched::current).containsExactly(true);
   }
 }
