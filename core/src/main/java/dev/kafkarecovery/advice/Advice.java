@@ -205,7 +205,7 @@ public final class Advice {
       boolean premature =
           !outline.isEmpty()
               && !partitions.decisions().isEmpty()
-              && step.stage() == Stage.OFFLINE_REPLICAS
+              && step.stage().compareTo(Stage.OFFLINE_REPLICAS) >= 0
               && !step.movesFrom().isEmpty()
               && Collections.disjoint(step.movesFrom(), lost);
       if (!included && !mayEndWithMove && !premature) {

@@ -547,6 +547,25 @@ final class StartingBrokersTest {
   }
 
   @Test
+  void no_move_off_it_is_listed_while_partitions_wait_for_it(@TempDir Path folder)
+      throws InterruptedException {
+    Partitions[] partitions = {
+      waiting("more", "0:15"),
+      partition("led", 0).alive(1, "0:10").alive(2, "0:10").onDisk(3, "0:10").leader(1).isr(1, 2)
+    };
+    RepairRig rig = new RepairRig(folder);
+    rig.cluster.put(partitions);
+    Collector collector = Advised.collector(rig.context());
+    collector.takeNodes(advise(LONG, partitions).recovery());
+    collector.readAll(null, Collector.Scope.ONCE);
+
+    Advice advice = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(Set.of()));
+
+    assertThat(advice.steps()).anyMatch(Step::movesReplicas);
+    assertThat(advice.outline()).noneMatch(Step::movesReplicas);
+  }
+
+  @Test
   void a_review_asks_for_the_wait_and_not_for_the_offer() {
     assertThat(EarlierSteps.ofRestore(advise(LONG, waiting("more", "0:15")), List.of("more")))
         .map(Step::action)
