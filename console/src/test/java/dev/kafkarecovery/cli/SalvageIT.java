@@ -154,7 +154,7 @@ final class SalvageIT {
       awaitInSync(lab, lab.brokerIds());
       Run running = rig().run(SalvageCommand::new, ("collect @x" + disks + cluster).split(" ", -1));
       assertThat(running.status()).isEqualTo(2);
-      assertThat(running.err()).contains("--log-dirs", "brokers 3 and 4");
+      assertThat(running.err()).contains("--log-dirs", "brokers 3 and 4 are running");
 
       String produce = "produce @saved --into-source-topic --yes" + cluster;
       assertThat(run(SalvageCommand::new, produce + " --dry-run").out())

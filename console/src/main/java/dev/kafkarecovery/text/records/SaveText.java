@@ -130,13 +130,20 @@ public final class SaveText {
 
   /** Why the disks of live brokers are not read. */
   public static String live(SaveProposal proposal) {
-    boolean serving =
+    List<Integer> serving =
         proposal.running().stream()
-            .anyMatch(id -> proposal.snapshot().broker(id).filter(Broker::serving).isPresent());
-    return Words.brokers(proposal.running())
-        + (serving
+            .filter(id -> proposal.snapshot().broker(id).filter(Broker::serving).isPresent())
+            .toList();
+    if (serving.isEmpty()) {
+      return Words.brokers(proposal.running())
+          + (proposal.running().size() == 1
+              ? " is still live in the metadata; wait until the controller has fenced it"
+              : " are still live in the metadata; wait until the controller has fenced them");
+    }
+    return Words.brokers(serving)
+        + (serving.size() == 1
             ? " is running and has already truncated its logs"
-            : " is still live in the metadata; wait until the controller has fenced it");
+            : " are running and have already truncated their logs");
   }
 
   /** Whether a broker's volume is still needed, and what a salvage does not cover. */
