@@ -44,8 +44,7 @@ public final class DifferencesPresenter {
   public List<StepRow> rows() {
     if (running.isPresent()) {
       Run<Void> run = running.get();
-      return List.of(
-          row(StepRow.State.RUNNING, "saving ...").reviewedBy(() -> operations.offerStop(run)));
+      return List.of(operations.stoppable(row(StepRow.State.RUNNING, "saving ..."), run));
     }
     if (comparing.getAsBoolean()) {
       return List.of(

@@ -274,11 +274,12 @@ public final class Operations {
     return running.stream().anyMatch(run -> run.ending().isPresent());
   }
 
-  void offerStop(Run<?> run) {
-    if (run.ending().isPresent()) {
-      console.app().say("This step is being checked: wait for its result.");
-      return;
-    }
+  /** Returns the row of a run, with the offer to stop it while there is something to stop. */
+  StepRow stoppable(StepRow row, Run<?> run) {
+    return run.ending().isPresent() ? row : row.reviewedBy(() -> offerStop(run));
+  }
+
+  private void offerStop(Run<?> run) {
     console
         .app()
         .open(

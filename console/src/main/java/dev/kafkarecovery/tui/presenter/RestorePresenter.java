@@ -312,7 +312,7 @@ public final class RestorePresenter {
                 repairs.skipRestored(toMove);
               }
             });
-    StepRow row = row(StepRow.State.RUNNING, title, "", List.of(), () -> operations.offerStop(run));
+    StepRow row = StepRow.of(KEY, StepRow.State.RUNNING, title, "", List.of());
     running =
         Optional.of(
             () -> {
@@ -323,11 +323,13 @@ public final class RestorePresenter {
                 Duration taken = Duration.between(begun, clock.instant());
                 left = Words.about(taken.multipliedBy(total - done).dividedBy(done));
               }
-              return row.showing(
-                  StepRow.State.RUNNING,
-                  left,
-                  OptionalDouble.of((double) done / Math.max(1, total)),
-                  List.of("Put back: %s.".formatted(RestoreText.progress(progress, total))));
+              return operations
+                  .stoppable(row, run)
+                  .showing(
+                      StepRow.State.RUNNING,
+                      left,
+                      OptionalDouble.of((double) done / Math.max(1, total)),
+                      List.of("Put back: %s.".formatted(RestoreText.progress(progress, total))));
             });
   }
 }

@@ -344,7 +344,7 @@ public final class SavePresenter {
     if (comparison.proposal().unsaved().isEmpty()) {
       return List.of();
     }
-    StepRow row = unsavedRow(comparison, () -> review(comparison));
+    StepRow row = unsavedRow(comparison).reviewedBy(() -> review(comparison));
     if (console.state().advice().steps().stream().noneMatch(row::takes)) {
       if (settledByVerdicts() && comparison.onlyOffline()) {
         return List.of();
@@ -411,11 +411,10 @@ public final class SavePresenter {
             : "; it copies no whole log of a partition without a live replica");
   }
 
-  private StepRow unsavedRow(Compared comparison, Runnable action) {
+  private StepRow unsavedRow(Compared comparison) {
     List<String> details = new ArrayList<>(comparison.verdicts());
     SaveText.afterElections(comparison.proposal()).ifPresent(why -> details.add(0, why));
-    return StepRow.of(KEY, StepRow.State.OPEN, comparison.title(), reason(comparison), details)
-        .reviewedBy(action);
+    return StepRow.of(KEY, StepRow.State.OPEN, comparison.title(), reason(comparison), details);
   }
 
   private void review(Compared comparison) {
@@ -459,20 +458,22 @@ public final class SavePresenter {
               running = Optional.empty();
               compareAgain();
             });
-    StepRow row = unsavedRow(comparison, () -> operations.offerStop(run));
+    StepRow row = unsavedRow(comparison);
     running =
         Optional.of(
             () -> {
               SaveOperation.Progress progress =
                   run.progress().orElse(new SaveOperation.Progress(0, 0));
-              return row.showing(
-                  StepRow.State.RUNNING,
-                  "%s of %s"
-                      .formatted(
-                          Words.number(progress.replicas()),
-                          Words.count(comparison.proposal().unsaved().size(), "log")),
-                  OptionalDouble.empty(),
-                  List.of());
+              return operations
+                  .stoppable(row, run)
+                  .showing(
+                      StepRow.State.RUNNING,
+                      "%s of %s"
+                          .formatted(
+                              Words.number(progress.replicas()),
+                              Words.count(comparison.proposal().unsaved().size(), "log")),
+                      OptionalDouble.empty(),
+                      List.of());
             });
   }
 }

@@ -151,22 +151,22 @@ final class SegmentPresenter {
     }
     StepRow row =
         StepRow.of(
-                KEY,
-                StepRow.State.OPEN,
-                SegmentText.STEP,
-                cost,
-                Stream.concat(trouble.stream(), comparison.listing().stream()).toList())
-            .reviewedBy(
-                () -> running.ifPresentOrElse(operations::offerStop, () -> list(comparison)));
+            KEY,
+            StepRow.State.OPEN,
+            SegmentText.STEP,
+            cost,
+            Stream.concat(trouble.stream(), comparison.listing().stream()).toList());
     if (running.isPresent()) {
       return List.of(
-          row.showing(
-              StepRow.State.RUNNING,
-              Words.size(running.get().progress().orElse(0L)),
-              OptionalDouble.empty(),
-              List.of()));
+          operations
+              .stoppable(row, running.get())
+              .showing(
+                  StepRow.State.RUNNING,
+                  Words.size(running.get().progress().orElse(0L)),
+                  OptionalDouble.empty(),
+                  List.of()));
     }
-    return List.of(operations.withFailure(row));
+    return List.of(operations.withFailure(row.reviewedBy(() -> list(comparison))));
   }
 
   private Optional<Step> step() {

@@ -27,7 +27,7 @@ import java.util.Optional;
 /** The brokers that do not serve, the steps to take, and the offline partitions. */
 final class MainScreen extends Screen {
   static final String REPORT_OUT_OF_DATE =
-      "OUT OF DATE: a step is under way, and the sums below may be from before it. Open the report again once that step is checked.";
+      "OUT OF DATE: a step is under way, and the sums below may be from before it. They are updated once that step is checked.";
   private static final String STEP_UNDER_WAY = "A step is under way. Wait for it to end.";
   private static final String ELECT_A_TOPIC =
       "To elect a topic now, select it with space, and press c.";
@@ -87,7 +87,7 @@ final class MainScreen extends Screen {
                 'l',
                 state.snapshot().isPresent() && state.decisions().isEmpty() ? "report" : "",
                 "show the incident report, warnings and events",
-                this::report)
+                () -> app.open(TextScreen.following(app, "Report", this::report)))
             .ifRoom());
     for (Binding copy : Copying.bindings(app, "the row, or the step's command,", this::copied)) {
       bindings.add(copy.labelled("").unless(this::noRow));
@@ -204,9 +204,8 @@ final class MainScreen extends Screen {
   private Binding takeStep(StepList.Item item) {
     StepRow row = item.row();
     if (row.state() == StepRow.State.RUNNING) {
-      String label = session.operations().awaitsCheck() ? "" : "stop";
       return row.review().isPresent()
-          ? Binding.of('c', label, TAKE_STEP, row.review().get())
+          ? Binding.of('c', "stop", TAKE_STEP, row.review().get())
           : Binding.of('c', "", TAKE_STEP, () -> app.say(STEP_UNDER_WAY));
     }
     if (steps.done() && steps.following()) {
@@ -347,7 +346,7 @@ final class MainScreen extends Screen {
         : Optional.empty();
   }
 
-  private void report() {
+  private List<String> report() {
     List<String> events = new ArrayList<>();
     session.trouble().ifPresent(events::add);
     state.snapshot().map(MissingEvidenceText::sentences).ifPresent(events::addAll);
@@ -362,7 +361,7 @@ final class MainScreen extends Screen {
       lines.addAll(List.of("", "## Warnings and events, the newest first"));
       lines.addAll(events);
     }
-    app.open(TextScreen.of(app, "Report", lines));
+    return lines;
   }
 
   @Override

@@ -21,6 +21,27 @@ public class TextScreen extends Screen {
     }
   }
 
+  /** Breaks sentences into lines again only when they have changed. */
+  private static final class Changing implements IntFunction<List<Line>> {
+    private final Supplier<List<String>> sentences;
+    private List<String> shown = List.of();
+    private IntFunction<List<Line>> lines = width -> List.of();
+
+    Changing(Supplier<List<String>> sentences) {
+      this.sentences = sentences;
+    }
+
+    @Override
+    public List<Line> apply(int width) {
+      List<String> now = sentences.get();
+      if (!now.equals(shown)) {
+        shown = now;
+        lines = once(room -> wrap(now, room));
+      }
+      return lines.apply(width);
+    }
+  }
+
   private final App app;
   private final Supplier<String> title;
   private final IntFunction<List<Line>> lines;
@@ -40,6 +61,11 @@ public class TextScreen extends Screen {
   /** Sentences and headings in Markdown, broken into lines. */
   public static TextScreen of(App app, String title, List<String> sentences) {
     return new TextScreen(app, () -> title, once(width -> wrap(sentences, width)));
+  }
+
+  /** The same for sentences that change while the screen is open. */
+  public static TextScreen following(App app, String title, Supplier<List<String>> sentences) {
+    return new TextScreen(app, () -> title, new Changing(sentences));
   }
 
   /** For a text that stays the same, and may be long. */

@@ -355,9 +355,9 @@ final class StepListTest {
     ConsoleRig console = show(Scene.ELECTING).window(200, 50);
     assertThat(console.press("l").text()).contains(MainScreen.REPORT_OUT_OF_DATE);
 
-    console.press("escape").release();
+    console.release();
     console.refresh();
 
-    assertThat(console.press("l").text()).doesNotContain(MainScreen.REPORT_OUT_OF_DATE);
+    assertThat(console.text()).contains("─ Report ").doesNotContain(MainScreen.REPORT_OUT_OF_DATE);
   }
 }
