@@ -234,7 +234,8 @@ public record ExternalElection(
         Map.of(),
         0,
         /* clientsKnown= */ false,
-        OptionalInt.empty());
+        OptionalInt.empty(),
+        OptionalLong.empty());
   }
 
   /** Whether what an unread holder had is gone from its disk too, so that no salvage can tell. */

@@ -26,6 +26,7 @@ import java.util.TreeMap;
  * @param clientsKnown false if there may be more groups or transactions
  * @param unreadLeader a leader that returned before the log of any in-sync replica was read, and
  *     shows no loss. It may have had more
+ * @param mayRevive see {@link DataLoss#mayRevive}; present only if there are any
  */
 public record Impact(
     DataLoss loss,
@@ -38,7 +39,8 @@ public record Impact(
     Map<String, Long> groups,
     int openTransactions,
     boolean clientsKnown,
-    OptionalInt unreadLeader) {
+    OptionalInt unreadLeader,
+    OptionalLong mayRevive) {
   /** For a loss of which nothing but the counts is known. */
   public static Impact of(DataLoss loss) {
     return of(loss, OptionalInt.empty());
@@ -46,6 +48,10 @@ public record Impact(
 
   /** The same for a leader that may have had more. */
   public static Impact of(DataLoss loss, OptionalInt unreadLeader) {
+    return of(loss, unreadLeader, OptionalLong.empty());
+  }
+
+  private static Impact of(DataLoss loss, OptionalInt unreadLeader, OptionalLong mayRevive) {
     return new Impact(
         loss,
         OptionalLong.empty(),
@@ -57,13 +63,16 @@ public record Impact(
         Map.of(),
         0,
         loss.none(),
-        unreadLeader);
+        unreadLeader,
+        mayRevive);
   }
 
   public static Impact of(
       PartitionState partition, int leader, DataLoss loss, AffectedClients clients) {
+    long doubtful = loss.revived() > 0 ? 0 : DataLoss.mayRevive(partition, leader);
+    OptionalLong mayRevive = doubtful > 0 ? OptionalLong.of(doubtful) : OptionalLong.empty();
     if (partition.log(leader).isEmpty() || loss.none()) {
-      return of(loss);
+      return of(loss, OptionalInt.empty(), mayRevive);
     }
     ReplicaLog kept = partition.log(leader).get();
     ReplicaLog newest = ReplicaRanking.newestSeen(partition).orElse(kept);
@@ -91,7 +100,8 @@ public record Impact(
         groups,
         clients.openTransactions(partition.id(), leader),
         clients.complete(),
-        OptionalInt.empty());
+        OptionalInt.empty(),
+        mayRevive);
   }
 
   private static boolean losesTail(DataLoss loss) {

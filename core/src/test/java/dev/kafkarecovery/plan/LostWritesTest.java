@@ -2,6 +2,7 @@ package dev.kafkarecovery.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.fake.Partitions;
 import java.time.Instant;
@@ -52,5 +53,8 @@ final class LostWritesTest {
             .build();
 
     assertThat(DataLoss.mayRevive(partition, 1)).isEqualTo(mayRevive);
+    DataLoss loss = DataLoss.of(partition, 1, Set.of());
+    assertThat(Impact.of(partition, 1, loss, AffectedClients.UNKNOWN).mayRevive().orElse(0))
+        .isEqualTo(mayRevive);
   }
 }

@@ -85,6 +85,12 @@ public final class ImpactText {
                 allCounted ? "" : ", and perhaps more that no log shows"));
   }
 
+  /** Returns the sentence for {@link DataLoss#mayRevive}, without its full stop. */
+  public static String mayRevive(long offsets) {
+    return "The last leader may have led without up to %s, which the election makes visible again"
+        .formatted(Words.count(offsets, "record"));
+  }
+
   private static String tail(Impact impact, String unknown) {
     if (impact.fromOffset().isEmpty()) {
       return impact.loss().none() ? "-" : unknown;

@@ -190,6 +190,10 @@ record TopicText(IncidentReport report) {
     new RecordTotalsText(net).unverified().ifPresent(facts::add);
     abortMarkers(List.of(topic)).ifPresent(facts::add);
     ImpactText.revived(DataLoss.sum(all.stream().map(Impact::loss).toList())).ifPresent(facts::add);
+    long mayRevive = all.stream().mapToLong(impact -> impact.mayRevive().orElse(0)).sum();
+    if (mayRevive > 0) {
+      facts.add(ImpactText.mayRevive(mayRevive) + ". Consumers can get them twice.");
+    }
     long abandoned =
         net.untracked() > 0
             ? counted.abandoned()

@@ -400,9 +400,7 @@ public final class ProposalNotices {
       }
     }
     if (offsets > 0) {
-      sentences.add(
-          "The last leader may have led without up to %s, which then become visible again: %s."
-              .formatted(Words.count(offsets, "record"), Words.partitions(doubtful)));
+      sentences.add("%s: %s.".formatted(ImpactText.mayRevive(offsets), Words.partitions(doubtful)));
     }
     ids.addAll(doubtful);
     return ids.isEmpty() ? Optional.empty() : Optional.of(new Notice(headline, sentences, ids));
