@@ -156,7 +156,8 @@ public final class FindingStepText {
               "Once you have repaired those coordinators or moved their leadership (check names the causes)");
       case REFRESH_COORDINATORS -> new StepWords("refresh their commits", "Run");
       case ADD_BROKERS ->
-          new StepWords("add brokers", "Once you have added brokers or lowered the setting");
+          new StepWords(
+              "start or add brokers", "Once more brokers are live, or the setting is lower");
       case AWAIT_COORDINATORS ->
           new StepWords(
               "wait while they load",
