@@ -196,11 +196,13 @@ public record DataLoss(
 
   /**
    * Returns how many offsets of a broker's log the last leader may have led without. A leader that
-   * wrote nothing leaves no newer epoch, so {@link #revived} cannot count them.
+   * wrote nothing leaves no newer epoch, so {@link #revived} cannot count them. Returns 0 where it
+   * counts any.
    */
-  public static long mayRevive(PartitionState partition, int broker) {
+  public long mayRevive(PartitionState partition, int broker) {
     ReplicaLog elected = partition.log(broker).orElse(null);
-    if (elected == null
+    if (revived > 0
+        || elected == null
         || !PartitionState.hadLeaderBetween(elected.lastEpoch(), partition.leaderEpoch())) {
       return 0;
     }

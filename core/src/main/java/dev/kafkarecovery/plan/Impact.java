@@ -69,7 +69,7 @@ public record Impact(
 
   public static Impact of(
       PartitionState partition, int leader, DataLoss loss, AffectedClients clients) {
-    long doubtful = loss.revived() > 0 ? 0 : DataLoss.mayRevive(partition, leader);
+    long doubtful = loss.mayRevive(partition, leader);
     OptionalLong mayRevive = doubtful > 0 ? OptionalLong.of(doubtful) : OptionalLong.empty();
     if (partition.log(leader).isEmpty() || loss.none()) {
       return of(loss, OptionalInt.empty(), mayRevive);

@@ -52,8 +52,8 @@ final class LostWritesTest {
             .passedOn(laterEpochs)
             .build();
 
-    assertThat(DataLoss.mayRevive(partition, 1)).isEqualTo(mayRevive);
     DataLoss loss = DataLoss.of(partition, 1, Set.of());
+    assertThat(loss.mayRevive(partition, 1)).isEqualTo(mayRevive);
     assertThat(Impact.of(partition, 1, loss, AffectedClients.UNKNOWN).mayRevive().orElse(0))
         .isEqualTo(mayRevive);
   }

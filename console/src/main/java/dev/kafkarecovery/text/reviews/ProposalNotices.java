@@ -391,7 +391,7 @@ public final class ProposalNotices {
     List<TopicPartition> doubtful = new ArrayList<>();
     long offsets = 0;
     for (PlannedElection election : elections) {
-      long possible = DataLoss.mayRevive(partition(election), election.leader());
+      long possible = election.loss().mayRevive(partition(election), election.leader());
       if (election.loss().revived() > 0) {
         ids.add(election.id());
       } else if (possible > 0) {
