@@ -63,8 +63,7 @@ final class SourceList {
           };
       boolean isLog = kind == Kind.SERVER_LOG;
       boolean failed = !search.problem().isEmpty() || (isLog && search.since().isEmpty());
-      // A shell does not promise that there is a log file behind it.
-      if (!isLog || logs.covers(search.node())) {
+      if (logs.expects(search)) {
         add(kind, search.node(), failed ? State.FAILED : State.READ, search.problem());
       }
     }

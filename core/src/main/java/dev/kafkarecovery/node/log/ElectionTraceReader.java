@@ -167,9 +167,11 @@ public final class ElectionTraceReader implements ElectionSources {
     return ElectionTraces.join(List.of(last.get().traces(), ElectionTraces.of(directories)));
   }
 
-  /** Returns when to repeat a search; empty if no source has failed. */
+  /** Returns when to repeat a search; empty if no expected source has failed. */
   private Optional<Deadline> retry(ElectionTraces traces) {
-    if (traces.searched().stream().allMatch(source -> source.problem().isEmpty())) {
+    if (traces.searched().stream()
+        .filter(logs.get()::expects)
+        .allMatch(source -> source.problem().isEmpty())) {
       beforeRetry = Duration.ZERO;
       return Optional.empty();
     }
@@ -233,8 +235,7 @@ public final class ElectionTraceReader implements ElectionSources {
               ElectionTraces.NO_NODE,
               () -> metadataLog(site, ElectionTraces.NO_NODE, health)));
     }
-    ElectionTraces ofNamed = await(named);
-    ElectionTraces found = ofNamed;
+    ElectionTraces found = await(named);
     List<Broker> reachable =
         health.cluster().brokers().stream()
             .filter(
@@ -251,9 +252,7 @@ public final class ElectionTraceReader implements ElectionSources {
                 Source.METADATA_LOG,
                 broker.id(),
                 () -> metadataLog(site(broker), broker.id(), health));
-        ElectionTraces copy = await(List.of(live));
-        // One current copy is enough, so another broker's failure leaves nothing unknown.
-        found = ElectionTraces.join(List.of(anyCurrent(copy) ? ofNamed : found, copy));
+        found = ElectionTraces.join(List.of(found, await(List.of(live))));
       }
     }
     List<Search> stopped = new ArrayList<>();

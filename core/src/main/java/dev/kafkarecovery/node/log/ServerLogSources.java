@@ -1,6 +1,7 @@
 package dev.kafkarecovery.node.log;
 
 import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.host.Host;
@@ -159,5 +160,10 @@ public record ServerLogSources(PerBroker files, PerBroker commands) {
 
   private static Instant modified(Host host, Path file) throws IOException {
     return host.stat(file).map(Host.Stat::modified).orElse(Instant.MIN);
+  }
+
+  /** Whether a search has to succeed. A shell does not promise that a log file is behind it. */
+  public boolean expects(ElectionTraces.Searched search) {
+    return search.source() != ElectionTraces.Source.LOG || covers(search.node());
   }
 }
