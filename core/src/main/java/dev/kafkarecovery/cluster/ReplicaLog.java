@@ -72,6 +72,11 @@ public record ReplicaLog(
         || (lastEpoch() == otherLastEpoch && endOffset < otherEndOffset);
   }
 
+  /** Whether it has less than another log. An empty log has no epoch, so only its offset counts. */
+  public boolean isBehind(ReplicaLog other) {
+    return empty() ? endOffset < other.endOffset : endsBefore(other.lastEpoch(), other.endOffset);
+  }
+
   /**
    * The log as it was when this epoch ended, by the epochs that are known; empty if they do not
    * tell.

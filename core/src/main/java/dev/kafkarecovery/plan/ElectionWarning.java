@@ -3,6 +3,7 @@ package dev.kafkarecovery.plan;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LogDirectory;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.Replica;
@@ -40,6 +41,8 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
     MAY_REMOVE_UNREGISTERED,
     /** See {@link Truncation#isSkipped}. */
     LEADER_LOST_EPOCHS,
+    /** See {@link Truncation#keepsEmptyStart}. A stopped broker gets a start verdict instead. */
+    EMPTY_FOLLOWER_AHEAD,
     /** The new leader was seen to go down lately. */
     LEADER_UNSTABLE,
     DISK_NEARLY_FULL,
@@ -138,6 +141,9 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
       truncationSkipped |=
           led != null
               && replica.latestLog().filter(log -> Truncation.isSkipped(led, log)).isPresent();
+      if (led != null && isEmptyAhead(replica, led)) {
+        warn.accept(new ElectionWarning(Kind.EMPTY_FOLLOWER_AHEAD, replica.broker()));
+      }
       if (offloaded && Truncation.offloaded(partition, leader, replica.broker()) > 0) {
         warn.accept(new ElectionWarning(Kind.OFFLOADED_NOT_SALVAGEABLE, replica.broker()));
       }
@@ -148,6 +154,13 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
     if (legacy) {
       warn.accept(new ElectionWarning(Kind.NO_LEADER_EPOCHS, -1));
     }
+  }
+
+  private static boolean isEmptyAhead(Replica follower, ReplicaLog led) {
+    return follower.online()
+        && follower.log() instanceof Observed.Known<ReplicaLog> log
+        && log.value().endOffset() > led.endOffset()
+        && Truncation.keepsEmptyStart(led, log.value());
   }
 
   private static void disks(

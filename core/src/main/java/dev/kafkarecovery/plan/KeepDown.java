@@ -94,11 +94,7 @@ public final class KeepDown {
     if (!stopped.onDisk() || theirs.isEmpty() || !other.flaws().isEmpty()) {
       return false;
     }
-    boolean newer =
-        stopped
-            .latestLog()
-            .orElseThrow()
-            .endsBefore(theirs.get().lastEpoch(), theirs.get().endOffset());
+    boolean newer = stopped.latestLog().orElseThrow().isBehind(theirs.get());
     // A second folder is nearly always a move under way, for which saving is enough.
     boolean fillsFlaw =
         stopped.flaws().stream()

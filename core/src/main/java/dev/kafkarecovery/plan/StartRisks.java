@@ -130,13 +130,15 @@ public final class StartRisks {
     if (own.log().isUnknown(Reason.FAILED)) {
       add(StartRisk.Kind.NOT_COMPARED, partition, List.of());
     }
-    if (!(own.log() instanceof Observed.Known<ReplicaLog> known)
-        || (known.value().empty() && own.flaws().isEmpty())) {
+    if (!(own.log() instanceof Observed.Known<ReplicaLog> known)) {
       return;
     }
     ReplicaLog log = known.value();
     int leader = partition.leader().orElse(-1);
     Optional<ReplicaLog> led = leader == node ? Optional.empty() : partition.log(leader);
+    if (log.endOffset() == 0 && own.flaws().isEmpty()) {
+      return;
+    }
     if (led.isEmpty() && snapshot.has(MissingEvidence.Kind.CONTROLLER)) {
       // The leader has stopped too, and the verdict is unknown for want of a controller.
       return;
@@ -191,6 +193,16 @@ public final class StartRisks {
       details.putIfAbsent(
           StartRisk.Kind.INCOMPLETE_FOLLOWER,
           "a leader has lost its epochs, so Kafka would not truncate what differs");
+      add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, List.of());
+    }
+    Replica leader = partition.replica(partition.leader().orElseThrow()).orElseThrow();
+    boolean leaderWillDelete =
+        led.endOffset() >= log.endOffset() && expiry(partition).tooOld(leader);
+    if (Truncation.keepsEmptyStart(led, log) && !leaderWillDelete) {
+      details.putIfAbsent(
+          StartRisk.Kind.INCOMPLETE_FOLLOWER,
+          "Kafka would copy nothing before offset %d, where an empty log ends"
+              .formatted(log.endOffset()));
       add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, List.of());
     }
     TopicPolicy topic = policies.get(partition.id().topic());

@@ -100,4 +100,14 @@ public final class Truncation {
         && divergence(leader, follower).orElse(0)
             < Math.min(leader.endOffset(), follower.endOffset());
   }
+
+  /**
+   * Whether a follower may go on from its empty log's end, without the leader's records before it.
+   * A log without an epoch is truncated only while it ends beyond the leader's.
+   */
+  public static boolean keepsEmptyStart(ReplicaLog leader, ReplicaLog follower) {
+    return follower.empty()
+        && follower.epochs().isEmpty()
+        && leader.startOffset() < follower.endOffset();
+  }
 }

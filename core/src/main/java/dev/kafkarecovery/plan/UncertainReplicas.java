@@ -105,9 +105,7 @@ public final class UncertainReplicas {
     if (log == null || elected == null || onlyLagged(partition, replica, elected)) {
       return false;
     }
-    return log.empty()
-        ? log.endOffset() < elected.endOffset()
-        : log.endsBefore(elected.lastEpoch(), elected.endOffset());
+    return log.isBehind(elected);
   }
 
   /**

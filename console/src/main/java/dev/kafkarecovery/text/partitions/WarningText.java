@@ -114,6 +114,9 @@ public final class WarningText {
                   "Broker %d holds %s in a cordoned directory".formatted(broker, partitions);
               case LEADER_LOST_EPOCHS ->
                   "Replicas of %s will keep differing from broker %d".formatted(partitions, broker);
+              case EMPTY_FOLLOWER_AHEAD ->
+                  "Pause the producers of %s until broker %d is in sync"
+                      .formatted(partitions, broker);
               case NO_LEADER_EPOCHS ->
                   "More may be lost in %s without leader epochs".formatted(partitions);
               case DISK_UNKNOWN -> "Free disk space is unknown for " + partitions;
@@ -172,6 +175,9 @@ public final class WarningText {
               .formatted(partitions, broker);
       case LEADER_LOST_EPOCHS ->
           "Broker %d has lost leader epochs of %s, so its followers will not truncate what differs, and would lead without its records. Run a check right after the election: it names the replicas to replace. Get the verdict of a broker that is down before it starts."
+              .formatted(broker, Words.partitions(ids));
+      case EMPTY_FOLLOWER_AHEAD ->
+          "Broker %d has emptied logs of %s that end beyond the new leader's. If producers pass that offset before it follows, it skips the records before it, and they are lost once it leads. Pause them until it is in sync."
               .formatted(broker, Words.partitions(ids));
       case NO_LEADER_EPOCHS ->
           "Logs of %s are in message format v0 or v1, without leader epochs. They are compared by length; if they diverged, more is lost than shown."

@@ -1,0 +1,75 @@
+package dev.kafkarecovery.plan;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.TopicPolicy;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.fake.Snapshots;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Broker 3 has deleted all its records, so its log has no epoch. */
+final class EmptiedLogTest {
+  private static final Instant NOW = Instant.ofEpochSecond(1_000_000);
+
+  private static ClusterSnapshot snapshot(PartitionState partition) {
+    return Snapshots.of("c", NOW, List.of(), 1, List.of(partition), List.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0, 0:10 2:40, 0, true",
+    "0, 0:10, 0, true",
+    "0, 0:10, 100, true",
+    "0, 0:20, 100, false",
+    "20, 0:40, 0, false"
+  })
+  void it_has_to_copy_the_log_again_if_the_leader_keeps_records_before_its_end(
+      long leaderStart, String led, long ageSeconds, boolean copies) {
+    PartitionState partition =
+        Partitions.partition("pay", 0)
+            .alive(1, leaderStart, led)
+            .writtenAt(NOW.minusSeconds(ageSeconds).toEpochMilli())
+            .onDisk(3, 20, "")
+            .leader(1)
+            .isr(1)
+            .build();
+    TopicPolicy minute =
+        new TopicPolicy(false, false, false, OptionalLong.of(60_000), OptionalLong.empty());
+
+    assertThat(StartRisks.of(3, snapshot(partition), Map.of("pay", minute)).risks())
+        .map(StartRisk::kind)
+        .isEqualTo(copies ? List.of(StartRisk.Kind.INCOMPLETE_FOLLOWER) : List.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, false", "20, false", "30, true"})
+  void the_last_leader_is_kept_down_only_for_a_log_that_ends_later(long end, boolean keptDown) {
+    PartitionState offline =
+        Partitions.partition("pay", 0).alive(1, "0:" + end).onDisk(3, 20, "").isr(3).build();
+
+    assertThat(StartRisks.of(3, snapshot(offline), Map.of()).has(StartRisk.Kind.TRUNCATES_OTHERS))
+        .isEqualTo(keptDown);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"10, 1", "20, 0"})
+  void an_election_warns_if_producers_can_pass_the_end_of_its_live_replica(long end, int warnings) {
+    PartitionState offline =
+        Partitions.partition("pay", 0).alive(1, "0:" + end).alive(3, 20, "").dead(4).isr(4).build();
+    PlannedElection election =
+        new PlannedElection(offline.id(), 1, Optional.empty(), /* note= */ "");
+
+    assertThat(ElectionWarning.of(List.of(election), snapshot(offline)).keySet())
+        .filteredOn(warning -> warning.kind() == ElectionWarning.Kind.EMPTY_FOLLOWER_AHEAD)
+        .hasSize(warnings);
+  }
+}
