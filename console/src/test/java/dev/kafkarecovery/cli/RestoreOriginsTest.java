@@ -504,6 +504,17 @@ final class RestoreOriginsTest extends RestoreFixture {
   }
 
   @Test
+  void a_commit_after_an_unsaved_second_loss_does_not_end_a_saved_transaction() {
+    incident.lose(RestoreRig.transactional(0, 10, 7, "a b"));
+    incident.elect(pay().alive(1, "0:10").dead(2).isr(2).passedOn(2));
+    incident.leaderGets(RestoreRig.marker(9, 10, 7, ControlRecordType.COMMIT));
+
+    incident.rig.tools.verb("restore @saved --yes");
+
+    assertThat(incident.restored()).isEmpty();
+  }
+
+  @Test
   void a_marker_behind_deleted_offsets_does_not_end_a_saved_transaction() {
     incident.lose(RestoreRig.transactional(0, 10, 7, "a b"));
     incident.leaderGets(RestoreRig.marker(0, 20, 7, ControlRecordType.ABORT));

@@ -3,6 +3,7 @@ package dev.kafkarecovery.salvage.restore;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
+import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.TransactionOutcomes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,8 +11,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
@@ -31,11 +35,24 @@ final class LateMarkers {
   /** For each leader epoch that is not passed yet, the range that has most of it. */
   private final TreeMap<Integer, RangeOutline> ahead = new TreeMap<>();
 
+  /** The outages that are not passed yet, and whose truncated records are in none of the ranges. */
+  private final TreeSet<Integer> unsavedOutages = new TreeSet<>();
+
   /** The offset of the leader's first batch. */
   private long firstRead = Long.MAX_VALUE;
 
-  LateMarkers(List<RangeOutline> ranges) {
+  /**
+   * @param outages the leader epochs at which the partition was offline, and may have lost records
+   */
+  LateMarkers(List<RangeOutline> ranges, NavigableSet<Integer> outages) {
+    unsavedOutages.addAll(outages);
     for (RangeOutline range : ranges) {
+      range
+          .saved
+          .election()
+          .map(SavedRange.Election::offlineEpoch)
+          .or(() -> Optional.ofNullable(outages.ceiling(range.lastEpoch())))
+          .ifPresent(unsavedOutages::remove);
       for (int epoch : range.epochEnds.keySet()) {
         Comparator<RangeOutline> best =
             Comparator.<RangeOutline>comparingLong(outline -> outline.endOf(epoch))
@@ -64,6 +81,15 @@ final class LateMarkers {
 
   /** Takes the saved batches that were written before this epoch. */
   void passEpochsBefore(int limit) {
+    while (!unsavedOutages.isEmpty() && unsavedOutages.first() < limit) {
+      passSavedBefore(unsavedOutages.pollFirst() + 1);
+      // A marker takes no sequence number, so its loss leaves no gap.
+      open.clear();
+    }
+    passSavedBefore(limit);
+  }
+
+  private void passSavedBefore(int limit) {
     while (!ahead.isEmpty() && ahead.firstKey() < limit) {
       int first = ahead.firstKey();
       RangeOutline range = ahead.firstEntry().getValue();

@@ -15,9 +15,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.apache.kafka.common.record.internal.CompressionType;
 
@@ -52,6 +54,17 @@ public record RestoreTask(
       List<StatusRange> restored,
       List<Divergence> elections,
       boolean dismissed) {
+    /** Returns its outages, without those whose election is known to have truncated nothing. */
+    NavigableSet<Integer> lossyOutages() {
+      NavigableSet<Integer> lossy = new TreeSet<>(outages);
+      for (Divergence election : elections) {
+        if (election.branches().isEmpty()) {
+          lossy.remove(election.epoch());
+        }
+      }
+      return lossy;
+    }
+
     public List<Path> directories() {
       return salvage.ranges().stream()
           .map(saved -> saved.home(salvage.directory()).toAbsolutePath())

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
@@ -114,7 +115,9 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
     sources = SourceTopic.of(task);
 
     reader = new TargetReader(id, this);
-    markers = new LateMarkers(home);
+    markers =
+        new LateMarkers(
+            home, task.home().map(RestoreTask.Source::lossyOutages).orElseGet(TreeSet::new));
     resends =
         task.home()
             .map(
