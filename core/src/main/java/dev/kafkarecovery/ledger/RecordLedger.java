@@ -1,6 +1,7 @@
 package dev.kafkarecovery.ledger;
 
 import dev.kafkarecovery.cluster.DecidedRecords;
+import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.EpochTree;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.OffsetSet;
@@ -320,7 +321,7 @@ public final class RecordLedger {
    * them.
    */
   public OffsetSet served() {
-    return leaders.served().union(deletedIn(OfflinePeriod::provesPurge).minus(everDropped()));
+    return leaders.served().union(deletedIn(seen, OfflinePeriod::provesPurge).minus(everDropped()));
   }
 
   /**
@@ -430,7 +431,12 @@ public final class RecordLedger {
    * began, and those of which a disk does not show whether they were purged.
    */
   public OffsetSet mayBePurged() {
-    OffsetSet doubtful = deletedIn(period -> true);
+    // Another log can have the records before those that were read, as of a cut transaction.
+    OffsetSet histories = seen;
+    for (EpochRange range : seen.ranges()) {
+      histories = histories.union(tree.history(range.epoch(), 0, range.from()));
+    }
+    OffsetSet doubtful = deletedIn(histories, period -> true);
     for (Observation observation : observations) {
       if (observation instanceof PartitionReading reading) {
         for (LogReading log : reading.logs()) {
@@ -444,9 +450,9 @@ public final class RecordLedger {
     return doubtful;
   }
 
-  private OffsetSet deletedIn(Predicate<OfflinePeriod> counts) {
+  private OffsetSet deletedIn(OffsetSet records, Predicate<OfflinePeriod> counts) {
     OffsetSet deleted = OffsetSet.EMPTY;
-    OffsetSet later = seen.inEpochs(epoch -> epoch >= 0);
+    OffsetSet later = records.inEpochs(epoch -> epoch >= 0);
     for (OfflinePeriod period : periods) {
       OffsetSet written = later.inEpochs(epoch -> epoch <= period.epoch);
       if (counts.test(period)) {

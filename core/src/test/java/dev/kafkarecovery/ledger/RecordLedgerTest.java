@@ -117,7 +117,7 @@ final class RecordLedgerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"3, 50", "4, 0"})
+  @CsvSource({"3, 70", "4, 0"})
   void after_an_unseen_election_the_disk_of_the_last_in_sync_broker_shows_a_purge(
       int lastInSync, long purged) {
     PartitionState led =
