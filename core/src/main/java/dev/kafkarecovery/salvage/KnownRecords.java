@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage;
 
+import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.OffsetSet;
 
 /**
@@ -29,4 +30,14 @@ public record KnownRecords(
           OffsetSet.EMPTY,
           OffsetSet.EMPTY,
           OffsetSet.EMPTY);
+
+  /** A log that was purged forgets its earlier epochs, so their offsets count for a later one. */
+  public boolean mayBePurged(int epoch, long offset) {
+    for (EpochRange range : mayBePurged.ranges()) {
+      if (epoch <= range.epoch() && range.from() <= offset && offset < range.to()) {
+        return true;
+      }
+    }
+    return false;
+  }
 }

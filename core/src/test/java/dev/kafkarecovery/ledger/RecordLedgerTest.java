@@ -12,6 +12,7 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.salvage.KnownRecords;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -139,6 +140,16 @@ final class RecordLedgerTest {
             List.of(lastInSync)));
 
     assertThat(ledger().mayBePurged().from(100).size()).isEqualTo(purged);
+  }
+
+  @Test
+  void a_purge_covers_the_epochs_that_it_has_removed_from_the_log() {
+    OffsetSet none = OffsetSet.EMPTY;
+    KnownRecords known = new KnownRecords(none, none, none, none, none, OffsetSet.of(2, 0, 30));
+
+    assertThat(
+            List.of(known.mayBePurged(1, 29), known.mayBePurged(1, 30), known.mayBePurged(3, 29)))
+        .containsExactly(true, false, false);
   }
 
   @Test

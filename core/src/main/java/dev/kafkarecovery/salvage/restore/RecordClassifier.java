@@ -229,7 +229,7 @@ final class RecordClassifier implements AutoCloseable {
    * save does not know where the elected log ended, so the log and the journal come before it.
    */
   private boolean copyMayBeDeleted(Position position) {
-    if (source.known().mayBePurged().contains(position.leaderEpoch(), position.offset())) {
+    if (source.known().mayBePurged(position.leaderEpoch(), position.offset())) {
       return true;
     }
     if (!log.deletedSince()) {
