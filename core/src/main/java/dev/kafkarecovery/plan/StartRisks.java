@@ -195,16 +195,7 @@ public final class StartRisks {
           "a leader has lost its epochs, so Kafka would not truncate what differs");
       add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, List.of());
     }
-    Replica leader = partition.replica(partition.leader().orElseThrow()).orElseThrow();
-    boolean leaderWillDelete =
-        led.endOffset() >= log.endOffset() && expiry(partition).tooOld(leader);
-    if (Truncation.keepsEmptyStart(led, log) && !leaderWillDelete) {
-      details.putIfAbsent(
-          StartRisk.Kind.INCOMPLETE_FOLLOWER,
-          "Kafka would copy nothing before offset %d, where an empty log ends"
-              .formatted(log.endOffset()));
-      add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, List.of());
-    }
+    checkEmptyStart(partition, log, led);
     TopicPolicy topic = policies.get(partition.id().topic());
     boolean mayBeCompacted = topic == null ? led.sparse().isPresent() : topic.compacted();
     for (LogFlaw flaw : own.flaws()) {
@@ -222,9 +213,29 @@ public final class StartRisks {
     }
   }
 
+  /**
+   * The leader's records may have expired, but a live broker tells only the age of its last one.
+   */
+  private void checkEmptyStart(PartitionState partition, ReplicaLog log, ReplicaLog led) {
+    if (Truncation.keepsEmptyStart(led, log)) {
+      details.putIfAbsent(
+          StartRisk.Kind.INCOMPLETE_FOLLOWER,
+          "Kafka would copy nothing before offset %d, where an empty log ends"
+              .formatted(log.endOffset()));
+      add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, List.of());
+    }
+  }
+
   private void withoutLeader(PartitionState partition, Replica own) {
     if (!partition.wasInSync(node)) {
       add(StartRisk.Kind.NOT_IN_SYNC, partition, List.of());
+      for (Replica next : partition.replicas()) {
+        if (partition.wasInSync(next.broker())
+            && next.latestLog().isPresent()
+            && own.log() instanceof Observed.Known<ReplicaLog> log) {
+          checkEmptyStart(partition, log.value(), next.latestLog().get());
+        }
+      }
     } else {
       KeepDown.wipedLastLeader(partition)
           .ifPresent(broker -> add(StartRisk.Kind.ELECTS_EMPTY_BROKER, partition, List.of(broker)));

@@ -5,49 +5,42 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.StartRisk;
-import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.fake.Snapshots;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Broker 3 has deleted all its records, so its log has no epoch. */
 final class EmptiedLogTest {
-  private static final Instant NOW = Instant.ofEpochSecond(1_000_000);
 
   private static ClusterSnapshot snapshot(PartitionState partition) {
-    return Snapshots.of("c", NOW, List.of(), 1, List.of(partition), List.of());
+    return Snapshots.of("c", Instant.EPOCH, List.of(), 1, List.of(partition), List.of());
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "0, 0:10 2:40, 0, true",
-    "0, 0:10, 0, true",
-    "0, 0:10, 100, true",
-    "0, 0:20, 100, false",
-    "20, 0:40, 0, false"
-  })
-  void it_has_to_copy_the_log_again_if_the_leader_keeps_records_before_its_end(
-      long leaderStart, String led, long ageSeconds, boolean copies) {
-    PartitionState partition =
+  @CsvSource({"0, 0:10 2:40, true", "0, 0:10, true", "20, 0:40, false"})
+  void it_has_to_copy_the_log_again_if_the_leader_has_records_before_its_end(
+      long leaderStart, String log, boolean copies) {
+    PartitionState led =
         Partitions.partition("pay", 0)
-            .alive(1, leaderStart, led)
-            .writtenAt(NOW.minusSeconds(ageSeconds).toEpochMilli())
+            .alive(1, leaderStart, log)
             .onDisk(3, 20, "")
             .leader(1)
             .isr(1)
             .build();
-    TopicPolicy minute =
-        new TopicPolicy(false, false, false, OptionalLong.of(60_000), OptionalLong.empty());
+    PartitionState offline =
+        Partitions.partition("pay", 0).onDisk(1, leaderStart, log).onDisk(3, 20, "").isr(1).build();
 
-    assertThat(StartRisks.of(3, snapshot(partition), Map.of("pay", minute)).risks())
-        .map(StartRisk::kind)
-        .isEqualTo(copies ? List.of(StartRisk.Kind.INCOMPLETE_FOLLOWER) : List.of());
+    assertThat(List.of(led, offline))
+        .map(
+            partition ->
+                StartRisks.of(3, snapshot(partition), Map.of())
+                    .has(StartRisk.Kind.INCOMPLETE_FOLLOWER))
+        .containsExactly(copies, copies);
   }
 
   @ParameterizedTest
