@@ -42,6 +42,8 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
     /** See {@link Truncation#isSkipped}. */
     LEADER_LOST_EPOCHS,
     /** See {@link Truncation#keepsEmptyStart}. A stopped broker gets a start verdict instead. */
+    EMPTY_FOLLOWER_SKIPS,
+    /** The same for a follower that ends beyond the leader, until producers pass its end. */
     EMPTY_FOLLOWER_AHEAD,
     /** The new leader was seen to go down lately. */
     LEADER_UNSTABLE,
@@ -141,8 +143,13 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
       truncationSkipped |=
           led != null
               && replica.latestLog().filter(log -> Truncation.isSkipped(led, log)).isPresent();
-      if (led != null && isEmptyAhead(replica, led)) {
-        warn.accept(new ElectionWarning(Kind.EMPTY_FOLLOWER_AHEAD, replica.broker()));
+      if (led != null
+          && replica.online()
+          && replica.log() instanceof Observed.Known<ReplicaLog> log
+          && Truncation.keepsEmptyStart(led, log.value())) {
+        boolean ahead = log.value().endOffset() > led.endOffset();
+        Kind kind = ahead ? Kind.EMPTY_FOLLOWER_AHEAD : Kind.EMPTY_FOLLOWER_SKIPS;
+        warn.accept(new ElectionWarning(kind, replica.broker()));
       }
       if (offloaded && Truncation.offloaded(partition, leader, replica.broker()) > 0) {
         warn.accept(new ElectionWarning(Kind.OFFLOADED_NOT_SALVAGEABLE, replica.broker()));
@@ -154,13 +161,6 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
     if (legacy) {
       warn.accept(new ElectionWarning(Kind.NO_LEADER_EPOCHS, -1));
     }
-  }
-
-  private static boolean isEmptyAhead(Replica follower, ReplicaLog led) {
-    return follower.online()
-        && follower.log() instanceof Observed.Known<ReplicaLog> log
-        && log.value().endOffset() > led.endOffset()
-        && Truncation.keepsEmptyStart(led, log.value());
   }
 
   private static void disks(

@@ -134,11 +134,11 @@ public final class StartRisks {
       return;
     }
     ReplicaLog log = known.value();
-    int leader = partition.leader().orElse(-1);
-    Optional<ReplicaLog> led = leader == node ? Optional.empty() : partition.log(leader);
     if (log.endOffset() == 0 && own.flaws().isEmpty()) {
       return;
     }
+    int leader = partition.leader().orElse(-1);
+    Optional<ReplicaLog> led = leader == node ? Optional.empty() : partition.log(leader);
     if (led.isEmpty() && snapshot.has(MissingEvidence.Kind.CONTROLLER)) {
       // The leader has stopped too, and the verdict is unknown for want of a controller.
       return;
@@ -229,11 +229,11 @@ public final class StartRisks {
   private void withoutLeader(PartitionState partition, Replica own) {
     if (!partition.wasInSync(node)) {
       add(StartRisk.Kind.NOT_IN_SYNC, partition, List.of());
-      for (Replica next : partition.replicas()) {
-        if (partition.wasInSync(next.broker())
-            && next.latestLog().isPresent()
-            && own.log() instanceof Observed.Known<ReplicaLog> log) {
-          checkEmptyStart(partition, log.value(), next.latestLog().get());
+      if (own.log() instanceof Observed.Known<ReplicaLog> log && log.value().empty()) {
+        for (Replica next : partition.replicas()) {
+          if (partition.wasInSync(next.broker()) && next.latestLog().isPresent()) {
+            checkEmptyStart(partition, log.value(), next.latestLog().get());
+          }
         }
       }
     } else {

@@ -11,6 +11,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -54,15 +56,27 @@ final class EmptiedLogTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"10, 1", "20, 0"})
-  void an_election_warns_if_producers_can_pass_the_end_of_its_live_replica(long end, int warnings) {
+  @CsvSource({
+    "0, 0:10, EMPTY_FOLLOWER_AHEAD",
+    "0, 0:10 2:20, EMPTY_FOLLOWER_SKIPS",
+    "0, 0:10 2:40, EMPTY_FOLLOWER_SKIPS",
+    "20, 2:40,"
+  })
+  void an_election_warns_if_its_live_replica_may_skip_records_of_the_leader(
+      long leaderStart, String log, ElectionWarning.@Nullable Kind warning) {
     PartitionState offline =
-        Partitions.partition("pay", 0).alive(1, "0:" + end).alive(3, 20, "").dead(4).isr(4).build();
+        Partitions.partition("pay", 0)
+            .alive(1, leaderStart, log)
+            .alive(3, 20, "")
+            .dead(4)
+            .isr(4)
+            .build();
     PlannedElection election =
         new PlannedElection(offline.id(), 1, Optional.empty(), /* note= */ "");
 
-    assertThat(ElectionWarning.of(List.of(election), snapshot(offline)).keySet())
-        .filteredOn(warning -> warning.kind() == ElectionWarning.Kind.EMPTY_FOLLOWER_AHEAD)
-        .hasSize(warnings);
+    assertThat(List.copyOf(ElectionWarning.of(List.of(election), snapshot(offline)).keySet()))
+        .filteredOn(found -> found.broker() == 3)
+        .map(ElectionWarning::kind)
+        .containsExactlyElementsOf(Stream.ofNullable(warning).toList());
   }
 }
