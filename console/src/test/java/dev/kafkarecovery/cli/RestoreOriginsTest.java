@@ -14,7 +14,9 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.common.Ticker;
+import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.salvage.KnownRecords;
 import dev.kafkarecovery.salvage.RestoredCopy;
 import dev.kafkarecovery.salvage.SalvageContents;
@@ -158,7 +160,8 @@ final class RestoreOriginsTest extends RestoreFixture {
                 OffsetSet.EMPTY,
                 OffsetSet.EMPTY,
                 OffsetSet.EMPTY,
-                OffsetSet.EMPTY),
+                OffsetSet.EMPTY,
+                Set.of()),
             List.of(),
             List.of(),
             /* dismissed= */ false);
@@ -512,6 +515,36 @@ final class RestoreOriginsTest extends RestoreFixture {
     incident.rig.tools.verb("restore @saved --yes");
 
     assertThat(incident.restored()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, ''", "3, a b"})
+  void a_commit_ends_a_transaction_that_was_saved_late_only_if_its_replica_was_in_sync(
+      int inSync, String expected) throws IOException {
+    incident.holds(3, RestoreRig.transactional(0, 10, 7, "a b"));
+    incident.elect(pay().alive(1, "0:10").dead(2).dead(3).isr(inSync));
+
+    assertThat(restoredAfterLateSaveAndCommit()).isEqualTo(expected);
+  }
+
+  @Test
+  void a_commit_does_not_end_a_transaction_whose_abort_was_saved_elsewhere() throws IOException {
+    MemoryRecords open = RestoreRig.transactional(0, 10, 7, "a b");
+    incident.holds(2, open, RestoreRig.marker(0, 12, 7, ControlRecordType.ABORT));
+    incident.holds(3, open);
+    incident.elect(pay().alive(1, "0:10").onDisk(2, "0:13").dead(3).isr(2));
+
+    assertThat(restoredAfterLateSaveAndCommit()).isEmpty();
+  }
+
+  private String restoredAfterLateSaveAndCommit() throws IOException {
+    Partitions led = pay().alive(1, "0:10").dead(2).onDisk(3, "0:12").leader(1).isr(1).passedOn(1);
+    incident.rig.cluster.put(led);
+    new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID).log(led.build()).fill(0, 12);
+    assertThat(incident.rig.tools.verb("save @late --log-dirs @disk").status()).isZero();
+    incident.leaderGets(RestoreRig.marker(9, 10, 7, ControlRecordType.COMMIT));
+    assertThat(incident.rig.tools.verb("restore @late --yes").status()).isZero();
+    return incident.restored();
   }
 
   @Test

@@ -368,6 +368,28 @@ final class StartVerdictTest {
     assertThat(broker.advice().at("/remedy/verdict").asText()).isEqualTo("UNKNOWN");
   }
 
+  @Test
+  void emptied_log_is_moved_aside_only_once_its_partition_has_a_leader() throws IOException {
+    Partitions orders = partition("orders", 0).alive(2, "0:10 2:40").onDisk(3, 20, "").dead(4);
+    DiskFolder.Log log = broker.put(orders.isr(4).passedOn(2));
+    Files.delete(log.segment());
+    Files.delete(log.folder.resolve("%020d.index".formatted(0)));
+    Files.createFile(log.folder.resolve("%020d.log".formatted(20)));
+    broker.rig.fake.logs(
+        (id, from, offset, bytes) ->
+            Observed.known(
+                new LogChunk(RestoreRig.plain(offset < 10 ? 0 : 2, offset, "a").buffer(), 0, 40)));
+    Rig.Run save = broker.rig.verb("save", "@saved", "--log-dirs=3=" + broker.disk.directory);
+    assertThat(save.status()).as("%s", save).isZero();
+
+    assertThat(broker.verdict()).isEqualTo("KEEP_DOWN");
+    assertThat(broker.advice().has("remedy")).isFalse();
+
+    broker.rig.fake.put(orders.leader(2).isr(2).passedOn(1));
+
+    assertThat(broker.advice().at("/remedy/verdict").asText()).isEqualTo("SAFE");
+  }
+
   private Path logWithHole(Partitions partition) throws IOException {
     DiskFolder.Log log = broker.put(partition).fill(0, 50).roll().fill(0, 100);
     Files.write(log.segment(), new byte[0]);

@@ -34,6 +34,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /** Works out where the records that one partition lost are now. Every total is a sum of these. */
 final class PartitionAccount {
@@ -161,6 +162,17 @@ final class PartitionAccount {
 
   SavedStatuses statuses() {
     return statuses;
+  }
+
+  /** Returns the leader epochs of the outages at which an unread log may have had more. */
+  Set<Integer> unreadOutages() {
+    Set<Integer> epochs = new TreeSet<>();
+    for (int i = 0; i < outages.size(); i++) {
+      if (!cuts.get(i).unread().isEmpty()) {
+        epochs.add(outages.get(i).leaderEpoch());
+      }
+    }
+    return epochs;
   }
 
   /** Whether a replica was read, and each of its records is kept, saved or given up. */

@@ -285,7 +285,8 @@ public final class SalvageLedger {
   }
 
   public KnownRecords known(TopicPartition id) {
-    SavedStatuses statuses = accountOf(id).statuses();
+    PartitionAccount account = accountOf(id);
+    SavedStatuses statuses = account.statuses();
     // The same positions may be of another topic, or have been current in an earlier incident.
     boolean ambiguous = earlier.containsKey(id) || history.observations().reusesPositions(id);
     return new KnownRecords(
@@ -294,7 +295,8 @@ public final class SalvageLedger {
         statuses.served(),
         statuses.revived(),
         statuses.ledger().flawsOfLeaders(),
-        ambiguous ? OffsetSet.EMPTY : statuses.ledger().mayBePurged());
+        ambiguous ? OffsetSet.EMPTY : statuses.ledger().mayBePurged(),
+        account.unreadOutages());
   }
 
   /**

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -19,6 +20,7 @@ import java.util.TreeSet;
  * @param epochs those whose ends decide about the records that were seen
  * @param answeredIn the leader epoch in which that is known; empty if something is open
  * @param stopped the brokers whose disks have or may have truncated records, until they follow
+ * @param emptied where the emptied logs ended, by broker, until they are compared with a leader
  * @param mayBeUnclean whether a list of the unclean elections would settle a count
  */
 public record LeaderQuestion(
@@ -27,6 +29,7 @@ public record LeaderQuestion(
     DecidedRecords decided,
     OptionalInt answeredIn,
     Set<Integer> stopped,
+    Map<Integer, Long> emptied,
     boolean mayBeUnclean) {
   /**
    * Whether an answer could change the counts. A leader's history does not change within its epoch.
@@ -37,6 +40,7 @@ public record LeaderQuestion(
         && RecordLedger.sameTopic(topicId, partition.topicId())
         && (answeredIn.orElse(-1) < partition.leaderEpoch()
             || !Collections.disjoint(stopped, following)
+            || !Collections.disjoint(emptied.keySet(), following)
             || (mayBeUnclean && electionsListed));
   }
 

@@ -208,6 +208,11 @@ public record LogReading(
     return epochs.isEmpty() ? ReplicaLog.NO_EPOCH : epochs.get(0).epoch();
   }
 
+  /** Whether its records were deleted, and it has no epoch by which to truncate. */
+  boolean emptied() {
+    return start == end && end > 0 && epochs.isEmpty();
+  }
+
   boolean endsBefore(LogReading other) {
     return asLog().endsBefore(other.lastEpoch(), other.end);
   }

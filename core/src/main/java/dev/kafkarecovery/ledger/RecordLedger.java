@@ -66,6 +66,7 @@ public final class RecordLedger {
   private final List<OfflinePeriod> periods;
   private final KeptRecords leaders;
   private final Map<Integer, LogReading> latest = new TreeMap<>();
+  private final Map<Integer, Long> emptied = new TreeMap<>();
   private final Set<Integer> asked = new HashSet<>();
   private final Map<OfflinePeriod, Cut> cuts = new HashMap<>();
   private OffsetSet seen = OffsetSet.EMPTY;
@@ -166,6 +167,9 @@ public final class RecordLedger {
 
   private void takeLog(LogReading log) {
     leaders.addGaps(log);
+    if (log.emptied()) {
+      emptied.put(log.broker(), log.end());
+    }
     periods.subList(0, begun).forEach(period -> period.laterLogs.add(log));
     // An old copy says nothing about what the real disk still has.
     latest.merge(
@@ -219,6 +223,8 @@ public final class RecordLedger {
           new ArrayList<>(period.readings.get(period.readings.size() - 1).logs());
       live.removeIf(log -> log.is(LogReading.Mark.ON_DISK) || log.is(LogReading.Mark.REMEMBERED));
       follow(live.stream().map(LogReading::broker).toList());
+      long leaderStart = period.elected.get().start();
+      emptied.values().removeIf(end -> end <= leaderStart);
       // After earlier outages there may be records that none of this one's logs had.
       // The answer of a leader without its epochs brings a comparison of its followers.
       boolean settled = begun == 1 && !period.elected.get().is(LogReading.Mark.EPOCHS_LOST);
@@ -274,6 +280,7 @@ public final class RecordLedger {
         !keptSinceOutage.intersect(leaders.dropped()).isEmpty()
             || !droppedSinceOutage.minus(leaders.dropped()).isEmpty();
     follow(answer.following());
+    answer.following().forEach(emptied::remove);
     answeredIn = OptionalInt.of(answer.leaderEpoch());
     asked.clear();
     asked.addAll(answer.ends().keySet());
@@ -646,6 +653,7 @@ public final class RecordLedger {
             decided(),
             answered() ? answeredIn : OptionalInt.empty(),
             Set.copyOf(stopped),
+            Map.copyOf(emptied),
             mayBeUnclean && periods.stream().anyMatch(period -> !period.electionsListed)));
   }
 }

@@ -5,6 +5,8 @@ import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.DecidedRecords;
 import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.FlawedReplica;
+import dev.kafkarecovery.cluster.LeaderLog;
+import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.ReplicaLog;
@@ -26,7 +28,8 @@ import java.util.function.Consumer;
 /**
  * Finds the live replicas that differ although they follow each other. A leader that has lost its
  * {@code leader-epoch-checkpoint} makes followers truncate too little, and one of those may lead by
- * now. Only their batches show that.
+ * now. Only their batches show that. A follower whose log was emptied skips the leader's first
+ * records.
  */
 final class DivergedFollowers {
   private static final Duration SILENCE = Duration.ofSeconds(3);
@@ -101,6 +104,42 @@ final class DivergedFollowers {
       }
     }
     return Optional.of(kept);
+  }
+
+  /**
+   * Compares the start of a follower whose log was once empty with its leader's, and returns
+   * whether that is final. Kafka copies nothing before the end of such a log. Blocks.
+   *
+   * @param found takes the leader's first offsets, if the follower has skipped them
+   */
+  boolean compareStart(
+      PartitionHealth partition,
+      LeaderLog led,
+      int follower,
+      long emptiedAt,
+      Consumer<FlawedReplica> found)
+      throws InterruptedException {
+    if (follower == partition.leader() || emptiedAt <= led.startOffset()) {
+      return true;
+    }
+    Optional<Long> start = fetch(partition, follower, led.startOffset()).map(LogChunk::startOffset);
+    // A log that begins beyond the leader's end has not followed it yet.
+    if (start.isEmpty() || start.get() > led.endOffset()) {
+      return false;
+    }
+    if (led.startOffset() < start.get() && start.get() <= emptiedAt) {
+      found.accept(
+          new FlawedReplica(
+              partition.id(),
+              partition.topicId(),
+              follower,
+              partition.leaderEpoch(),
+              /* compacted= */ false,
+              led.startOffset(),
+              start.get(),
+              OptionalInt.empty()));
+    }
+    return true;
   }
 
   private static Optional<FlawedReplica> flaw(
@@ -183,12 +222,16 @@ final class DivergedFollowers {
   /** Returns a replica's batch at an offset, if it has one; empty if it could not be read. */
   private Optional<List<EpochRange>> batchAt(PartitionHealth partition, int broker, long offset)
       throws InterruptedException {
+    return fetch(partition, broker, offset)
+        .map(chunk -> HoleSearch.firstBatch(chunk).stream().toList());
+  }
+
+  private Optional<LogChunk> fetch(PartitionHealth partition, int broker, long offset)
+      throws InterruptedException {
     if (deadline.passed()) {
       return Optional.empty();
     }
     Duration limit = deadline.atMost(SILENCE).remaining();
-    return fetcher
-        .fetch(partition.id(), partition.topicId(), broker, offset, limit)
-        .map(chunk -> HoleSearch.firstBatch(chunk).stream().toList());
+    return fetcher.fetch(partition.id(), partition.topicId(), broker, offset, limit);
   }
 }

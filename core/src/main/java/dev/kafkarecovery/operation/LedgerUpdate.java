@@ -239,6 +239,13 @@ public record LedgerUpdate(RecoveryContext context) {
       }
     }
     List<FlawedReplica> diverged = new ArrayList<>();
+    for (Integer broker : answer.following()) {
+      Long emptiedAt = question.emptied().get(broker);
+      if (emptiedAt != null
+          && !followers.compareStart(partition, log, broker, emptiedAt, diverged::add)) {
+        following.remove(broker);
+      }
+    }
     boolean followersRead =
         followers.compare(
             partition,

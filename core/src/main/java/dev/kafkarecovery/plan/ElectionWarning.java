@@ -43,8 +43,6 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
     LEADER_LOST_EPOCHS,
     /** See {@link Truncation#keepsEmptyStart}. A stopped broker gets a start verdict instead. */
     EMPTY_FOLLOWER_SKIPS,
-    /** The same for a follower that ends beyond the leader, until producers pass its end. */
-    EMPTY_FOLLOWER_AHEAD,
     /** The new leader was seen to go down lately. */
     LEADER_UNSTABLE,
     DISK_NEARLY_FULL,
@@ -147,9 +145,7 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
           && replica.online()
           && replica.log() instanceof Observed.Known<ReplicaLog> log
           && Truncation.keepsEmptyStart(led, log.value())) {
-        boolean ahead = log.value().endOffset() > led.endOffset();
-        Kind kind = ahead ? Kind.EMPTY_FOLLOWER_AHEAD : Kind.EMPTY_FOLLOWER_SKIPS;
-        warn.accept(new ElectionWarning(kind, replica.broker()));
+        warn.accept(new ElectionWarning(Kind.EMPTY_FOLLOWER_SKIPS, replica.broker()));
       }
       if (offloaded && Truncation.offloaded(partition, leader, replica.broker()) > 0) {
         warn.accept(new ElectionWarning(Kind.OFFLOADED_NOT_SALVAGEABLE, replica.broker()));

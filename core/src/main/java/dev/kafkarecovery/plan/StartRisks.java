@@ -230,10 +230,8 @@ public final class StartRisks {
     if (!partition.wasInSync(node)) {
       add(StartRisk.Kind.NOT_IN_SYNC, partition, List.of());
       if (own.log() instanceof Observed.Known<ReplicaLog> log && log.value().empty()) {
-        for (Replica next : partition.replicas()) {
-          if (partition.wasInSync(next.broker()) && next.latestLog().isPresent()) {
-            checkEmptyStart(partition, log.value(), next.latestLog().get());
-          }
+        for (ReplicaLog next : possibleLeaders(partition)) {
+          checkEmptyStart(partition, log.value(), next);
         }
       }
     } else {
@@ -252,6 +250,16 @@ public final class StartRisks {
     } else if (own.onDisk() || own.log().isUnknown(Reason.NO_REPLICA)) {
       saveDifferences(partition, own);
     }
+  }
+
+  /** Returns the logs of the in-sync replicas, or all that are known if one of those is not. */
+  private static List<ReplicaLog> possibleLeaders(PartitionState partition) {
+    List<Replica> replicas = new ArrayList<>(partition.replicas());
+    replicas.removeIf(replica -> !partition.wasInSync(replica.broker()));
+    if (replicas.isEmpty() || replicas.stream().anyMatch(next -> next.latestLog().isEmpty())) {
+      replicas = partition.replicas();
+    }
+    return replicas.stream().flatMap(next -> next.latestLog().stream()).toList();
   }
 
   private boolean staysDown(PartitionState partition, Replica own) {

@@ -102,8 +102,8 @@ public final class Truncation {
   }
 
   /**
-   * Whether a follower may go on from its empty log's end, without the leader's records before it.
-   * A log without an epoch is truncated only while it ends beyond the leader's.
+   * Whether a follower may go on without the leader's first records. An empty log without an epoch
+   * continues at its own end, or at the leader's if that comes first.
    */
   public static boolean keepsEmptyStart(ReplicaLog leader, ReplicaLog follower) {
     return follower.empty()

@@ -2,6 +2,7 @@ package dev.kafkarecovery.salvage;
 
 import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.OffsetSet;
+import java.util.Set;
 
 /**
  * What the journals show of a partition's saved records, and a restore could not tell from the logs
@@ -14,6 +15,7 @@ import dev.kafkarecovery.cluster.OffsetSet;
  *     their producers may have sent them again
  * @param holes offsets that a leader was found to lack, although no cleaner removed them
  * @param mayBePurged records that the in-sync replicas had deleted, or may have
+ * @param unreadOutages the leader epochs of the outages at which an unread log may have had more
  */
 public record KnownRecords(
     OffsetSet current,
@@ -21,7 +23,8 @@ public record KnownRecords(
     OffsetSet served,
     OffsetSet revived,
     OffsetSet holes,
-    OffsetSet mayBePurged) {
+    OffsetSet mayBePurged,
+    Set<Integer> unreadOutages) {
   public static final KnownRecords NONE =
       new KnownRecords(
           OffsetSet.EMPTY,
@@ -29,7 +32,8 @@ public record KnownRecords(
           OffsetSet.EMPTY,
           OffsetSet.EMPTY,
           OffsetSet.EMPTY,
-          OffsetSet.EMPTY);
+          OffsetSet.EMPTY,
+          Set.of());
 
   /** A log that was purged forgets its earlier epochs, so their offsets count for a later one. */
   public boolean mayBePurged(int epoch, long offset) {

@@ -36,13 +36,20 @@ final class EmptiedLogTest {
             .build();
     PartitionState offline =
         Partitions.partition("pay", 0).onDisk(1, leaderStart, log).onDisk(3, 20, "").isr(1).build();
+    PartitionState unread =
+        Partitions.partition("pay", 0)
+            .alive(1, leaderStart, log)
+            .dead(2)
+            .onDisk(3, 20, "")
+            .isr(2)
+            .build();
 
-    assertThat(List.of(led, offline))
+    assertThat(List.of(led, offline, unread))
         .map(
             partition ->
                 StartRisks.of(3, snapshot(partition), Map.of())
                     .has(StartRisk.Kind.INCOMPLETE_FOLLOWER))
-        .containsExactly(copies, copies);
+        .containsExactly(copies, copies, copies);
   }
 
   @ParameterizedTest
@@ -57,7 +64,7 @@ final class EmptiedLogTest {
 
   @ParameterizedTest
   @CsvSource({
-    "0, 0:10, EMPTY_FOLLOWER_AHEAD",
+    "0, 0:10, EMPTY_FOLLOWER_SKIPS",
     "0, 0:10 2:20, EMPTY_FOLLOWER_SKIPS",
     "0, 0:10 2:40, EMPTY_FOLLOWER_SKIPS",
     "20, 2:40,"

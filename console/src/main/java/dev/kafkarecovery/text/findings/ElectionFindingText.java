@@ -86,7 +86,7 @@ final class ElectionFindingText {
             FlawedReplicaCheck.REPLICAS_FLAWED,
             "partition",
             "with a flawed replica",
-            "A live replica still has a hole or a corrupt batch that `save --verify-leaders` has found, or it has truncated at the wrong offset because it or its leader had lost its epochs.",
+            "A live replica still has a hole or a corrupt batch that `save --verify-leaders` has found, or it has truncated at the wrong offset because it or its leader had lost its epochs, or it has skipped its leader's first records because its own log was emptied.",
             ElectionFindingText::flawed),
         new KindText<>(
             FlawedReplicaCheck.HOLES_UNSAVED,

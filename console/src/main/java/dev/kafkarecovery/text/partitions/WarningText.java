@@ -116,9 +116,6 @@ public final class WarningText {
                   "Replicas of %s will keep differing from broker %d".formatted(partitions, broker);
               case EMPTY_FOLLOWER_SKIPS ->
                   "Broker %d will not copy the oldest records of %s".formatted(broker, partitions);
-              case EMPTY_FOLLOWER_AHEAD ->
-                  "Pause the producers of %s until broker %d is in sync"
-                      .formatted(partitions, broker);
               case NO_LEADER_EPOCHS ->
                   "More may be lost in %s without leader epochs".formatted(partitions);
               case DISK_UNKNOWN -> "Free disk space is unknown for " + partitions;
@@ -179,11 +176,8 @@ public final class WarningText {
           "Broker %d has lost leader epochs of %s, so its followers will not truncate what differs, and would lead without its records. Run a check right after the election: it names the replicas to replace. Get the verdict of a broker that is down before it starts."
               .formatted(broker, Words.partitions(ids));
       case EMPTY_FOLLOWER_SKIPS ->
-          "Broker %d has emptied logs of %s, and will copy nothing before their ends. The new leader's records before that are lost once broker %d leads. They are those that it has deleted, unless there was an earlier unclean election. To keep them, stop broker %d before you elect, and follow its verdict."
+          "Broker %d has emptied logs of %s, and will not copy the new leader's records before their ends. Those are lost once broker %d leads. After an earlier unclean election, they can be others than it has deleted. Stop broker %d before you elect, and follow its verdict; or run a check right after the election, which names the replicas to replace."
               .formatted(broker, Words.partitions(ids), broker, broker);
-      case EMPTY_FOLLOWER_AHEAD ->
-          "Broker %d has emptied logs of %s that end beyond the new leader's. If producers pass that offset before it follows, it skips the records before it, and they are lost once it leads. Pause them until it is in sync."
-              .formatted(broker, Words.partitions(ids));
       case NO_LEADER_EPOCHS ->
           "Logs of %s are in message format v0 or v1, without leader epochs. They are compared by length; if they diverged, more is lost than shown."
               .formatted(partitions);

@@ -32,6 +32,8 @@ final class LateMarkers {
   private final Set<Long> awaited = new HashSet<>();
   private final Map<Long, List<Ended>> ended = new HashMap<>();
 
+  private final Set<RangeOutline> inSync = new HashSet<>();
+
   /** For each leader epoch that is not passed yet, the range that has most of it. */
   private final TreeMap<Integer, RangeOutline> ahead = new TreeMap<>();
 
@@ -42,9 +44,12 @@ final class LateMarkers {
   private long firstRead = Long.MAX_VALUE;
 
   /**
-   * @param outages the leader epochs at which the partition was offline, and may have lost records
+   * @param home the source of the ranges; empty if there are none
    */
-  LateMarkers(List<RangeOutline> ranges, NavigableSet<Integer> outages) {
+  LateMarkers(List<RangeOutline> ranges, Optional<RestoreTask.Source> home) {
+    NavigableSet<Integer> outages =
+        home.map(RestoreTask.Source::lossyOutages).orElseGet(TreeSet::new);
+    ranges.stream().filter(range -> home.orElseThrow().inSync(range)).forEach(inSync::add);
     unsavedOutages.addAll(outages);
     for (RangeOutline range : ranges) {
       range
@@ -56,7 +61,7 @@ final class LateMarkers {
       for (int epoch : range.epochEnds.keySet()) {
         Comparator<RangeOutline> best =
             Comparator.<RangeOutline>comparingLong(outline -> outline.endOf(epoch))
-                .thenComparing(RangeOutline::inSync)
+                .thenComparing(inSync::contains)
                 .thenComparing(outline -> outline.unfinishedAfter(epoch).size());
         ahead.merge(epoch, range, BinaryOperator.maxBy(best));
       }
@@ -115,7 +120,7 @@ final class LateMarkers {
     }
     continued.clear();
     // The transaction of a lagging replica may have ended in a log that was not saved.
-    if (range.inSync()) {
+    if (inSync.contains(range)) {
       range.unfinishedAfter(lastEpoch).forEach(open::putIfAbsent);
     } else {
       open.clear();

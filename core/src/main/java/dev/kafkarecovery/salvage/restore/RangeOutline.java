@@ -86,11 +86,6 @@ final class RangeOutline {
     return epoch == lastEpoch() ? unfinished : unfinishedEarlier.getOrDefault(epoch, Map.of());
   }
 
-  /** Whether its replica had every committed record, as far as is known. */
-  boolean inSync() {
-    return saved.election().map(SavedRange.Election::inSync).orElse(true);
-  }
-
   boolean hasMarkers() {
     return hasMarkers;
   }

@@ -65,6 +65,20 @@ public record RestoreTask(
       return lossy;
     }
 
+    /**
+     * Whether the replica of a range had every committed record, as far as is known. A range that
+     * was saved after its election does not say so itself.
+     */
+    boolean inSync(RangeOutline range) {
+      if (range.saved.election().isPresent()) {
+        return range.saved.election().get().inSync();
+      }
+      int epoch = range.lastEpoch();
+      Integer outage = new TreeSet<>(outages).ceiling(epoch);
+      boolean otherMayHaveMore = outage != null && known.unreadOutages().contains(outage);
+      return !otherMayHaveMore && !known.current().contains(epoch, range.saved.range().to());
+    }
+
     public List<Path> directories() {
       return salvage.ranges().stream()
           .map(saved -> saved.home(salvage.directory()).toAbsolutePath())

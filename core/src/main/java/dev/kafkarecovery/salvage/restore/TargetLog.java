@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
@@ -115,9 +114,7 @@ final class TargetLog implements TargetReader.Visitor, AutoCloseable {
     sources = SourceTopic.of(task);
 
     reader = new TargetReader(id, this);
-    markers =
-        new LateMarkers(
-            home, task.home().map(RestoreTask.Source::lossyOutages).orElseGet(TreeSet::new));
+    markers = new LateMarkers(home, task.home());
     resends =
         task.home()
             .map(

@@ -1,0 +1,101 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.LogChunk;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.fake.Partitions;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Broker 2 is live, and has deleted all its records up to offset 20. Its log has no epoch. */
+final class EmptiedFollowerTest {
+  @TempDir private Path folder;
+  private OperationRig rig;
+  private long followerStart = 20;
+  private int fetchesFromFollower;
+
+  @BeforeEach
+  void serve_batches() throws IOException {
+    rig = new OperationRig(folder);
+    rig.cluster.logs(
+        (id, broker, offset, bytes) -> {
+          fetchesFromFollower += broker == 2 ? 1 : 0;
+          long start = broker == 2 ? followerStart : 0;
+          return Observed.known(
+              new LogChunk(RestoreRig.plain(2, Math.max(start, offset), "a").buffer(), start, 40));
+        });
+  }
+
+  private static Partitions pay(long leaderStart, String log) {
+    return partition("pay", 0).alive(1, leaderStart, log).alive(2, 20, "").dead(3).isr(3);
+  }
+
+  private void elect(Partitions offline) {
+    rig.cluster.put(offline);
+    assertThat(rig.tools.verb("elect --all-offline-partitions --yes --salvage-dir none").status())
+        .isZero();
+    rig.cluster.put(offline.leader(1).isr(1, 2).passedOn(1));
+  }
+
+  private List<String> findings() {
+    return rig.tools
+        .verb("check --output json")
+        .tree()
+        .at("/result/findings")
+        .findValuesAsText("kind");
+  }
+
+  @Test
+  void a_check_names_it_after_an_election_until_it_is_replaced() {
+    elect(pay(0, "0:10 2:40"));
+    assertThat(findings()).contains("REPLICAS_FLAWED");
+
+    followerStart = 0;
+
+    assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
+  }
+
+  @Test
+  void it_is_named_only_once_it_has_followed_a_shorter_leader() {
+    elect(pay(0, "0:10 2:15"));
+    assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
+
+    followerStart = 15;
+
+    assertThat(findings()).contains("REPLICAS_FLAWED");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "20, true", "30, false"})
+  void after_a_return_it_is_named_if_it_still_begins_where_it_was_empty(long start, boolean named) {
+    rig.cluster.put(partition("pay", 0).dead(1).alive(2, 20, "").isr(1));
+    assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
+    followerStart = start;
+
+    rig.cluster.put(
+        partition("pay", 0)
+            .alive(1, "0:10 2:40")
+            .alive(2, start, "2:40")
+            .leader(1)
+            .isr(1, 2)
+            .passedOn(1));
+
+    assertThat(findings().contains("REPLICAS_FLAWED")).isEqualTo(named);
+  }
+
+  @Test
+  void it_is_not_read_if_the_leader_has_deleted_the_same_records() {
+    elect(pay(20, "2:40"));
+
+    assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
+    assertThat(fetchesFromFollower).isZero();
+  }
+}
