@@ -72,6 +72,16 @@ final class StartVerdictTest {
   }
 
   @Test
+  void log_without_an_epoch_of_its_leader_is_to_be_saved_whole() throws IOException {
+    broker.put(partition("orders", 0).alive(2, "0:10 2:200").dead(3).leader(2).isr(2)).fill(1, 150);
+
+    assertThat(unsaved(broker.check("--log-dirs=3=" + broker.disk.directory)))
+        .containsExactly("orders-0 on broker 3, offsets 0 to 149");
+    assertThat(broker.repair("dismiss", "unsaved", "--yes").status()).isZero();
+    assertThat(broker.verdict()).isEqualTo("SAFE");
+  }
+
+  @Test
   void unsaved_records_stay_a_finding_until_they_are_dismissed() throws IOException {
     electedWithout50Records();
 

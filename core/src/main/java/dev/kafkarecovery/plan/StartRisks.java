@@ -148,10 +148,6 @@ public final class StartRisks {
       return;
     }
     long from = ReplicaDifferences.firstLacking(partition, own, expiry(partition));
-    if (from < log.endOffset() && Truncation.divergence(led.get(), log).isEmpty()) {
-      add(StartRisk.Kind.NOT_COMPARED, partition, List.of(leader));
-      return;
-    }
     if (from < log.endOffset()) {
       truncates(partition, own, from);
     }
