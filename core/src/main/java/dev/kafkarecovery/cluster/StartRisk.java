@@ -106,6 +106,8 @@ public record StartRisk(
     /** The last leader is stopped and has all records, so it had better be started first. */
     OTHERS_ARE_NEWER(StartVerdict.Kind.SAFE),
 
+    /** Live replicas with emptied logs would follow it without its first records. */
+    EMPTY_FOLLOWER_SKIPS(StartVerdict.Kind.SAFE),
     /** It is not in sync for offline partitions, so its start does not end their outage. */
     NOT_IN_SYNC(StartVerdict.Kind.SAFE),
     /** It truncates writes that were under way when it handed over the leadership. */

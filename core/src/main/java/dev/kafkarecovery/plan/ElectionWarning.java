@@ -3,7 +3,6 @@ package dev.kafkarecovery.plan;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LogDirectory;
-import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.Replica;
@@ -141,15 +140,12 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
       truncationSkipped |=
           led != null
               && replica.latestLog().filter(log -> Truncation.isSkipped(led, log)).isPresent();
-      if (led != null
-          && replica.online()
-          && replica.log() instanceof Observed.Known<ReplicaLog> log
-          && Truncation.keepsEmptyStart(led, log.value())) {
-        warn.accept(new ElectionWarning(Kind.EMPTY_FOLLOWER_SKIPS, replica.broker()));
-      }
       if (offloaded && Truncation.offloaded(partition, leader, replica.broker()) > 0) {
         warn.accept(new ElectionWarning(Kind.OFFLOADED_NOT_SALVAGEABLE, replica.broker()));
       }
+    }
+    for (int broker : Truncation.skippingFollowers(partition, leader)) {
+      warn.accept(new ElectionWarning(Kind.EMPTY_FOLLOWER_SKIPS, broker));
     }
     if (truncationSkipped) {
       warn.accept(new ElectionWarning(Kind.LEADER_LOST_EPOCHS, leader));

@@ -233,6 +233,9 @@ public final class StartRisks {
     } else {
       KeepDown.wipedLastLeader(partition)
           .ifPresent(broker -> add(StartRisk.Kind.ELECTS_EMPTY_BROKER, partition, List.of(broker)));
+      for (int broker : Truncation.skippingFollowers(partition, node)) {
+        add(StartRisk.Kind.EMPTY_FOLLOWER_SKIPS, partition, List.of(broker));
+      }
     }
     own.flaws().forEach(flaw -> add(StartRisk.Kind.UNUSUAL_LOG, partition, flaw));
     if (staysDown(partition, own)) {

@@ -1,8 +1,12 @@
 package dev.kafkarecovery.plan;
 
 import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -99,6 +103,21 @@ public final class Truncation {
     return leader.epochsLost().isPresent()
         && divergence(leader, follower).orElse(0)
             < Math.min(leader.endOffset(), follower.endOffset());
+  }
+
+  /** Returns the live replicas that would follow a broker without its first records. */
+  static List<Integer> skippingFollowers(PartitionState partition, int leader) {
+    ReplicaLog led = partition.log(leader).orElse(null);
+    List<Integer> brokers = new ArrayList<>();
+    for (Replica replica : partition.replicas()) {
+      if (led != null
+          && replica.online()
+          && replica.log() instanceof Observed.Known<ReplicaLog> log
+          && keepsEmptyStart(led, log.value())) {
+        brokers.add(replica.broker());
+      }
+    }
+    return brokers;
   }
 
   /**

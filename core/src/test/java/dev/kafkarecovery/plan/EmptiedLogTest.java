@@ -53,6 +53,23 @@ final class EmptiedLogTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"0, true", "20, false"})
+  void the_start_of_the_last_leader_warns_if_its_live_replica_would_skip_records(
+      long leaderStart, boolean warns) {
+    PartitionState offline =
+        Partitions.partition("pay", 0)
+            .onDisk(1, leaderStart, "2:40")
+            .alive(3, 20, "")
+            .isr(1)
+            .build();
+
+    assertThat(StartRisks.of(1, snapshot(offline), Map.of()).risks())
+        .filteredOn(risk -> risk.kind() == StartRisk.Kind.EMPTY_FOLLOWER_SKIPS)
+        .flatMap(StartRisk::brokers)
+        .isEqualTo(warns ? List.of(3) : List.of());
+  }
+
+  @ParameterizedTest
   @CsvSource({"10, false", "20, false", "30, true"})
   void the_last_leader_is_kept_down_only_for_a_log_that_ends_later(long end, boolean keptDown) {
     PartitionState offline =

@@ -171,6 +171,9 @@ public final class StartRiskText {
       case OTHERS_ARE_NEWER ->
           "%s was the last leader of %s, and has all their records. Start it before this one if its own verdict allows that: nothing has to be saved or restored for them then."
               .formatted(brokers, partitions);
+      case EMPTY_FOLLOWER_SKIPS ->
+          "%s has emptied logs of %s, and will not copy the records before their ends. Those are lost once %s leads. Stop %s first, and follow its verdict; or run a check right after this start, which names the replicas to replace."
+              .formatted(brokers, partitions, brokers, brokers);
       case NOT_IN_SYNC -> "it is not in sync for %s, which may stay offline.".formatted(partitions);
       case DROPS_UNCOMMITTED ->
           "what is truncated of %s lies above a former leader's high watermark. It may have been acknowledged with acks=1, and with acks=all only if an election was unclean."
