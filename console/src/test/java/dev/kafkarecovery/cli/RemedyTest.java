@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.DiskFolder;
@@ -18,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -205,6 +208,39 @@ final class RemedyTest {
 
     assertThat(log.segment()).hasSize(size);
     assertThat(times).doesNotExist();
+  }
+
+  @Test
+  void stray_log_is_not_to_be_fixed_by_hand_while_its_script_waits_for_an_election()
+      throws Exception {
+    Files.move(log.folder, broker.file(STRAY));
+    Optional<Replica.Storage> stray =
+        Optional.of(
+            new Replica.Storage(
+                "/d",
+                1,
+                Optional.of("a stray"),
+                Optional.empty(),
+                Optional.empty(),
+                OptionalLong.empty(),
+                Optional.empty(),
+                OptionalLong.empty(),
+                Optional.empty(),
+                Optional.empty()));
+    broker.rig.fake.put(
+        partition("orders", 0)
+            .alive(2, "0:130")
+            .onDisk(3, "0:150")
+            .with(replica -> replica.withStorage(stray))
+            .isr(3));
+    broker.put(partition("short", 0).alive(2, "0:150").onDisk(3, "0:100").isr(3)).fill(0, 100);
+
+    JsonNode check =
+        broker.rig.verb("check", "--output=json", "--log-dirs=3=" + broker.disk.directory).tree();
+
+    assertThat(check.get("steps").findValuesAsText("action"))
+        .startsWith("ELECT")
+        .doesNotContain("FIX_LOG");
   }
 
   @Test

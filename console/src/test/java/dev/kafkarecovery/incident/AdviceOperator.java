@@ -230,8 +230,7 @@ final class AdviceOperator {
         return true;
       }
       if (advice.hasSteps() && isNew(advice.verdict() + " for broker " + broker, printed)) {
-        if (broker == cluster.id
-            && output.text().contains("Correct the mount or the configuration")) {
+        if (broker == cluster.id && output.text().contains("Correct the mount, or set node.id")) {
           correctNodeId();
         }
         if (follow(broker, advice) && advice.start()) {

@@ -50,7 +50,7 @@ final class PartitionSteps {
           election(parts).ifPresent(steps::add);
         }
       } else {
-        beforeElection(alike, nodes.keySet()).ifPresent(step -> addOnce(step, steps));
+        beforeElection(alike, nodes).ifPresent(step -> addOnce(step, steps));
         election(alike)
             .or(() -> electionForVerdict(alike, nodes))
             .ifPresent(step -> addOnce(step, steps));
@@ -126,14 +126,21 @@ final class PartitionSteps {
     steps.add(step);
   }
 
-  private static Optional<Step> beforeElection(List<OfflineGroup> alike, Set<Integer> stopped) {
+  private static Optional<Step> beforeElection(
+      List<OfflineGroup> alike, Map<Integer, StartAdvice> stopped) {
     OfflineCase offlineCase = alike.get(0).offlineCase();
     List<Integer> brokers = offlineCase.actOn();
-    List<Integer> live = brokers.stream().filter(broker -> !stopped.contains(broker)).toList();
+    List<Integer> live = brokers.stream().filter(broker -> !stopped.containsKey(broker)).toList();
     return switch (offlineCase.step()) {
       case STOP_FIRST ->
           Optional.of(Step.of(Stage.STOPS, Action.STOP_EMPTY_LEADER, brokers, alike));
-      case FIX_LOG -> Optional.of(Step.of(Stage.AWAITED_BROKERS, Action.FIX_LOG, brokers, alike));
+      case FIX_LOG -> {
+        List<Integer> byHand = new ArrayList<>(brokers);
+        byHand.removeIf(id -> stopped.containsKey(id) && stopped.get(id).repairWaits());
+        yield byHand.isEmpty()
+            ? Optional.empty()
+            : Optional.of(Step.of(Stage.AWAITED_BROKERS, Action.FIX_LOG, byHand, alike));
+      }
       case SUPPLY_DIRS ->
           Optional.of(Step.of(Stage.AWAITED_BROKERS, Action.SUPPLY_DIRS, brokers, alike));
       case REPAIR ->

@@ -50,6 +50,16 @@ public record StartAdvice(
     };
   }
 
+  /** Whether a script repairs it, and waits for no more than a save or for other leaders. */
+  public boolean repairWaits() {
+    return rehearsed.isPresent()
+        && outcome()
+            .without(StartRisk.Kind.TRUNCATES_OTHERS)
+            .without(StartRisk.Kind.TRUNCATES_STOPPED)
+            .obstacles()
+            .isEmpty();
+  }
+
   /** Whether its verdict speaks against a start. */
   public boolean warns() {
     return step().compareTo(Need.SAVE) >= 0;
