@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage.restore;
 
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.TopicClient.TopicInfo;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Divergence;
@@ -16,11 +17,13 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.record.internal.CompressionType;
 
 /**
@@ -74,9 +77,10 @@ public record RestoreTask(
         return range.saved.election().get().inSync();
       }
       int epoch = range.lastEpoch();
-      Integer outage = new TreeSet<>(outages).ceiling(epoch);
-      boolean otherMayHaveMore = outage != null && known.unreadOutages().contains(outage);
-      return !otherMayHaveMore && !known.current().contains(epoch, range.saved.range().to());
+      int cutIn = Objects.requireNonNullElse(lossyOutages().ceiling(epoch), Integer.MAX_VALUE);
+      IntPredicate beforeCut = later -> epoch <= later && later <= cutIn;
+      OffsetSet behind = known.current().inEpochs(beforeCut).from(range.saved.range().to());
+      return behind.isEmpty() && known.unreadOutages().stream().noneMatch(beforeCut::test);
     }
 
     public List<Path> directories() {
