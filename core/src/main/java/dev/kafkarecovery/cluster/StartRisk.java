@@ -53,6 +53,10 @@ public record StartRisk(
     SETS_RECORDS_ASIDE(StartVerdict.Kind.KEEP_DOWN),
     /** It would rejoin the ISR without records that its leader has. */
     INCOMPLETE_FOLLOWER(StartVerdict.Kind.KEEP_DOWN),
+    /**
+     * The same for emptied logs of offline partitions, which are moved aside once a leader exists.
+     */
+    EMPTIED_AWAITS_LEADER(StartVerdict.Kind.KEEP_DOWN),
     /** Its disk has a fault. */
     NOT_REPAIRED(StartVerdict.Kind.KEEP_DOWN),
     /**

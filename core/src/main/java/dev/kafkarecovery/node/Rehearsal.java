@@ -81,27 +81,18 @@ record Rehearsal(List<StartFault> faults, StartVerdict verdict, Optional<Remedy>
       after =
           DiskVerdict.of(rehearsed).with(recordsSetAside(evidence, rehearsed.disk(), operations));
     }
-    List<FileOperation> moves = new ArrayList<>();
-    boolean movesOffline = false;
     for (StartRisk risk : after.risks()) {
       if (risk.kind() == StartRisk.Kind.INCOMPLETE_FOLLOWER) {
         for (TopicPartition id : risk.partitions()) {
-          rehearsed.disk().logs(id).forEach(log -> moves.add(evidence.moveOut(log.path())));
-          movesOffline |= after.offline().contains(id);
+          rehearsed.disk().logs(id).forEach(log -> operations.add(evidence.moveOut(log.path())));
         }
         costs.add(
             "Logs that lack records are moved aside, and copied again from their leaders (%s)."
                 .formatted(risk.detail()));
       }
     }
-    operations.addAll(moves);
     if (operations.isEmpty()) {
       return new Rehearsal(faults, verdict, Optional.empty());
-    }
-    if (movesOffline) {
-      // A broker without its log of an offline partition may have to wait for a leader.
-      StartVerdict moved = DiskVerdict.of(rehearsed.with(rehearsed.disk().after(moves)));
-      after = after.with(moved.warnings().risks());
     }
     // What only those logs have stays in the verdict, so it is saved before they are moved.
     after = after.without(StartRisk.Kind.INCOMPLETE_FOLLOWER);

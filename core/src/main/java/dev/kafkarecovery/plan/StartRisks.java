@@ -191,7 +191,14 @@ public final class StartRisks {
           "a leader has lost its epochs, so Kafka would not truncate what differs");
       add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, List.of());
     }
-    checkEmptyStart(partition, log, led);
+    // The leader's records may have expired, but a live broker tells only the age of its last one.
+    if (Truncation.keepsEmptyStart(led, log)) {
+      details.putIfAbsent(
+          StartRisk.Kind.INCOMPLETE_FOLLOWER,
+          "Kafka would copy nothing before offset %d, where an empty log ends"
+              .formatted(log.endOffset()));
+      add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, List.of());
+    }
     TopicPolicy topic = policies.get(partition.id().topic());
     boolean mayBeCompacted = topic == null ? led.sparse().isPresent() : topic.compacted();
     for (LogFlaw flaw : own.flaws()) {
@@ -209,26 +216,11 @@ public final class StartRisks {
     }
   }
 
-  /**
-   * The leader's records may have expired, but a live broker tells only the age of its last one.
-   */
-  private void checkEmptyStart(PartitionState partition, ReplicaLog log, ReplicaLog led) {
-    if (Truncation.keepsEmptyStart(led, log)) {
-      details.putIfAbsent(
-          StartRisk.Kind.INCOMPLETE_FOLLOWER,
-          "Kafka would copy nothing before offset %d, where an empty log ends"
-              .formatted(log.endOffset()));
-      add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, List.of());
-    }
-  }
-
   private void withoutLeader(PartitionState partition, Replica own) {
     if (!partition.wasInSync(node)) {
       add(StartRisk.Kind.NOT_IN_SYNC, partition, List.of());
       if (own.log() instanceof Observed.Known<ReplicaLog> log && log.value().empty()) {
-        for (ReplicaLog next : possibleLeaders(partition)) {
-          checkEmptyStart(partition, log.value(), next);
-        }
+        awaitLeader(partition, log.value());
       }
     } else {
       KeepDown.wipedLastLeader(partition)
@@ -251,14 +243,27 @@ public final class StartRisks {
     }
   }
 
-  /** Returns the logs of the in-sync replicas, or all that are known if one of those is not. */
-  private static List<ReplicaLog> possibleLeaders(PartitionState partition) {
-    List<Replica> replicas = new ArrayList<>(partition.replicas());
-    replicas.removeIf(replica -> !partition.wasInSync(replica.broker()));
-    if (replicas.isEmpty() || replicas.stream().anyMatch(next -> next.latestLog().isEmpty())) {
-      replicas = partition.replicas();
+  /** Keeps an emptied log down for a leader whose records it would skip, if that can come first. */
+  private void awaitLeader(PartitionState partition, ReplicaLog emptied) {
+    if (snapshot.has(MissingEvidence.Kind.CONTROLLER)) {
+      // The quorum may need this node.
+      return;
     }
-    return replicas.stream().flatMap(next -> next.latestLog().stream()).toList();
+    for (Replica next : possibleLeaders(partition)) {
+      boolean skips =
+          next.latestLog().filter(led -> Truncation.keepsEmptyStart(led, emptied)).isPresent();
+      if (skips && (next.online() || !waits(next.broker()))) {
+        add(StartRisk.Kind.EMPTIED_AWAITS_LEADER, partition, List.of(next.broker()));
+      }
+    }
+  }
+
+  /** Returns the in-sync replicas, or all if the log of one of those is unknown. */
+  private static List<Replica> possibleLeaders(PartitionState partition) {
+    List<Replica> inSync = new ArrayList<>(partition.replicas());
+    inSync.removeIf(replica -> !partition.wasInSync(replica.broker()));
+    boolean known = inSync.stream().allMatch(replica -> replica.latestLog().isPresent());
+    return known && !inSync.isEmpty() ? inSync : partition.replicas();
   }
 
   private boolean staysDown(PartitionState partition, Replica own) {

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.fake.Snapshots;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,12 +46,24 @@ final class EmptiedLogTest {
             .isr(2)
             .build();
 
-    assertThat(List.of(led, offline, unread))
-        .map(
-            partition ->
-                StartRisks.of(3, snapshot(partition), Map.of())
-                    .has(StartRisk.Kind.INCOMPLETE_FOLLOWER))
-        .containsExactly(copies, copies, copies);
+    assertThat(verdict(led).has(StartRisk.Kind.INCOMPLETE_FOLLOWER)).isEqualTo(copies);
+    assertThat(List.of(offline, unread))
+        .map(partition -> verdict(partition).has(StartRisk.Kind.EMPTIED_AWAITS_LEADER))
+        .containsExactly(copies, copies);
+  }
+
+  private static StartVerdict verdict(PartitionState partition) {
+    return StartRisks.of(3, snapshot(partition), Map.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "2, true"})
+  void it_does_not_wait_for_a_lost_broker(int lost, boolean waits) {
+    PartitionState offline =
+        Partitions.partition("pay", 0).onDisk(1, "0:20").onDisk(3, 20, "").isr(1).build();
+
+    assertThat(verdict(offline).withLost(Set.of(lost)).has(StartRisk.Kind.EMPTIED_AWAITS_LEADER))
+        .isEqualTo(waits);
   }
 
   @ParameterizedTest

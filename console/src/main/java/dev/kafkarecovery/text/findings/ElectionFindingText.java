@@ -281,7 +281,7 @@ final class ElectionFindingText {
     return new Description(
         "records missing if it leads",
         withoutIntactReplica(finding, all)
-            + "Kafka can count these replicas as in sync, and never copies the missing records to them. Keep the stopped brokers' volumes. Copy each flawed replica's folder, and reassign the partition to its other live replicas with kafka-reassign-partitions.sh. Add a replica only afterwards, since a new replica copies its leader's holes. Until then the partition has fewer copies, and before Kafka 3.7 acks=all writes fail if they are fewer than the minimum ISR. Restore after the replacement, or those records come twice.",
+            + "Kafka can count these replicas as in sync, and never copies the missing records to them. Its leader rebalance can make one the leader at any time, so do this at once. Keep the stopped brokers' volumes. Copy each flawed replica's folder, and reassign the partition to its other live replicas with kafka-reassign-partitions.sh. Add a replica only afterwards, since a new replica copies its leader's holes. Until then the partition has fewer copies, and before Kafka 3.7 acks=all writes fail if they are fewer than the minimum ISR. Restore after the replacement, or those records come twice.",
         flaws(finding, all));
   }
 }

@@ -67,6 +67,9 @@ public final class StartRiskText {
       case INCOMPLETE_FOLLOWER ->
           "its logs of %s lack records that their leaders have (%s), and it could lead with them later. Move those folders out of the log directory, so that they are copied again."
               .formatted(partitions, risk.detail());
+      case EMPTIED_AWAITS_LEADER ->
+          "its logs of %s were emptied, so it would not copy the earlier records that %s has, and could lead without them later. Let these partitions get a leader first; its verdict then has the repair."
+              .formatted(partitions, brokers);
       case TIERED_EPOCHS_MISSING ->
           "its logs of %s have no leader-epoch-checkpoint. If they begin in tiered storage, Kafka deletes the remote segments once it leads. Restore the file from a backup or from a replica with the same log, or let another replica lead and move these folders out of the log directory."
               .formatted(partitions);
@@ -172,7 +175,7 @@ public final class StartRiskText {
           "%s was the last leader of %s, and has all their records. Start it before this one if its own verdict allows that: nothing has to be saved or restored for them then."
               .formatted(brokers, partitions);
       case EMPTY_FOLLOWER_SKIPS ->
-          "%s has emptied logs of %s, and will not copy the records before their ends. Those are lost once %s leads. Stop %s first, and follow its verdict; or run a check right after this start, which names the replicas to replace."
+          "%s has emptied logs of %s, and will not copy the records before their ends. Those are lost once %s leads, which Kafka's leader rebalance can cause at any time. Stop %s first, and follow its verdict."
               .formatted(brokers, partitions, brokers, brokers);
       case NOT_IN_SYNC -> "it is not in sync for %s, which may stay offline.".formatted(partitions);
       case DROPS_UNCOMMITTED ->

@@ -176,7 +176,7 @@ public final class WarningText {
           "Broker %d has lost leader epochs of %s, so its followers will not truncate what differs, and would lead without its records. Run a check right after the election: it names the replicas to replace. Get the verdict of a broker that is down before it starts."
               .formatted(broker, Words.partitions(ids));
       case EMPTY_FOLLOWER_SKIPS ->
-          "Broker %d has emptied logs of %s, and will not copy the new leader's records before their ends. Those are lost once broker %d leads. After an earlier unclean election, they can be others than it has deleted. Stop broker %d before you elect, and follow its verdict; or run a check right after the election, which names the replicas to replace."
+          "Broker %d has emptied logs of %s, and will not copy the new leader's records before their ends. Those are lost once broker %d leads, which Kafka's leader rebalance can cause at any time. After an earlier unclean election, they can be others than it has deleted. Stop broker %d before you elect, and follow its verdict."
               .formatted(broker, Words.partitions(ids), broker, broker);
       case NO_LEADER_EPOCHS ->
           "Logs of %s are in message format v0 or v1, without leader epochs. They are compared by length; if they diverged, more is lost than shown."
