@@ -541,7 +541,7 @@ final class RestoreOriginsTest extends RestoreFixture {
   void an_earlier_election_without_loss_does_not_show_that_a_late_save_was_in_sync()
       throws IOException {
     incident.holds(3, RestoreRig.transactional(0, 10, 7, "a b"));
-    incident.elect(pay().dead(1).alive(2, "0:12").onDisk(3, "0:12").isr(3));
+    incident.elect(pay().alive(1, "0:10").alive(2, "0:12").onDisk(3, "0:12").isr(3));
     incident.elect(pay().alive(1, "0:10").dead(2).dead(3).isr(2).passedOn(2));
 
     assertThat(restoredAfterLateSaveAndCommit()).isEmpty();
