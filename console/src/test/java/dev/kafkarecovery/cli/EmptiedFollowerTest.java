@@ -91,6 +91,32 @@ final class EmptiedFollowerTest {
     assertThat(findings().contains("REPLICAS_FLAWED")).isEqualTo(named);
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, false", "20, true", "30, false"})
+  void the_loss_is_unknown_if_it_leads_without_the_first_records_of_the_elected_log(
+      long start, boolean unknown) {
+    rig.cluster.put(partition("pay", 0).alive(1, "0:10").alive(2, 20, "").onDisk(3, "0:10").isr(3));
+    assertThat(rig.tools.verb("elect --all-offline-partitions --yes --salvage-dir none").status())
+        .isZero();
+    rig.cluster.logs(
+        (id, broker, offset, bytes) ->
+            Observed.known(
+                new LogChunk(
+                    RestoreRig.plain(2, Math.max(start, offset), "a").buffer(), start, 40)));
+    rig.cluster.put(
+        partition("pay", 0)
+            .alive(1, start, "0:10 2:40")
+            .alive(2, start, "0:10 2:40")
+            .dead(3)
+            .leader(2)
+            .isr(1, 2)
+            .passedOn(2));
+
+    assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
+    assertThat(rig.tools.verb("report --output json").tree().toString().contains("REPLICA_FLAWED"))
+        .isEqualTo(unknown);
+  }
+
   @Test
   void it_is_not_read_if_the_leader_has_deleted_the_same_records() {
     elect(pay(20, "2:40"));

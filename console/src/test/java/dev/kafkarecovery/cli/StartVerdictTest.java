@@ -381,10 +381,7 @@ final class StartVerdictTest {
   @Test
   void emptied_log_is_moved_aside_only_once_its_partition_has_a_leader() throws IOException {
     Partitions orders = partition("orders", 0).alive(2, "0:10 2:40").onDisk(3, 20, "").dead(4);
-    DiskFolder.Log log = broker.put(orders.isr(4).passedOn(2));
-    Files.delete(log.segment());
-    Files.delete(log.folder.resolve("%020d.index".formatted(0)));
-    Files.createFile(log.folder.resolve("%020d.log".formatted(20)));
+    broker.put(orders.isr(4).passedOn(2)).startAt(20);
     broker.rig.fake.logs(
         (id, from, offset, bytes) ->
             Observed.known(
@@ -398,6 +395,29 @@ final class StartVerdictTest {
     broker.rig.fake.put(orders.leader(2).isr(2).passedOn(1));
 
     assertThat(broker.advice().at("/remedy/verdict").asText()).isEqualTo("SAFE");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, KEEP_DOWN", "30, SAFE"})
+  void log_that_was_seen_to_skip_records_stays_down_after_another_outage(long start, String verdict)
+      throws IOException {
+    broker.rig.fake.logs(
+        (id, from, offset, bytes) ->
+            Observed.known(
+                new LogChunk(
+                    RestoreRig.plain(2, Math.max(offset, from == 3 ? 20 : 0), "a").buffer(),
+                    from == 3 ? 20 : 0,
+                    40)));
+    broker.rig.fake.put(partition("orders", 0).dead(2).alive(3, 20, "").isr(2));
+    broker.check();
+    broker.rig.fake.put(
+        partition("orders", 0).alive(2, "2:40").alive(3, 20, "2:40").leader(2).isr(2, 3));
+    assertThat(broker.check().get("findings").findValuesAsText("kind")).contains("REPLICAS_FLAWED");
+
+    Partitions offline = partition("orders", 0).alive(2, "2:40").dead(3).isr(3);
+    broker.put(offline).startAt(start).fill(2, 40);
+
+    assertThat(broker.verdict()).isEqualTo(verdict);
   }
 
   private Path logWithHole(Partitions partition) throws IOException {

@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -125,6 +126,8 @@ public final class LastSeenState {
   public static void recall(DiskProofs ofDisks, Function<String, IncidentLog> logs) {
     ofDisks.directories().recallFrom(id -> logs.apply(id).lastSeen().diskProofs());
     ofDisks.metadataGaps().recallFrom(id -> logs.apply(id).lastSeen().metadataGaps());
+    Map<String, IncidentLog> opened = new ConcurrentHashMap<>();
+    ofDisks.recallFlawsFrom(id -> opened.computeIfAbsent(id, logs).flawedReplicas().all());
   }
 
   /** What earlier runs have shown about metadata logs, oldest first. */

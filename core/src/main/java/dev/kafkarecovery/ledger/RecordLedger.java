@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.EpochTree;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.ledger.LeaderQuestion.LeaderStart;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -72,6 +73,7 @@ public final class RecordLedger {
   private OffsetSet seen = OffsetSet.EMPTY;
   private OffsetSet differing = OffsetSet.EMPTY;
   private OptionalInt answeredIn = OptionalInt.empty();
+  private Optional<LeaderStart> ledFrom = Optional.empty();
   private boolean sparse;
   private boolean cutUnseen;
 
@@ -162,6 +164,7 @@ public final class RecordLedger {
       differing = differing.union(open);
       leaders.reopen(open);
       period.logs().forEach(this::takeLog);
+      ledFrom = period.inSyncStart().map(start -> new LeaderStart(period.epoch + 1, start));
     }
   }
 
@@ -209,6 +212,7 @@ public final class RecordLedger {
         continue;
       }
       period.elected = Optional.of(log);
+      ledFrom = Optional.of(new LeaderStart(period.epoch + 1, log.start()));
       decide(
           () -> {
             leaders.compare(reading, log);
@@ -281,6 +285,7 @@ public final class RecordLedger {
             || !droppedSinceOutage.minus(leaders.dropped()).isEmpty();
     follow(answer.following());
     answer.following().forEach(emptied::remove);
+    ledFrom = Optional.of(new LeaderStart(answer.leaderEpoch(), answer.start()));
     answeredIn = OptionalInt.of(answer.leaderEpoch());
     asked.clear();
     asked.addAll(answer.ends().keySet());
@@ -290,6 +295,7 @@ public final class RecordLedger {
     LogReading leader = reading.log(reading.leader().orElseThrow()).orElse(null);
     if (leader != null && reach(reading.leaderEpoch(), leader.broker())) {
       follow(List.of(leader.broker()));
+      ledFrom = Optional.of(new LeaderStart(reading.leaderEpoch(), leader.start()));
       if (reading.leaderIsMended()) {
         leaders.endFlaws();
       }
@@ -654,6 +660,7 @@ public final class RecordLedger {
             answered() ? answeredIn : OptionalInt.empty(),
             Set.copyOf(stopped),
             Map.copyOf(emptied),
+            ledFrom,
             mayBeUnclean && periods.stream().anyMatch(period -> !period.electionsListed)));
   }
 }

@@ -128,16 +128,7 @@ final class DivergedFollowers {
       return false;
     }
     if (led.startOffset() < start.get() && start.get() <= emptiedAt) {
-      found.accept(
-          new FlawedReplica(
-              partition.id(),
-              partition.topicId(),
-              follower,
-              partition.leaderEpoch(),
-              /* compacted= */ false,
-              led.startOffset(),
-              start.get(),
-              OptionalInt.empty()));
+      found.accept(FlawedReplica.lateStart(partition, follower, led.startOffset(), start.get()));
     }
     return true;
   }

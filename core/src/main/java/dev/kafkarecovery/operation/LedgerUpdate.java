@@ -253,6 +253,10 @@ public record LedgerUpdate(RecoveryContext context) {
             doubtful,
             question.decided(),
             flaw -> diverged.add(history.observations().hints().flawed().bestKnown(flaw)));
+    boolean leaderDiverged =
+        diverged.stream().anyMatch(flaw -> flaw.broker() == partition.leader());
+    // Replacing this leader would bring nothing back, so its answer is final.
+    question.skippedByLeader(partition, log).ifPresent(diverged::add);
     List<IncidentEvent> news = new ArrayList<>();
     for (FlawedReplica flaw : diverged) {
       if (history.observations().hints().flawed().of(flaw.id()).stream()
@@ -260,8 +264,6 @@ public record LedgerUpdate(RecoveryContext context) {
         news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false));
       }
     }
-    boolean leaderDiverged =
-        diverged.stream().anyMatch(flaw -> flaw.broker() == partition.leader());
     LeaderAnswer confirmed = answer.followedBy(following);
     if (followersRead && !leaderDiverged && history.observations().isNews(confirmed)) {
       news.add(new IncidentEvent.Answered(confirmed));

@@ -50,7 +50,7 @@ final class UnknownLossText {
           "whether a commit marker was truncated, so that an abort hides earlier records too. "
               + BY_SOURCE;
       case REPLICA_FLAWED ->
-          "what consumers miss if the leader is a replica on %s, or one that has copied its flaw, which a check names. Transactions around a hole can end otherwise there. Save a hole with --verify-leaders. Let an intact replica lead and replace the others; only if there is none, restore it while that replica leads. Keep the saved records until then."
+          "what consumers miss if the leader is a replica on %s, or one that has copied its flaw. A check names those that can be replaced. Transactions around a hole can end otherwise there. Save a hole with --verify-leaders. Let an intact replica lead and replace the others; only if there is none, restore it while that replica leads. Keep the saved records until then."
               .formatted(brokers);
       case RETURNED_UNREAD ->
           "whether %s was the next leader, and on its old disk. A check with --broker-shell or --metadata-log may settle that."

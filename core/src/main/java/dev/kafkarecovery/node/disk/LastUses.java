@@ -2,6 +2,7 @@ package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.DiskProof;
 import dev.kafkarecovery.cluster.DiskProofs;
+import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.ReplacedLeader;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -115,8 +116,18 @@ final class LastUses {
                 leaders, disk, () -> guessed(disk) || configured.test(disk.broker())));
   }
 
+  /** Returns the flaws that were found in the cluster's replicas while they were live. */
+  List<FlawedReplica> flaws(StoppedBroker broker) {
+    return broker.disks().isEmpty() ? List.of() : proofs.flaws(clusterId(broker.disks().get(0)));
+  }
+
+  private String clusterId(DirectoryLogs disk) {
+    return disk.clusterId().isEmpty() ? answered.get() : disk.clusterId();
+  }
+
   /** Takes over what is confirmed there, for another view of the same directories. */
   void inheritConfirmations(LastUses other) {
+    proofs.recallFlawsFrom(other.proofs::flaws);
     proofs
         .directories()
         .recallFrom(
@@ -167,8 +178,7 @@ final class LastUses {
   /** The proofs about this state of the directory, oldest first. */
   private List<DiskProof> earlier(DirectoryLogs disk) {
     Volume volume = Volume.of(disk);
-    String clusterId = disk.clusterId().isEmpty() ? answered.get() : disk.clusterId();
-    return proofs.directories().all(clusterId).stream()
+    return proofs.directories().all(clusterId(disk)).stream()
         .filter(
             proof ->
                 volume.equals(

@@ -298,8 +298,8 @@ public record NodeDisk(
       partitions.forEach(partition -> tiered.put(partition.id().topic(), false));
     }
     policies.forEach((topic, settings) -> tiered.put(topic, settings.tiered()));
-    DiskHints hints = new DiskHints(tiered, 0);
     StoppedBroker stopped = stopped();
+    DiskHints hints = new DiskHints(tiered, 0).with(lastUses.flaws(stopped));
     stopped.scan(partitions, hints);
     List<PartitionState> described = new ArrayList<>(partitions.size());
     for (PartitionState partition : partitions) {

@@ -69,11 +69,13 @@ record SnapshotLogs(
       }
     }
     stopped.values().removeIf(DiskReader::outdated);
-    return stopped.isEmpty()
-        ? partitions
-        : partitions.stream()
-            .map(partition -> withDamage(withLogs(partition, stopped, hints), damage))
-            .toList();
+    if (stopped.isEmpty()) {
+      return partitions;
+    }
+    DiskHints known = hints.with(lastUses.flaws(stopped.values().iterator().next().stopped()));
+    return partitions.stream()
+        .map(partition -> withDamage(withLogs(partition, stopped, known), damage))
+        .toList();
   }
 
   private static PartitionState withDamage(

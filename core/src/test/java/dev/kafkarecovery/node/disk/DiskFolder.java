@@ -68,6 +68,14 @@ public final class DiskFolder {
       return this;
     }
 
+    /** Lets a log that is still empty begin at an offset. */
+    public Log startAt(long offset) throws IOException {
+      Files.delete(segment());
+      Files.delete(index());
+      end = offset;
+      return roll();
+    }
+
     /** Appends batches of ten records until the log ends there; each is in the index. */
     public Log fill(int epoch, long to) throws IOException {
       return fill(epoch, to, 1_000);
