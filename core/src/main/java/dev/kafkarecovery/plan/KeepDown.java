@@ -75,11 +75,44 @@ public final class KeepDown {
         && betterReplicas(partition, replica).stream().anyMatch(Replica::onDisk);
   }
 
+  /** Returns the possible leaders whose first records a stopped, emptied replica would skip. */
+  static List<Replica> skippedLeaders(PartitionState partition, Replica stopped) {
+    ReplicaLog own = stopped.log().asOptional().filter(ReplicaLog::empty).orElse(null);
+    if (own == null
+        || !partition.offline()
+        || stopped.online()
+        || partition.wasInSync(stopped.broker())) {
+      return List.of();
+    }
+    return possibleLeaders(partition).stream()
+        .filter(
+            next -> next.latestLog().filter(led -> Truncation.keepsEmptyStart(led, own)).isPresent())
+        .toList();
+  }
+
+  /** Returns the in-sync replicas, or all if the log of one of those is unknown. */
+  private static List<Replica> possibleLeaders(PartitionState partition) {
+    List<Replica> inSync = new ArrayList<>(partition.replicas());
+    inSync.removeIf(replica -> !partition.wasInSync(replica.broker()));
+    boolean known = inSync.stream().allMatch(replica -> replica.latestLog().isPresent());
+    return known && !inSync.isEmpty() ? inSync : partition.replicas();
+  }
+
+  /** Whether an emptied replica should wait for another stopped broker to lead. */
+  static boolean awaitsLeader(PartitionState partition, Replica replica) {
+    return skippedLeaders(partition, replica).stream().anyMatch(next -> !next.online());
+  }
+
+  /** Whether any stopped replica should wait for another stopped broker. */
   public static boolean anyAwaitsDisk(Collection<PartitionState> partitions) {
-    return partitions.stream()
-        .anyMatch(
-            partition ->
-                partition.replicas().stream().anyMatch(replica -> awaitsDisk(partition, replica)));
+    for (PartitionState partition : partitions) {
+      for (Replica replica : partition.replicas()) {
+        if (awaitsDisk(partition, replica) || awaitsLeader(partition, replica)) {
+          return true;
+        }
+      }
+    }
+    return false;
   }
 
   private static boolean isBetter(PartitionState partition, Replica other, Replica stopped) {

@@ -20,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 
 /**
  * Decides what has to be saved before a node starts, without predicting whom Kafka elects.
@@ -48,6 +49,7 @@ public final class StartRisks {
   private final Map<Group, List<TopicPartition>> risks = new LinkedHashMap<>();
   private final Map<StartRisk.Kind, String> details = new EnumMap<>(StartRisk.Kind.class);
   private final Map<Integer, Boolean> waiting = new HashMap<>();
+  private final Map<Integer, Boolean> emptied = new HashMap<>();
   private final List<LogTail> unsaved = new ArrayList<>();
 
   private StartRisks(int node, ClusterSnapshot snapshot, Map<String, TopicPolicy> policies) {
@@ -219,9 +221,7 @@ public final class StartRisks {
   private void withoutLeader(PartitionState partition, Replica own) {
     if (!partition.wasInSync(node)) {
       add(StartRisk.Kind.NOT_IN_SYNC, partition, List.of());
-      if (own.log() instanceof Observed.Known<ReplicaLog> log && log.value().empty()) {
-        awaitLeader(partition, log.value());
-      }
+      awaitLeader(partition, own);
     } else {
       KeepDown.wipedLastLeader(partition)
           .ifPresent(broker -> add(StartRisk.Kind.ELECTS_EMPTY_BROKER, partition, List.of(broker)));
@@ -244,26 +244,23 @@ public final class StartRisks {
   }
 
   /** Keeps an emptied log down for a leader whose records it would skip, if that can come first. */
-  private void awaitLeader(PartitionState partition, ReplicaLog emptied) {
+  private void awaitLeader(PartitionState partition, Replica own) {
     if (snapshot.has(MissingEvidence.Kind.CONTROLLER)) {
       // The quorum may need this node.
       return;
     }
-    for (Replica next : possibleLeaders(partition)) {
-      boolean skips =
-          next.latestLog().filter(led -> Truncation.keepsEmptyStart(led, emptied)).isPresent();
-      if (skips && (next.online() || !waits(next.broker()))) {
-        add(StartRisk.Kind.EMPTIED_AWAITS_LEADER, partition, List.of(next.broker()));
+    for (Replica next : KeepDown.skippedLeaders(partition, own)) {
+      int other = next.broker();
+      // Of emptied brokers that wait for each other, one with a lower ID starts first.
+      boolean mayWaitInTurn = waits(other) || (other > node && awaitsLeader(other));
+      if (next.online() || !mayWaitInTurn) {
+        add(StartRisk.Kind.EMPTIED_AWAITS_LEADER, partition, List.of(other));
       }
     }
   }
 
-  /** Returns the in-sync replicas, or all if the log of one of those is unknown. */
-  private static List<Replica> possibleLeaders(PartitionState partition) {
-    List<Replica> inSync = new ArrayList<>(partition.replicas());
-    inSync.removeIf(replica -> !partition.wasInSync(replica.broker()));
-    boolean known = inSync.stream().allMatch(replica -> replica.latestLog().isPresent());
-    return known && !inSync.isEmpty() ? inSync : partition.replicas();
+  private boolean awaitsLeader(int broker) {
+    return emptied.computeIfAbsent(broker, any -> anyReplica(broker, KeepDown::awaitsLeader));
   }
 
   private boolean staysDown(PartitionState partition, Replica own) {
@@ -293,17 +290,17 @@ public final class StartRisks {
 
   /** Whether another stopped broker has a better replica to wait for, which is stopped too. */
   private boolean waits(int broker) {
-    return waiting.computeIfAbsent(
-        broker,
-        unused -> {
-          for (PartitionState partition : snapshot.partitions()) {
-            Optional<Replica> replica = partition.replica(broker);
-            if (replica.isPresent() && KeepDown.awaitsDisk(partition, replica.get())) {
-              return true;
-            }
-          }
-          return false;
-        });
+    return waiting.computeIfAbsent(broker, any -> anyReplica(broker, KeepDown::awaitsDisk));
+  }
+
+  private boolean anyReplica(int broker, BiPredicate<PartitionState, Replica> test) {
+    for (PartitionState partition : snapshot.partitions()) {
+      Optional<Replica> replica = partition.replica(broker);
+      if (replica.isPresent() && test.test(partition, replica.get())) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private void saveDifferences(PartitionState partition, Replica own) {

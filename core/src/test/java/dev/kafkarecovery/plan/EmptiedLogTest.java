@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.fake.Snapshots;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,6 +55,19 @@ final class EmptiedLogTest {
 
   private static StartVerdict verdict(PartitionState partition) {
     return StartRisks.of(3, snapshot(partition), Map.of());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "3, true"})
+  void of_two_that_wait_for_each_other_one_starts(int broker, boolean waits) {
+    ClusterSnapshot both =
+        snapshot(Partitions.partition("pay", 0).onDisk(1, "0:20").onDisk(3, 20, "").isr(1).build());
+    List<PartitionState> partitions = new ArrayList<>(both.partitions());
+    partitions.add(Partitions.partition("pay", 1).onDisk(3, "0:20").onDisk(1, 20, "").isr(3).build());
+
+    StartVerdict verdict = StartRisks.of(broker, both.with(partitions), Map.of());
+
+    assertThat(verdict.has(StartRisk.Kind.EMPTIED_AWAITS_LEADER)).isEqualTo(waits);
   }
 
   @ParameterizedTest
