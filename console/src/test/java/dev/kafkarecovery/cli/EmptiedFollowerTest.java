@@ -92,9 +92,15 @@ final class EmptiedFollowerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, false", "20, true", "30, false"})
-  void the_loss_is_unknown_if_it_leads_without_the_first_records_of_the_elected_log(
-      long start, boolean unknown) {
+  @CsvSource({
+    "2, 1, 0, false",
+    "2, 1, 20, true",
+    "2, 1, 30, false",
+    "1, 1, 20, false",
+    "1, 2, 20, true"
+  })
+  void the_loss_is_unknown_if_it_may_have_led_without_the_first_records_of_the_elected_log(
+      int leader, int changes, long start, boolean unknown) {
     rig.cluster.put(partition("pay", 0).alive(1, "0:10").alive(2, 20, "").onDisk(3, "0:10").isr(3));
     assertThat(rig.tools.verb("elect --all-offline-partitions --yes --salvage-dir none").status())
         .isZero();
@@ -108,9 +114,9 @@ final class EmptiedFollowerTest {
             .alive(1, start, "0:10 2:40")
             .alive(2, start, "0:10 2:40")
             .dead(3)
-            .leader(2)
+            .leader(leader)
             .isr(1, 2)
-            .passedOn(2));
+            .passedOn(changes - 1));
 
     assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
     assertThat(rig.tools.verb("report --output json").tree().toString().contains("REPLICA_FLAWED"))

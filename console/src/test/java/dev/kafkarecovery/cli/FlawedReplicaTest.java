@@ -10,6 +10,7 @@ import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.salvage.SalvageContents;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -115,6 +116,15 @@ final class FlawedReplicaTest {
     assertThat(SalvageContents.read(folder.resolve("saved")).ranges().get(0).range().from())
         .isEqualTo(4);
     assertThat(steps()).doesNotContain("HOLES_UNSAVED");
+  }
+
+  @Test
+  void a_log_that_was_created_again_has_no_hole() {
+    rig.cluster.put(partition("pay", 0).alive(1, "").onDisk(3, "0:10").leader(1).isr(1));
+    rig.cluster.logs(
+        (id, broker, offset, bytes) -> Observed.known(new LogChunk(ByteBuffer.allocate(0), 0, 0)));
+
+    assertThat(steps()).doesNotContain("HOLES_UNSAVED", "REPLICAS_FLAWED");
   }
 
   @Test

@@ -161,7 +161,8 @@ final class RestoreOriginsTest extends RestoreFixture {
                 OffsetSet.EMPTY,
                 OffsetSet.EMPTY,
                 OffsetSet.EMPTY,
-                Set.of()),
+                Set.of(),
+                Map.of()),
             List.of(),
             List.of(),
             /* dismissed= */ false);
@@ -463,6 +464,24 @@ final class RestoreOriginsTest extends RestoreFixture {
         pay().alive(1, "0:10").replica(3, Replica.State.ON_DISK, Observed.known(log)).isr(3));
 
     incident.produce(option);
+
+    assertThat(incident.restored()).isEqualTo(restored);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, a b", "21, ''"})
+  void records_that_were_written_before_the_end_of_an_emptied_log_were_not_purged(
+      long leaderStart, String restored) throws IOException {
+    incident.elect(pay().alive(3, "0:10").onDisk(1, 20, "").dead(2).isr(1));
+    incident.holds(3, plain(2, 10, "a b"));
+    Partitions led = pay().alive(1, 20, "4:22").dead(2).onDisk(3, 10, "2:12").leader(1).isr(1);
+    incident.rig.cluster.put(led);
+    new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID).log(led.build()).fill(2, 12);
+    assertThat(incident.rig.tools.verb("save @late --log-dirs @disk").status()).isZero();
+    incident.leaderGets(plain(4, 20, "x"), plain(4, 21, "y"));
+    leader.logStart = leaderStart;
+
+    assertThat(incident.rig.tools.verb("restore @late --yes").status()).isZero();
 
     assertThat(incident.restored()).isEqualTo(restored);
   }

@@ -420,6 +420,18 @@ final class StartVerdictTest {
     assertThat(broker.verdict()).isEqualTo(verdict);
   }
 
+  @ParameterizedTest
+  @CsvSource({"20, KEEP_DOWN", "30, SAFE"})
+  void emptied_log_stays_down_if_it_has_followed_unseen_before_another_outage(
+      long start, String verdict) throws IOException {
+    broker.rig.fake.put(partition("orders", 0).onDisk(2, "0:10").alive(3, 20, "").isr(2));
+    broker.check();
+
+    broker.put(partition("orders", 0).alive(2, "2:40").dead(3).isr(3)).startAt(start).fill(2, 40);
+
+    assertThat(broker.verdict()).isEqualTo(verdict);
+  }
+
   private Path logWithHole(Partitions partition) throws IOException {
     DiskFolder.Log log = broker.put(partition).fill(0, 50).roll().fill(0, 100);
     Files.write(log.segment(), new byte[0]);

@@ -1,6 +1,5 @@
 package dev.kafkarecovery.cluster;
 
-import java.util.List;
 import java.util.function.Function;
 
 /**
@@ -10,7 +9,7 @@ import java.util.function.Function;
 public final class DiskProofs {
   private final Sightings<DiskProof> directories = new Sightings<>();
   private final Sightings<MetadataGap> metadataGaps = new Sightings<>();
-  private volatile Function<String, List<FlawedReplica>> flaws = clusterId -> List.of();
+  private volatile Function<String, KnownFlaws> flaws = clusterId -> KnownFlaws.NONE;
 
   public Sightings<DiskProof> directories() {
     return directories;
@@ -21,13 +20,12 @@ public final class DiskProofs {
   }
 
   /** Sets what reads the journalled flaws of a cluster ID. It is asked for each snapshot. */
-  public void recallFlawsFrom(Function<String, List<FlawedReplica>> reader) {
+  public void recallFlawsFrom(Function<String, KnownFlaws> reader) {
     flaws = reader;
   }
 
-  /** Returns the flaws that were found while the brokers ran. */
-  public List<FlawedReplica> flaws(String clusterId) {
-    return clusterId.isEmpty() ? List.of() : flaws.apply(clusterId);
+  public KnownFlaws flaws(String clusterId) {
+    return clusterId.isEmpty() ? KnownFlaws.NONE : flaws.apply(clusterId);
   }
 
   public boolean hasNews() {

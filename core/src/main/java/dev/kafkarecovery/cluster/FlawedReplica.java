@@ -54,20 +54,6 @@ public record FlawedReplica(
         OptionalInt.empty());
   }
 
-  /** Returns the flaw of a replica whose log begins behind these offsets of a leader. */
-  public static FlawedReplica lateStart(PartitionHealth partition, int broker, long from, long to) {
-    int intactIn = partition.leader() == broker ? ReplicaLog.NO_EPOCH : partition.leaderEpoch();
-    return new FlawedReplica(
-        partition.id(),
-        partition.topicId(),
-        broker,
-        intactIn,
-        /* compacted= */ false,
-        from,
-        to,
-        OptionalInt.empty());
-  }
-
   /** One replica's batches, as runs of one epoch in the order of their offsets. */
   public record Batches(int broker, List<EpochRange> epochs) {
     /** Returns the parts of its runs at whose offsets the other log has another epoch. */
@@ -152,15 +138,7 @@ public record FlawedReplica(
         id, topicId, broker, leaderEpoch, compacted, offset, to, ownEpoch, assumed);
   }
 
-  /** Whether a replica's log still begins right behind the records, which looks like retention. */
-  public boolean precedes(PartitionState partition, int replica, ReplicaLog log) {
-    return partition.topicId().equals(topicId)
-        && replica == broker
-        && ownEpoch.isEmpty()
-        && log.startOffset() == to;
-  }
-
-  public LogFlaw asHole() {
+  LogFlaw asHole() {
     return new LogFlaw(
         LogFlaw.Kind.HOLE, from, to, "records were found to be missing from offset " + from);
   }

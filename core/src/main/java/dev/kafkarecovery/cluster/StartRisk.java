@@ -28,6 +28,8 @@ public record StartRisk(
     TRUNCATES_OTHERS(StartVerdict.Kind.KEEP_DOWN),
     /** The same where a replica that is down should lead, or no replica is live. */
     TRUNCATES_STOPPED(StartVerdict.Kind.KEEP_DOWN),
+    /** The same where no replica is live, and its own log is the best once those are lost. */
+    BETTER_LOG_STOPPED(StartVerdict.Kind.KEEP_DOWN),
     /** The same for offline partitions that a snapshot does not list. */
     TRUNCATES_UNLISTED(StartVerdict.Kind.KEEP_DOWN),
 

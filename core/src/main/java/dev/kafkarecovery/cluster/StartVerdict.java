@@ -89,6 +89,7 @@ public record StartVerdict(
   public StartVerdict withLost(Set<Integer> lost) {
     Set<StartRisk.Kind> aboutPeers =
         Set.of(
+            StartRisk.Kind.BETTER_LOG_STOPPED,
             StartRisk.Kind.REPLICAS_UNREAD,
             StartRisk.Kind.HOLE_BESIDE_UNREAD,
             StartRisk.Kind.EMPTIED_AWAITS_LEADER,

@@ -1,7 +1,9 @@
 package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.EmptiedLog;
 import dev.kafkarecovery.cluster.FlawedReplica;
+import dev.kafkarecovery.cluster.KnownFlaws;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.ArrayList;
@@ -10,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * The flaws that were found in live replicas, and that have not ended. They outlast their incident.
@@ -17,6 +20,8 @@ import java.util.TreeMap;
  */
 public final class FlawedReplicas {
   private final Map<TopicPartition, Set<FlawedReplica>> open = new TreeMap<>();
+
+  private final EmptiedLogs emptied = new EmptiedLogs();
 
   FlawedReplicas() {}
 
@@ -33,6 +38,10 @@ public final class FlawedReplicas {
         }
         flaws.add(seen.replica());
       }
+    } else if (event instanceof IncidentEvent.Read read) {
+      emptied.take(read.reading());
+    } else if (event instanceof IncidentEvent.Answered answered) {
+      emptied.take(answered.answer());
     } else if (event instanceof IncidentEvent.LeaderVerified log && open.containsKey(log.id())) {
       // What these replicas still lack is a hole of their leader, which the ledger counts.
       open.get(log.id())
@@ -60,6 +69,16 @@ public final class FlawedReplicas {
 
   public synchronized List<FlawedReplica> all() {
     return open.values().stream().flatMap(Set::stream).toList();
+  }
+
+  /** Returns the logs of a partition that may skip records, or may have done so unseen. */
+  public synchronized List<EmptiedLog> emptied(TopicPartition id) {
+    return emptied.of(id);
+  }
+
+  synchronized KnownFlaws known() {
+    return new KnownFlaws(
+        all().stream().collect(Collectors.groupingBy(FlawedReplica::id)), emptied.all());
   }
 
   /** Returns the events that later incidents still need. */

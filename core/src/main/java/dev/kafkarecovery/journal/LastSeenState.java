@@ -127,7 +127,7 @@ public final class LastSeenState {
     ofDisks.directories().recallFrom(id -> logs.apply(id).lastSeen().diskProofs());
     ofDisks.metadataGaps().recallFrom(id -> logs.apply(id).lastSeen().metadataGaps());
     Map<String, IncidentLog> opened = new ConcurrentHashMap<>();
-    ofDisks.recallFlawsFrom(id -> opened.computeIfAbsent(id, logs).flawedReplicas().all());
+    ofDisks.recallFlawsFrom(id -> opened.computeIfAbsent(id, logs).flawedReplicas().known());
   }
 
   /** What earlier runs have shown about metadata logs, oldest first. */

@@ -296,7 +296,8 @@ public final class SalvageLedger {
         statuses.revived(),
         statuses.ledger().flawsOfLeaders(),
         ambiguous ? OffsetSet.EMPTY : statuses.ledger().mayBePurged(),
-        account.unreadOutages());
+        account.unreadOutages(),
+        ambiguous ? Map.of() : statuses.ledger().emptiedAt());
   }
 
   /**

@@ -3,15 +3,12 @@ package dev.kafkarecovery.ledger;
 import dev.kafkarecovery.cluster.DecidedRecords;
 import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.EpochRange;
-import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,8 +19,6 @@ import java.util.TreeSet;
  * @param epochs those whose ends decide about the records that were seen
  * @param answeredIn the leader epoch in which that is known; empty if something is open
  * @param stopped the brokers whose disks have or may have truncated records, until they follow
- * @param emptied where the emptied logs ended, by broker, until they are compared with a leader
- * @param ledFrom where the log of the latest leader began, as far as that was seen
  * @param mayBeUnclean whether a list of the unclean elections would settle a count
  */
 public record LeaderQuestion(
@@ -32,12 +27,7 @@ public record LeaderQuestion(
     DecidedRecords decided,
     OptionalInt answeredIn,
     Set<Integer> stopped,
-    Map<Integer, Long> emptied,
-    Optional<LeaderStart> ledFrom,
     boolean mayBeUnclean) {
-  /** A leader's log start. During an outage it is that of the in-sync replicas. */
-  public record LeaderStart(int leaderEpoch, long offset) {}
-
   /**
    * Whether an answer could change the counts. A leader's history does not change within its epoch.
    */
@@ -47,25 +37,7 @@ public record LeaderQuestion(
         && RecordLedger.sameTopic(topicId, partition.topicId())
         && (answeredIn.orElse(-1) < partition.leaderEpoch()
             || !Collections.disjoint(stopped, following)
-            || !Collections.disjoint(emptied.keySet(), following)
             || (mayBeUnclean && electionsListed));
-  }
-
-  /**
-   * Returns the first records of an earlier leader, if a replica that was emptied leads without
-   * them. Its followers have deleted them too, so nothing else tells this from retention.
-   */
-  public Optional<FlawedReplica> skippedByLeader(PartitionHealth partition, LeaderLog log) {
-    long start = log.startOffset();
-    if (ledFrom.isEmpty() || start > emptied.getOrDefault(partition.leader(), -1L)) {
-      return Optional.empty();
-    }
-    LeaderStart earlier = ledFrom.get();
-    if (earlier.leaderEpoch() >= partition.leaderEpoch() || earlier.offset() >= start) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        FlawedReplica.lateStart(partition, partition.leader(), earlier.offset(), start));
   }
 
   /** Returns those of these live brokers that have come back to truncate the dropped records. */

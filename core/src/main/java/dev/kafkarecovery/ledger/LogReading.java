@@ -209,7 +209,7 @@ public record LogReading(
   }
 
   /** Whether its records were deleted, and it has no epoch by which to truncate. */
-  boolean emptied() {
+  public boolean emptied() {
     return start == end && end > 0 && epochs.isEmpty();
   }
 

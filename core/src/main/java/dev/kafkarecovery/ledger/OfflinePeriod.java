@@ -179,15 +179,6 @@ final class OfflinePeriod {
     return brokers;
   }
 
-  /** Returns the latest start among the in-sync logs that were read. */
-  Optional<Long> inSyncStart() {
-    Set<Integer> inSync = inSync();
-    return logs().stream()
-        .filter(log -> inSync.contains(log.broker()))
-        .map(LogReading::start)
-        .max(Long::compare);
-  }
-
   List<LogReading> logs() {
     List<LogReading> logs = new ArrayList<>();
     readings.forEach(reading -> logs.addAll(reading.logs()));

@@ -6,7 +6,6 @@ import dev.kafkarecovery.cluster.EpochTree;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.ReplicaLog;
-import dev.kafkarecovery.ledger.LeaderQuestion.LeaderStart;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -67,13 +66,11 @@ public final class RecordLedger {
   private final List<OfflinePeriod> periods;
   private final KeptRecords leaders;
   private final Map<Integer, LogReading> latest = new TreeMap<>();
-  private final Map<Integer, Long> emptied = new TreeMap<>();
   private final Set<Integer> asked = new HashSet<>();
   private final Map<OfflinePeriod, Cut> cuts = new HashMap<>();
   private OffsetSet seen = OffsetSet.EMPTY;
   private OffsetSet differing = OffsetSet.EMPTY;
   private OptionalInt answeredIn = OptionalInt.empty();
-  private Optional<LeaderStart> ledFrom = Optional.empty();
   private boolean sparse;
   private boolean cutUnseen;
 
@@ -164,15 +161,11 @@ public final class RecordLedger {
       differing = differing.union(open);
       leaders.reopen(open);
       period.logs().forEach(this::takeLog);
-      ledFrom = period.inSyncStart().map(start -> new LeaderStart(period.epoch + 1, start));
     }
   }
 
   private void takeLog(LogReading log) {
     leaders.addGaps(log);
-    if (log.emptied()) {
-      emptied.put(log.broker(), log.end());
-    }
     periods.subList(0, begun).forEach(period -> period.laterLogs.add(log));
     // An old copy says nothing about what the real disk still has.
     latest.merge(
@@ -212,7 +205,6 @@ public final class RecordLedger {
         continue;
       }
       period.elected = Optional.of(log);
-      ledFrom = Optional.of(new LeaderStart(period.epoch + 1, log.start()));
       decide(
           () -> {
             leaders.compare(reading, log);
@@ -227,8 +219,6 @@ public final class RecordLedger {
           new ArrayList<>(period.readings.get(period.readings.size() - 1).logs());
       live.removeIf(log -> log.is(LogReading.Mark.ON_DISK) || log.is(LogReading.Mark.REMEMBERED));
       follow(live.stream().map(LogReading::broker).toList());
-      long leaderStart = period.elected.get().start();
-      emptied.values().removeIf(end -> end <= leaderStart);
       // After earlier outages there may be records that none of this one's logs had.
       // The answer of a leader without its epochs brings a comparison of its followers.
       boolean settled = begun == 1 && !period.elected.get().is(LogReading.Mark.EPOCHS_LOST);
@@ -284,8 +274,6 @@ public final class RecordLedger {
         !keptSinceOutage.intersect(leaders.dropped()).isEmpty()
             || !droppedSinceOutage.minus(leaders.dropped()).isEmpty();
     follow(answer.following());
-    answer.following().forEach(emptied::remove);
-    ledFrom = Optional.of(new LeaderStart(answer.leaderEpoch(), answer.start()));
     answeredIn = OptionalInt.of(answer.leaderEpoch());
     asked.clear();
     asked.addAll(answer.ends().keySet());
@@ -295,7 +283,6 @@ public final class RecordLedger {
     LogReading leader = reading.log(reading.leader().orElseThrow()).orElse(null);
     if (leader != null && reach(reading.leaderEpoch(), leader.broker())) {
       follow(List.of(leader.broker()));
-      ledFrom = Optional.of(new LeaderStart(reading.leaderEpoch(), leader.start()));
       if (reading.leaderIsMended()) {
         leaders.endFlaws();
       }
@@ -461,6 +448,23 @@ public final class RecordLedger {
       }
     }
     return doubtful;
+  }
+
+  /**
+   * Returns the offsets at which logs were empty, each with a leader epoch in which that was so.
+   */
+  public Map<Long, Integer> emptiedAt() {
+    Map<Long, Integer> epochs = new HashMap<>();
+    for (Observation observation : observations) {
+      if (observation instanceof PartitionReading reading && reading.leaderEpoch() >= 0) {
+        for (LogReading log : reading.logs()) {
+          if (log.emptied()) {
+            epochs.putIfAbsent(log.end(), reading.leaderEpoch());
+          }
+        }
+      }
+    }
+    return epochs;
   }
 
   private OffsetSet deletedIn(OffsetSet records, Predicate<OfflinePeriod> counts) {
@@ -659,8 +663,6 @@ public final class RecordLedger {
             decided(),
             answered() ? answeredIn : OptionalInt.empty(),
             Set.copyOf(stopped),
-            Map.copyOf(emptied),
-            ledFrom,
             mayBeUnclean && periods.stream().anyMatch(period -> !period.electionsListed)));
   }
 }

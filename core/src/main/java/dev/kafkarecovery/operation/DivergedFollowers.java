@@ -3,6 +3,7 @@ package dev.kafkarecovery.operation;
 import dev.kafkarecovery.cluster.BatchFetcher;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.DecidedRecords;
+import dev.kafkarecovery.cluster.EmptiedLog;
 import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.LeaderLog;
@@ -113,13 +114,10 @@ final class DivergedFollowers {
    * @param found takes the leader's first offsets, if the follower has skipped them
    */
   boolean compareStart(
-      PartitionHealth partition,
-      LeaderLog led,
-      int follower,
-      long emptiedAt,
-      Consumer<FlawedReplica> found)
+      PartitionHealth partition, LeaderLog led, EmptiedLog emptied, Consumer<FlawedReplica> found)
       throws InterruptedException {
-    if (follower == partition.leader() || emptiedAt <= led.startOffset()) {
+    int follower = emptied.broker();
+    if (follower == partition.leader() || emptied.end() <= led.startOffset()) {
       return true;
     }
     Optional<Long> start = fetch(partition, follower, led.startOffset()).map(LogChunk::startOffset);
@@ -127,9 +125,10 @@ final class DivergedFollowers {
     if (start.isEmpty() || start.get() > led.endOffset()) {
       return false;
     }
-    if (led.startOffset() < start.get() && start.get() <= emptiedAt) {
-      found.accept(FlawedReplica.lateStart(partition, follower, led.startOffset(), start.get()));
-    }
+    emptied
+        .ledFrom(led.startOffset(), partition.leaderEpoch())
+        .skipped(follower, start.get(), partition.leaderEpoch())
+        .ifPresent(found);
     return true;
   }
 

@@ -3,6 +3,7 @@ package dev.kafkarecovery.operation;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.EmptiedLog;
 import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.LogTail;
@@ -160,7 +161,10 @@ public record LedgerUpdate(RecoveryContext context) {
       brokers.addAll(question.stopped());
       brokers.retainAll(live);
       partition.down().forEach(brokers::remove);
-      if (question.dueFor(partition, brokers, electionsListed)) {
+      boolean mayHaveSkipped =
+          history.observations().hints().flawed().emptied(id).stream()
+              .anyMatch(log -> log.topicId().equals(partition.topicId()));
+      if (mayHaveSkipped || question.dueFor(partition, brokers, electionsListed)) {
         epochs.put(
             id,
             question.epochs().stream()
@@ -239,11 +243,11 @@ public record LedgerUpdate(RecoveryContext context) {
       }
     }
     List<FlawedReplica> diverged = new ArrayList<>();
-    for (Integer broker : answer.following()) {
-      Long emptiedAt = question.emptied().get(broker);
-      if (emptiedAt != null
-          && !followers.compareStart(partition, log, broker, emptiedAt, diverged::add)) {
-        following.remove(broker);
+    List<EmptiedLog> emptied = history.observations().hints().flawed().emptied(partition.id());
+    for (EmptiedLog earlier : emptied) {
+      if (following.contains(earlier.broker())
+          && !followers.compareStart(partition, log, earlier, diverged::add)) {
+        following.remove(Integer.valueOf(earlier.broker()));
       }
     }
     boolean followersRead =
@@ -256,7 +260,9 @@ public record LedgerUpdate(RecoveryContext context) {
     boolean leaderDiverged =
         diverged.stream().anyMatch(flaw -> flaw.broker() == partition.leader());
     // Replacing this leader would bring nothing back, so its answer is final.
-    question.skippedByLeader(partition, log).ifPresent(diverged::add);
+    for (EmptiedLog earlier : emptied) {
+      earlier.passedOn(partition, log.startOffset()).ifPresent(diverged::add);
+    }
     List<IncidentEvent> news = new ArrayList<>();
     for (FlawedReplica flaw : diverged) {
       if (history.observations().hints().flawed().of(flaw.id()).stream()

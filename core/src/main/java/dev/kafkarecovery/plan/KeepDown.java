@@ -86,7 +86,8 @@ public final class KeepDown {
     }
     return possibleLeaders(partition).stream()
         .filter(
-            next -> next.latestLog().filter(led -> Truncation.keepsEmptyStart(led, own)).isPresent())
+            next ->
+                next.latestLog().filter(led -> Truncation.keepsEmptyStart(led, own)).isPresent())
         .toList();
   }
 

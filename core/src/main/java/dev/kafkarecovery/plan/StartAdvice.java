@@ -56,6 +56,7 @@ public record StartAdvice(
         && outcome()
             .without(StartRisk.Kind.TRUNCATES_OTHERS)
             .without(StartRisk.Kind.TRUNCATES_STOPPED)
+            .without(StartRisk.Kind.BETTER_LOG_STOPPED)
             .obstacles()
             .isEmpty();
   }

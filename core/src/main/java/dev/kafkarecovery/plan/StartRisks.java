@@ -280,12 +280,33 @@ public final class StartRisks {
         first.add(other.broker());
       }
     }
-    if (!first.isEmpty()) {
+    boolean lastResort =
+        own.onDisk()
+            && own.log().isKnown()
+            && !KeepDown.withoutLog(own)
+            && partition.brokers(Replica::online).isEmpty()
+            && first.size() == better.size();
+    if (lastResort) {
+      awaitBetterLog(partition, own, first);
+    } else if (!first.isEmpty()) {
       add(StartRisk.Kind.TRUNCATES_STOPPED, partition, first);
     } else if (anyLive) {
       add(StartRisk.Kind.TRUNCATES_OTHERS, partition, List.of());
     }
     return anyLive || !first.isEmpty();
+  }
+
+  /** Adds also what a start has to wait for once the better replicas are declared lost. */
+  private void awaitBetterLog(PartitionState partition, Replica own, List<Integer> better) {
+    add(StartRisk.Kind.BETTER_LOG_STOPPED, partition, better);
+    Expiry expiry = expiry(partition);
+    List<Integer> unread = new ArrayList<>(ReplicaDifferences.of(partition, expiry).unread());
+    unread.removeAll(better);
+    addUnread(partition, own, unread);
+    long from = ReplicaDifferences.firstLacking(own, own, expiry);
+    if (from < own.latestLog().orElseThrow().endOffset()) {
+      unsaved.add(LogTail.of(partition, own, from));
+    }
   }
 
   /** Whether another stopped broker has a better replica to wait for, which is stopped too. */
@@ -303,19 +324,23 @@ public final class StartRisks {
     return false;
   }
 
-  private void saveDifferences(PartitionState partition, Replica own) {
-    ReplicaDifferences differences = ReplicaDifferences.of(partition, expiry(partition));
+  private void addUnread(PartitionState partition, Replica own, List<Integer> unread) {
     long end = own.latestLog().map(ReplicaLog::endOffset).orElse(0L);
     boolean hasHole =
         own.flaws().stream()
             .anyMatch(flaw -> flaw.kind() != LogFlaw.Kind.FOLDER && flaw.from() < end);
     StartRisk.Kind stopped =
         hasHole ? StartRisk.Kind.HOLE_BESIDE_UNREAD : StartRisk.Kind.REPLICAS_UNREAD;
-    for (int broker : differences.unread()) {
+    for (int broker : unread) {
       // A live replica cannot be kept down: it truncates as soon as there is a leader.
       boolean live = partition.replica(broker).orElseThrow().online();
       add(live ? StartRisk.Kind.NOT_COMPARED : stopped, partition, List.of(broker));
     }
+  }
+
+  private void saveDifferences(PartitionState partition, Replica own) {
+    ReplicaDifferences differences = ReplicaDifferences.of(partition, expiry(partition));
+    addUnread(partition, own, differences.unread());
     if (differences.tails().isEmpty()) {
       return;
     }

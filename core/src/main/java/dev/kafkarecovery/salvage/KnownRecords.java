@@ -2,6 +2,7 @@ package dev.kafkarecovery.salvage;
 
 import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.OffsetSet;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -16,6 +17,7 @@ import java.util.Set;
  * @param holes offsets that a leader was found to lack, although no cleaner removed them
  * @param mayBePurged records that the in-sync replicas had deleted, or may have
  * @param unreadOutages the leader epochs of the outages at which an unread log may have had more
+ * @param emptiedAt the offsets at which logs were empty, each with a leader epoch of that time
  */
 public record KnownRecords(
     OffsetSet current,
@@ -24,7 +26,8 @@ public record KnownRecords(
     OffsetSet revived,
     OffsetSet holes,
     OffsetSet mayBePurged,
-    Set<Integer> unreadOutages) {
+    Set<Integer> unreadOutages,
+    Map<Long, Integer> emptiedAt) {
   public static final KnownRecords NONE =
       new KnownRecords(
           OffsetSet.EMPTY,
@@ -33,7 +36,31 @@ public record KnownRecords(
           OffsetSet.EMPTY,
           OffsetSet.EMPTY,
           OffsetSet.EMPTY,
-          Set.of());
+          Set.of(),
+          Map.of());
+
+  /**
+   * Whether a leader's log begins behind a record without having deleted it, because an emptied log
+   * ended there before the record was written. Such a log goes on at an earlier offset if its
+   * leader's was shorter, which only a verification tells from a purge.
+   */
+  public boolean skipped(int epoch, long offset, long logStart) {
+    if (offset >= logStart) {
+      return false;
+    }
+    for (Map.Entry<Long, Integer> emptied : emptiedAt.entrySet()) {
+      long end = emptied.getKey();
+      if (epoch > emptied.getValue()
+          && (end == logStart || (end > logStart && isHole(offset, logStart)))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean isHole(long from, long to) {
+    return holes.from(from).before(to).size() == to - from;
+  }
 
   /** A log that was purged forgets its earlier epochs, so their offsets count for a later one. */
   public boolean mayBePurged(int epoch, long offset) {

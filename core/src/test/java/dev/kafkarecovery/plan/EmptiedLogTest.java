@@ -3,7 +3,9 @@ package dev.kafkarecovery.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.fake.Partitions;
@@ -63,11 +65,36 @@ final class EmptiedLogTest {
     ClusterSnapshot both =
         snapshot(Partitions.partition("pay", 0).onDisk(1, "0:20").onDisk(3, 20, "").isr(1).build());
     List<PartitionState> partitions = new ArrayList<>(both.partitions());
-    partitions.add(Partitions.partition("pay", 1).onDisk(3, "0:20").onDisk(1, 20, "").isr(3).build());
+    partitions.add(
+        Partitions.partition("pay", 1).onDisk(3, "0:20").onDisk(1, 20, "").isr(3).build());
 
     StartVerdict verdict = StartRisks.of(broker, both.with(partitions), Map.of());
 
     assertThat(verdict.has(StartRisk.Kind.EMPTIED_AWAITS_LEADER)).isEqualTo(waits);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0, false", "1, 0, false", "1, 2, true"})
+  void a_log_with_a_hole_starts_once_the_better_and_the_unread_one_are_lost(
+      int lost, int alsoLost, boolean starts) {
+    LogFlaw hole = new LogFlaw(LogFlaw.Kind.HOLE, 0, 20, "a hole");
+    PartitionState offline =
+        Partitions.partition("pay", 0)
+            .onDisk(1, "0:40")
+            .dead(2)
+            .onDisk(3, 20, "0:40")
+            .isr(3)
+            .build()
+            .mapReplicas(
+                replica ->
+                    replica.broker() == 3
+                        ? replica
+                            .withStorage(Optional.of(new Replica.Storage("d", 1)))
+                            .withFlaw(hole)
+                        : replica);
+
+    assertThat(verdict(offline).withLost(Set.copyOf(List.of(lost, alsoLost))).startable())
+        .isEqualTo(starts);
   }
 
   @ParameterizedTest

@@ -64,6 +64,9 @@ public final class StartRiskText {
       case TRUNCATES_STOPPED ->
           "Kafka could elect it for %s without all the records, and the other replicas would truncate to its log. Bring %s back first, and let it lead. If that is impossible, elect another replica, or create empty ones."
               .formatted(partitions, risk.brokers().isEmpty() ? "another replica" : brokers);
+      case BETTER_LOG_STOPPED ->
+          "Kafka could elect it for %s without all the records, and the other replicas would truncate to its log. Bring %s back first, and let it lead. If that is impossible, save what can be read, and declare %s lost."
+              .formatted(partitions, brokers, brokers);
       case INCOMPLETE_FOLLOWER ->
           "its logs of %s lack records that their leaders have (%s), and it could lead with them later. Move those folders out of the log directory, so that they are copied again."
               .formatted(partitions, risk.detail());

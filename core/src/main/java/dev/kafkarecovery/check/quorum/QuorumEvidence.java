@@ -112,7 +112,7 @@ public record QuorumEvidence(
                   .flatMap(NodeFiles::config)
                   .filter(config -> !risk.config().equals(Optional.of(config.file().toString())))
                   .isPresent();
-      case TRUNCATES_STOPPED ->
+      case TRUNCATES_STOPPED, BETTER_LOG_STOPPED ->
           risk.brokers().stream().allMatch(other -> lost.contains(other) || of(other).isPresent());
       case REPAIR_NOT_VISIBLE -> lost.contains(node);
       // Without a leader the advisor only remembers it, and a rebuild has to start some broker.

@@ -2,7 +2,7 @@ package dev.kafkarecovery.node.disk;
 
 import dev.kafkarecovery.cluster.DiskProof;
 import dev.kafkarecovery.cluster.DiskProofs;
-import dev.kafkarecovery.cluster.FlawedReplica;
+import dev.kafkarecovery.cluster.KnownFlaws;
 import dev.kafkarecovery.cluster.ReplacedLeader;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -116,9 +116,11 @@ final class LastUses {
                 leaders, disk, () -> guessed(disk) || configured.test(disk.broker())));
   }
 
-  /** Returns the flaws that were found in the cluster's replicas while they were live. */
-  List<FlawedReplica> flaws(StoppedBroker broker) {
-    return broker.disks().isEmpty() ? List.of() : proofs.flaws(clusterId(broker.disks().get(0)));
+  /** Returns what the journals know of the replicas in a broker's cluster. */
+  KnownFlaws flaws(StoppedBroker broker) {
+    return broker.disks().isEmpty()
+        ? KnownFlaws.NONE
+        : proofs.flaws(clusterId(broker.disks().get(0)));
   }
 
   private String clusterId(DirectoryLogs disk) {

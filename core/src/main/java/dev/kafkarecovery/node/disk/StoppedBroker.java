@@ -1,6 +1,5 @@
 package dev.kafkarecovery.node.disk;
 
-import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
@@ -114,11 +113,7 @@ record StoppedBroker(List<DirectoryLogs> disks) {
     }
     List<LogFlaw> flaws = folderFlaws(folder, known.value(), partition);
     flaws.addAll(folder.plain().flaws(hints.tiered().getOrDefault(partition.id().topic(), true)));
-    for (FlawedReplica found : hints.flaws().getOrDefault(partition.id(), List.of())) {
-      if (found.precedes(partition, replica.broker(), known.value())) {
-        flaws.add(found.asHole());
-      }
-    }
+    hints.flaws().before(partition, replica.broker(), known.value()).ifPresent(flaws::add);
     boolean anyGap = flaws.stream().anyMatch(flaw -> flaw.kind() == LogFlaw.Kind.GAP);
     if (anyGap && partition.offline() && !folder.damage().isEmpty()) {
       // A live replica can explain the gaps, and the log must count as damaged all the same.

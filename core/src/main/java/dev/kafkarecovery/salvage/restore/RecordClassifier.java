@@ -232,6 +232,9 @@ final class RecordClassifier implements AutoCloseable {
     if (source.known().mayBePurged(position.leaderEpoch(), position.offset())) {
       return true;
     }
+    if (source.known().skipped(position.leaderEpoch(), position.offset(), log.logStart())) {
+      return false;
+    }
     if (!log.deletedSince()) {
       return log.overtook(position.offset());
     }

@@ -1,0 +1,46 @@
+package dev.kafkarecovery.cluster;
+
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * A replica's log that was seen empty and without an epoch. As a follower it copies nothing before
+ * its end, and looks afterwards as if retention had shortened it.
+ *
+ * @param ledFrom where the log of the latest leader began; {@code end} if that is unknown
+ * @param ledIn the epoch of that leader
+ */
+public record EmptiedLog(
+    TopicPartition id, String topicId, int broker, long end, long ledFrom, int ledIn) {
+  public EmptiedLog ledFrom(long offset, int leaderEpoch) {
+    return new EmptiedLog(id, topicId, broker, end, offset, leaderEpoch);
+  }
+
+  /** Returns the flaw of a replica that has this log's late start, if an offset is such a start. */
+  public Optional<FlawedReplica> skipped(int replica, long start, int intactIn) {
+    if (start <= ledFrom || start > end) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new FlawedReplica(
+            id,
+            topicId,
+            replica,
+            intactIn,
+            /* compacted= */ false,
+            ledFrom,
+            start,
+            OptionalInt.empty()));
+  }
+
+  /**
+   * Returns the flaw of a leader that begins here, if this log may have led meanwhile. All its
+   * followers then take its start.
+   */
+  public Optional<FlawedReplica> passedOn(PartitionHealth partition, long leaderStart) {
+    int changes = partition.leader() == broker ? 1 : 2;
+    return partition.leaderEpoch() - ledIn < changes
+        ? Optional.empty()
+        : skipped(partition.leader(), leaderStart, ReplicaLog.NO_EPOCH);
+  }
+}
