@@ -426,6 +426,8 @@ final class StartVerdictTest {
       long start, String verdict) throws IOException {
     broker.rig.fake.put(partition("orders", 0).onDisk(2, "0:10").alive(3, 20, "").isr(2));
     broker.check();
+    broker.rig.fake.put(partition("orders", 0).dead(1).alive(3, 20, "").isr(1).passedOn(1));
+    broker.check();
 
     broker.put(partition("orders", 0).alive(2, "2:40").dead(3).isr(3)).startAt(start).fill(2, 40);
 

@@ -28,10 +28,10 @@ public record StartRisk(
     TRUNCATES_OTHERS(StartVerdict.Kind.KEEP_DOWN),
     /** The same where a replica that is down should lead, or no replica is live. */
     TRUNCATES_STOPPED(StartVerdict.Kind.KEEP_DOWN),
-    /** The same where no replica is live, and its own log is the best once those are lost. */
-    BETTER_LOG_STOPPED(StartVerdict.Kind.KEEP_DOWN),
     /** The same for offline partitions that a snapshot does not list. */
     TRUNCATES_UNLISTED(StartVerdict.Kind.KEEP_DOWN),
+    /** Stopped brokers have better logs and no replica is live, so it leads if those are lost. */
+    BETTER_LOG_STOPPED(StartVerdict.Kind.KEEP_DOWN),
 
     /** It is not in sync, and {@code unclean.leader.election.enable} would make it the leader. */
     STALE_LEADER(StartVerdict.Kind.KEEP_DOWN),
@@ -55,9 +55,7 @@ public record StartRisk(
     SETS_RECORDS_ASIDE(StartVerdict.Kind.KEEP_DOWN),
     /** It would rejoin the ISR without records that its leader has. */
     INCOMPLETE_FOLLOWER(StartVerdict.Kind.KEEP_DOWN),
-    /**
-     * The same for emptied logs of offline partitions, which are moved aside once a leader exists.
-     */
+    /** Its emptied logs would skip the next leader's first records, and wait to be moved aside. */
     EMPTIED_AWAITS_LEADER(StartVerdict.Kind.KEEP_DOWN),
     /** Its disk has a fault. */
     NOT_REPAIRED(StartVerdict.Kind.KEEP_DOWN),

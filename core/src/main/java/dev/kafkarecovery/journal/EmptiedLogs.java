@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The emptied logs that were read, until a check has compared them with a leader. */
 final class EmptiedLogs {
@@ -18,18 +19,25 @@ final class EmptiedLogs {
     List<EmptiedLog> logs = new ArrayList<>(of(reading.id()));
     logs.removeIf(log -> !log.topicId().equals(reading.topicId()));
     for (LogReading log : reading.logs()) {
-      logs.removeIf(
-          known ->
-              known.broker() == log.broker() && (log.emptied() || log.start() <= known.ledFrom()));
+      Optional<EmptiedLog> earlier =
+          logs.stream().filter(known -> known.broker() == log.broker()).findFirst();
       if (log.emptied()) {
-        logs.add(withLeader(reading, log));
+        earlier.ifPresent(logs::remove);
+        logs.add(withLeader(reading, log, earlier.map(EmptiedLog::ledFrom).orElse(log.end())));
+      } else {
+        // A log that begins as early as its leader's has been copied again.
+        earlier.filter(known -> log.start() <= known.ledFrom()).ifPresent(logs::remove);
       }
     }
     put(reading.id(), logs);
   }
 
-  /** During an outage, the in-sync replicas stand for the next leader. */
-  private static EmptiedLog withLeader(PartitionReading reading, LogReading emptied) {
+  /**
+   * During an outage, the in-sync replicas stand for the next leader.
+   *
+   * @param ledFrom the leader's start if the reading does not show it
+   */
+  private static EmptiedLog withLeader(PartitionReading reading, LogReading emptied, long ledFrom) {
     List<Integer> leaders =
         reading.leader().isPresent() ? List.of(reading.leader().getAsInt()) : reading.inSync();
     long start =
@@ -37,7 +45,7 @@ final class EmptiedLogs {
             .filter(log -> leaders.contains(log.broker()))
             .mapToLong(LogReading::start)
             .max()
-            .orElse(emptied.end());
+            .orElse(ledFrom);
     int epoch = reading.leaderEpoch() + (reading.leader().isPresent() ? 0 : 1);
     return new EmptiedLog(
         reading.id(), reading.topicId(), emptied.broker(), emptied.end(), start, epoch);

@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.EmptiedLog;
 import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.KnownFlaws;
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.ArrayList;
@@ -72,8 +73,10 @@ public final class FlawedReplicas {
   }
 
   /** Returns the logs of a partition that may skip records, or may have done so unseen. */
-  public synchronized List<EmptiedLog> emptied(TopicPartition id) {
-    return emptied.of(id);
+  public synchronized List<EmptiedLog> emptied(PartitionHealth partition) {
+    return emptied.of(partition.id()).stream()
+        .filter(log -> log.topicId().equals(partition.topicId()))
+        .toList();
   }
 
   synchronized KnownFlaws known() {

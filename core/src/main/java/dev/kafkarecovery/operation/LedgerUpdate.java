@@ -162,8 +162,7 @@ public record LedgerUpdate(RecoveryContext context) {
       brokers.retainAll(live);
       partition.down().forEach(brokers::remove);
       boolean mayHaveSkipped =
-          history.observations().hints().flawed().emptied(id).stream()
-              .anyMatch(log -> log.topicId().equals(partition.topicId()));
+          !history.observations().hints().flawed().emptied(partition).isEmpty();
       if (mayHaveSkipped || question.dueFor(partition, brokers, electionsListed)) {
         epochs.put(
             id,
@@ -243,7 +242,7 @@ public record LedgerUpdate(RecoveryContext context) {
       }
     }
     List<FlawedReplica> diverged = new ArrayList<>();
-    List<EmptiedLog> emptied = history.observations().hints().flawed().emptied(partition.id());
+    List<EmptiedLog> emptied = history.observations().hints().flawed().emptied(partition);
     for (EmptiedLog earlier : emptied) {
       if (following.contains(earlier.broker())
           && !followers.compareStart(partition, log, earlier, diverged::add)) {
