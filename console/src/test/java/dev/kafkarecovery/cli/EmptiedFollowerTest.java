@@ -123,6 +123,24 @@ final class EmptiedFollowerTest {
         .isEqualTo(unknown);
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, 15, false", "true, 20, true", "false, 20, false"})
+  void a_purge_is_no_skip_while_it_is_down_or_once_it_is_replaced(
+      boolean assigned, long start, boolean unknown) {
+    rig.cluster.put(partition("pay", 0).alive(1, "0:10").onDisk(2, 20, "").isr(2));
+    assertThat(rig.tools.verb("elect --all-offline-partitions --yes --salvage-dir none").status())
+        .isZero();
+    rig.cluster.logs(
+        (id, broker, offset, bytes) ->
+            Observed.known(new LogChunk(RestoreRig.plain(2, start, "a").buffer(), start, 40)));
+    Partitions led = partition("pay", 0).alive(1, start, "2:40").leader(1).isr(1).passedOn(2);
+    rig.cluster.put(assigned ? led.dead(2) : led);
+
+    assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
+    assertThat(rig.tools.verb("report --output json").tree().toString().contains("REPLICA_FLAWED"))
+        .isEqualTo(unknown);
+  }
+
   @Test
   void it_is_not_read_if_the_leader_has_deleted_the_same_records() {
     elect(pay(20, "2:40"));

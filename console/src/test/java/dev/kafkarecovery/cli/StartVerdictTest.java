@@ -421,15 +421,19 @@ final class StartVerdictTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"20, KEEP_DOWN", "30, SAFE"})
+  @CsvSource({"20, 40, KEEP_DOWN", "30, 40, SAFE", "10, 10, KEEP_DOWN"})
   void emptied_log_stays_down_if_it_has_followed_unseen_before_another_outage(
-      long start, String verdict) throws IOException {
+      long start, long end, String verdict) throws IOException {
     broker.rig.fake.put(partition("orders", 0).onDisk(2, "0:10").alive(3, 20, "").isr(2));
     broker.check();
     broker.rig.fake.put(partition("orders", 0).dead(1).alive(3, 20, "").isr(1).passedOn(1));
     broker.check();
 
-    broker.put(partition("orders", 0).alive(2, "2:40").dead(3).isr(3)).startAt(start).fill(2, 40);
+    DiskFolder.Log log = broker.put(partition("orders", 0).alive(2, "2:" + end).dead(3).isr(3));
+    log.startAt(start);
+    if (start < end) {
+      log.fill(2, end);
+    }
 
     assertThat(broker.verdict()).isEqualTo(verdict);
   }

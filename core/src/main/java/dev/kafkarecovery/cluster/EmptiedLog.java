@@ -39,8 +39,10 @@ public record EmptiedLog(
    */
   public Optional<FlawedReplica> passedOn(PartitionHealth partition, long leaderStart) {
     int changes = partition.leader() == broker ? 1 : 2;
-    return partition.leaderEpoch() - ledIn < changes
-        ? Optional.empty()
-        : skipped(partition.leader(), leaderStart, ReplicaLog.NO_EPOCH);
+    // A broker that is down has probably not run, so only its own end points to it.
+    boolean mayHaveRun = !partition.down().contains(broker) || leaderStart == end;
+    return mayHaveRun && partition.leaderEpoch() - ledIn >= changes
+        ? skipped(partition.leader(), leaderStart, ReplicaLog.NO_EPOCH)
+        : Optional.empty();
   }
 }

@@ -14,7 +14,8 @@ public record KnownFlaws(
   public Optional<LogFlaw> before(PartitionState partition, int broker, ReplicaLog log) {
     List<FlawedReplica> flaws = new ArrayList<>(found.getOrDefault(partition.id(), List.of()));
     for (EmptiedLog earlier : emptied.getOrDefault(partition.id(), List.of())) {
-      if (!log.empty()) {
+      boolean hasFollowed = !log.empty() || partition.wasInSync(broker);
+      if (hasFollowed) {
         earlier.skipped(earlier.broker(), log.startOffset(), earlier.ledIn()).ifPresent(flaws::add);
       }
     }

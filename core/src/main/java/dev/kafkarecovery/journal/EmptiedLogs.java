@@ -23,7 +23,14 @@ final class EmptiedLogs {
           logs.stream().filter(known -> known.broker() == log.broker()).findFirst();
       if (log.emptied()) {
         earlier.ifPresent(logs::remove);
-        logs.add(withLeader(reading, log, earlier.map(EmptiedLog::ledFrom).orElse(log.end())));
+        EmptiedLog now = withLeader(reading, log);
+        // The logs of a later outage may begin late because this one has followed or led.
+        if (earlier.isPresent()
+            && reading.leader().isEmpty()
+            && earlier.get().ledFrom() < now.ledFrom()) {
+          now = now.ledFrom(earlier.get().ledFrom(), earlier.get().ledIn());
+        }
+        logs.add(now);
       } else {
         // A log that begins as early as its leader's has been copied again.
         earlier.filter(known -> log.start() <= known.ledFrom()).ifPresent(logs::remove);
@@ -32,12 +39,8 @@ final class EmptiedLogs {
     put(reading.id(), logs);
   }
 
-  /**
-   * During an outage, the in-sync replicas stand for the next leader.
-   *
-   * @param ledFrom the leader's start if the reading does not show it
-   */
-  private static EmptiedLog withLeader(PartitionReading reading, LogReading emptied, long ledFrom) {
+  /** During an outage, the in-sync replicas stand for the next leader. */
+  private static EmptiedLog withLeader(PartitionReading reading, LogReading emptied) {
     List<Integer> leaders =
         reading.leader().isPresent() ? List.of(reading.leader().getAsInt()) : reading.inSync();
     long start =
@@ -45,7 +48,7 @@ final class EmptiedLogs {
             .filter(log -> leaders.contains(log.broker()))
             .mapToLong(LogReading::start)
             .max()
-            .orElse(ledFrom);
+            .orElse(emptied.end());
     int epoch = reading.leaderEpoch() + (reading.leader().isPresent() ? 0 : 1);
     return new EmptiedLog(
         reading.id(), reading.topicId(), emptied.broker(), emptied.end(), start, epoch);
