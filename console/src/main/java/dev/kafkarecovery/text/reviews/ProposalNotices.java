@@ -210,16 +210,16 @@ public final class ProposalNotices {
             ? Words.size(logs.stream().mapToLong(log -> log.bytes().orElseThrow()).sum())
             : "size unknown";
     String headline =
-        "%s cannot be compared, and %s %s (%s)"
+        "%s %s %s (%s)"
             .formatted(
-                Words.count(logs.size(), "log"),
+                Words.count(logs.size(), "incomparable log"),
                 Words.are(logs.size()),
                 proposal.salvageDirectory().isPresent() ? "saved whole" : "not saved",
                 size);
     return Optional.of(
         new Notice(
             headline,
-            "%s: %s. Such a log may be truncated anywhere."
+            "%s: %s. Such a log cannot be compared with the new leader's, and may be truncated anywhere."
                 .formatted(headline, Words.partitions(ids)),
             ids));
   }
