@@ -136,7 +136,7 @@ final class EmptiedFollowerTest {
     Partitions led = partition("pay", 0).alive(1, start, "2:40").leader(1).isr(1).passedOn(2);
     rig.cluster.put(assigned ? led.dead(2) : led);
 
-    assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
+    assertThat(findings()).doesNotContain("REPLICAS_FLAWED", "HOLES_UNSAVED");
     assertThat(rig.tools.verb("report --output json").tree().toString().contains("REPLICA_FLAWED"))
         .isEqualTo(unknown);
   }

@@ -269,6 +269,12 @@ public final class SalvageLedger {
     return accountOf(id).nothingToSave(broker);
   }
 
+  /** Whether a replica was read without any of these offsets, and has not followed since. */
+  public boolean lacks(TopicPartition id, int broker, long from, long to) {
+    Optional<OffsetSet> held = accountOf(id).statuses().ledger().heldBy(broker);
+    return held.isPresent() && held.get().from(from).before(to).isEmpty();
+  }
+
   /** Returns the offset up to which the leader of this epoch was shown to have a tail's records. */
   public long servedUntil(LogTail tail, int leaderEpoch) {
     LeaderQuestion asked = question(tail.id()).orElse(null);

@@ -14,8 +14,8 @@ import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.operation.RecoveryContext;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +61,7 @@ public record FlawedReplicaCheck(RecoveryContext context) {
       for (int broker : removed ? List.<Integer>of() : lacking) {
         if (!lacking.containsAll(partition.isr())) {
           replaceable.add(left.on(broker));
-        } else if (broker == partition.leader() && mayBeOnDisk(partition, disks.values())) {
+        } else if (broker == partition.leader() && mayBeOnDisk(left, partition, disks, history)) {
           onlyOnDisks.add(left.on(broker));
         }
         if (known.stream().noneMatch(left.on(broker)::samePlace)) {
@@ -89,11 +89,20 @@ public record FlawedReplicaCheck(RecoveryContext context) {
     return context.withEvents(history, List.copyOf(news), found::notJournalled);
   }
 
-  /** Whether a replica is down, or a supplied disk has the log of a former one. */
+  /** Whether a replica that is down, or a former one on a supplied disk, may have the records. */
   private static boolean mayBeOnDisk(
-      PartitionHealth partition, Collection<Set<TopicPartition>> disks) {
-    return !partition.down().isEmpty()
-        || disks.stream().anyMatch(logs -> logs.contains(partition.id()));
+      FlawedReplica flaw,
+      PartitionHealth partition,
+      Map<Integer, Set<TopicPartition>> disks,
+      IncidentHistory history) {
+    Set<Integer> stopped = new HashSet<>(partition.down());
+    for (Map.Entry<Integer, Set<TopicPartition>> disk : disks.entrySet()) {
+      if (disk.getValue().contains(partition.id())) {
+        stopped.add(disk.getKey());
+      }
+    }
+    stopped.removeIf(broker -> history.salvage().lacks(flaw.id(), broker, flaw.from(), flaw.to()));
+    return !stopped.isEmpty();
   }
 
   private static List<Integer> lacking(
