@@ -8,7 +8,6 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.fake.Partitions;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,39 +44,31 @@ final class EmptiedFollowerTest {
     rig.cluster.put(offline.leader(1).isr(1, 2).passedOn(1));
   }
 
-  private List<String> findings() {
-    return rig.tools
-        .verb("check --output json")
-        .tree()
-        .at("/result/findings")
-        .findValuesAsText("kind");
-  }
-
   @Test
   void a_check_names_it_after_an_election_until_it_is_replaced() {
     elect(pay(0, "0:10 2:40"));
-    assertThat(findings()).contains("REPLICAS_FLAWED");
+    assertThat(rig.tools.findings()).contains("REPLICAS_FLAWED");
 
     followerStart = 0;
 
-    assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
+    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
   }
 
   @Test
   void it_is_named_only_once_it_has_followed_a_shorter_leader() {
     elect(pay(0, "0:10 2:15"));
-    assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
+    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
 
     followerStart = 15;
 
-    assertThat(findings()).contains("REPLICAS_FLAWED");
+    assertThat(rig.tools.findings()).contains("REPLICAS_FLAWED");
   }
 
   @ParameterizedTest
   @CsvSource({"0, false", "20, true", "30, false"})
   void after_a_return_it_is_named_if_it_still_begins_where_it_was_empty(long start, boolean named) {
     rig.cluster.put(partition("pay", 0).dead(1).alive(2, 20, "").isr(1));
-    assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
+    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
     followerStart = start;
 
     rig.cluster.put(
@@ -88,7 +79,7 @@ final class EmptiedFollowerTest {
             .isr(1, 2)
             .passedOn(1));
 
-    assertThat(findings().contains("REPLICAS_FLAWED")).isEqualTo(named);
+    assertThat(rig.tools.findings().contains("REPLICAS_FLAWED")).isEqualTo(named);
   }
 
   @ParameterizedTest
@@ -118,7 +109,34 @@ final class EmptiedFollowerTest {
             .isr(1, 2)
             .passedOn(changes - 1));
 
-    assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
+    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
+    assertThat(rig.tools.verb("report --output json").tree().toString().contains("REPLICA_FLAWED"))
+        .isEqualTo(unknown);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 0, false", "0, 1, true", "20, 1, false"})
+  void the_loss_is_unknown_if_it_was_in_sync_and_may_have_followed_a_stale_leader(
+      long staleStart, int changes, boolean unknown) {
+    rig.cluster.put(
+        partition("pay", 0)
+            .alive(1, staleStart, staleStart == 0 ? "0:10" : "")
+            .onDisk(2, 20, "")
+            .isr(2)
+            .passedOn(1));
+    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
+    rig.cluster.logs(
+        (id, broker, offset, bytes) ->
+            Observed.known(new LogChunk(RestoreRig.plain(3, 20, "a").buffer(), 20, 40)));
+    rig.cluster.put(
+        partition("pay", 0)
+            .alive(1, 20, "3:40")
+            .alive(2, 20, "3:40")
+            .leader(2)
+            .isr(1, 2)
+            .passedOn(changes - 1));
+
+    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
     assertThat(rig.tools.verb("report --output json").tree().toString().contains("REPLICA_FLAWED"))
         .isEqualTo(unknown);
   }
@@ -136,7 +154,7 @@ final class EmptiedFollowerTest {
     Partitions led = partition("pay", 0).alive(1, start, "2:40").leader(1).isr(1).passedOn(2);
     rig.cluster.put(assigned ? led.dead(2) : led);
 
-    assertThat(findings()).doesNotContain("REPLICAS_FLAWED", "HOLES_UNSAVED");
+    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED", "HOLES_UNSAVED");
     assertThat(rig.tools.verb("report --output json").tree().toString().contains("REPLICA_FLAWED"))
         .isEqualTo(unknown);
   }
@@ -145,7 +163,7 @@ final class EmptiedFollowerTest {
   void it_is_not_read_if_the_leader_has_deleted_the_same_records() {
     elect(pay(20, "2:40"));
 
-    assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
+    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
     assertThat(fetchesFromFollower).isZero();
   }
 }

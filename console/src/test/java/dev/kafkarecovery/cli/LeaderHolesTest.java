@@ -165,7 +165,7 @@ final class LeaderHolesTest {
     HeadlessConsole console = rig.console("--log-dirs", "3=@data", "--lost-brokers", "3");
     assertThat(console.select("Verify leaders")).doesNotContain("can be released");
     console.press("c", "y");
-    assertThat(findings()).contains("UNSAVED_RECORDS");
+    assertThat(rig.tools.findings()).contains("UNSAVED_RECORDS");
     assertThat(records()).isEqualTo(17);
   }
 
@@ -281,12 +281,12 @@ final class LeaderHolesTest {
     Partitions back = partition("pay", 0).alive(1, "0:10 2:30").alive(3, "0:10 2:30").leader(1);
     if (!atOnce) {
       rig.cluster.put(back.isr(1));
-      assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
+      assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
     }
 
     rig.cluster.put(back.isr(1, 3));
 
-    assertThat(findings().contains("REPLICAS_FLAWED")).isEqualTo(keeps);
+    assertThat(rig.tools.findings().contains("REPLICAS_FLAWED")).isEqualTo(keeps);
   }
 
   @Test
@@ -304,11 +304,11 @@ final class LeaderHolesTest {
           return Observed.known(new LogChunk(RestoreRig.plain(epoch, offset, "a").buffer(), 0, 30));
         });
     refused = true;
-    assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
+    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
 
     refused = false;
 
-    assertThat(findings()).contains("REPLICAS_FLAWED");
+    assertThat(rig.tools.findings()).contains("REPLICAS_FLAWED");
   }
 
   @Test
@@ -323,7 +323,7 @@ final class LeaderHolesTest {
     }
     assertThat(rig.tools.verb("restore @saved --yes --new-timestamps").status()).isZero();
     assertThat(leader.produced(RestoreRig.PAY)).isEmpty();
-    assertThat(findings()).doesNotContain("NOT_RESTORED");
+    assertThat(rig.tools.findings()).doesNotContain("NOT_RESTORED");
     rig.cluster.logs(
         (id, broker, offset, bytes) -> {
           int epoch = offset < 10 || broker == 1 ? 0 : 2;
@@ -337,12 +337,12 @@ final class LeaderHolesTest {
             .leader(1)
             .isr(1, 2)
             .passedOn(3));
-    assertThat(findings()).contains("REPLICAS_FLAWED");
+    assertThat(rig.tools.findings()).contains("REPLICAS_FLAWED");
 
     rig.cluster.put(
         partition("pay", 0).dead(1).alive(2, "0:10 2:30").dead(3).leader(2).isr(2).passedOn(4));
 
-    assertThat(findings()).contains("NOT_RESTORED");
+    assertThat(rig.tools.findings()).contains("NOT_RESTORED");
   }
 
   @ParameterizedTest
@@ -412,7 +412,7 @@ final class LeaderHolesTest {
     addFollowerFrom(0);
     followerDiffers = true;
     assertThat(save("--verify-leaders").at("/volumes/0/state").asText()).isNotEqualTo("RELEASABLE");
-    assertThat(findings()).contains("REPLICAS_FLAWED");
+    assertThat(rig.tools.findings()).contains("REPLICAS_FLAWED");
 
     followerDiffers = false;
     assertThat(save("--verify-leaders").at("/volumes/0/state").asText()).isEqualTo("RELEASABLE");
@@ -449,14 +449,14 @@ final class LeaderHolesTest {
     withHole.add(2);
     addFollowerFrom(0);
     assertThat(records("--verify-leaders")).isEqualTo(10);
-    assertThat(findings()).contains("REPLICAS_FLAWED");
+    assertThat(rig.tools.findings()).contains("REPLICAS_FLAWED");
 
     refused = true;
-    assertThat(findings()).contains("REPLICAS_FLAWED");
+    assertThat(rig.tools.findings()).contains("REPLICAS_FLAWED");
 
     refused = false;
     withHole.clear();
-    assertThat(findings()).doesNotContain("REPLICAS_FLAWED");
+    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
   }
 
   @ParameterizedTest
@@ -466,13 +466,13 @@ final class LeaderHolesTest {
     keys = "abcdefghij";
     addFollowerFrom(0);
     assertThat(records("--verify-leaders")).isEqualTo(17);
-    assertThat(findings()).contains("REPLICAS_FLAWED");
+    assertThat(rig.tools.findings()).contains("REPLICAS_FLAWED");
 
     withHole.add(2);
-    assertThat(findings()).contains("HOLES_UNSAVED");
+    assertThat(rig.tools.findings()).contains("HOLES_UNSAVED");
 
     assertThat(records("--verify-leaders")).isEqualTo(17);
-    assertThat(findings()).doesNotContain("REPLICAS_FLAWED", "HOLES_UNSAVED");
+    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED", "HOLES_UNSAVED");
   }
 
   @Test
@@ -534,14 +534,6 @@ final class LeaderHolesTest {
     JsonNode check = rig.tools.verb("check --log-dirs 3=@data --output json").tree();
 
     assertThat(check.at("/result/findings").findValuesAsText("kind")).contains("HOLES_UNSAVED");
-  }
-
-  private List<String> findings() {
-    return rig.tools
-        .verb("check --output json")
-        .tree()
-        .at("/result/findings")
-        .findValuesAsText("kind");
   }
 
   @Test
@@ -622,10 +614,10 @@ final class LeaderHolesTest {
     assertThat(records("--verify-leaders")).isEqualTo(10);
     rig.cluster.put(partition("pay", 0).alive(2, 4, "0:10").onDisk(3, "0:4").leader(2).isr(2));
     rig.cluster.lead(RestoreRig.PAY, OptionalInt.of(2));
-    assertThat(findings()).contains("HOLES_UNSAVED");
+    assertThat(rig.tools.findings()).contains("HOLES_UNSAVED");
 
     Rig.Run save = rig.tools.verb("save @head --log-dirs 3=@data --verify-leaders");
-    assertThat(findings()).as(save.out() + save.err()).doesNotContain("HOLES_UNSAVED");
+    assertThat(rig.tools.findings()).as(save.out() + save.err()).doesNotContain("HOLES_UNSAVED");
     assertThat(SalvageContents.read(folder.resolve("head")).ranges())
         .map(SavedRange::records)
         .containsExactly(4L);

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cluster.Observed;
-import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.DiskFolder;
+import dev.kafkarecovery.node.disk.KafkaFiles;
 import dev.kafkarecovery.text.AdviceLine;
 import dev.kafkarecovery.text.ShellWord;
 import dev.kafkarecovery.text.shell.RemedyScript;
@@ -19,8 +19,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -210,29 +208,34 @@ final class RemedyTest {
     assertThat(times).doesNotExist();
   }
 
+  @ParameterizedTest
+  @CsvSource({"1234, true", "0, false"})
+  void directory_of_root_goes_to_the_user_that_last_wrote_another(int writer, boolean repaired)
+      throws Exception {
+    assumeTrue(broker.sh("[ $(id -u) = 0 ]") == 0);
+    DiskFolder other =
+        new DiskFolder(broker.disk.directory.resolveSibling("other"), 3, FakeCluster.ID);
+    Partitions pay = partition("pay", 0).alive(2, "0:130").dead(3).isr(3);
+    broker.rig.fake.put(pay);
+    other.log(pay.build()).fill(0, 150);
+    String checkpoint = "host/other/" + KafkaFiles.HIGH_WATERMARKS;
+    assertThat(
+            broker.sh(
+                "printf '0\\n0\\n' >%s; chown -R 1234 host/other; chown %d %1$s"
+                    .formatted(checkpoint, writer)))
+        .isZero();
+
+    JsonNode advice = broker.advice("--log-dirs=3=" + other.directory);
+
+    assertThat(advice.at("/remedy/script").asText().contains("chown -hR 1234 "))
+        .isEqualTo(repaired);
+  }
+
   @Test
   void stray_log_is_not_to_be_fixed_by_hand_while_its_script_waits_for_an_election()
       throws Exception {
     Files.move(log.folder, broker.file(STRAY));
-    Optional<Replica.Storage> stray =
-        Optional.of(
-            new Replica.Storage(
-                "/d",
-                1,
-                Optional.of("a stray"),
-                Optional.empty(),
-                Optional.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
-                Optional.empty()));
-    broker.rig.fake.put(
-        partition("orders", 0)
-            .alive(2, "0:130")
-            .onDisk(3, "0:150")
-            .with(replica -> replica.withStorage(stray))
-            .isr(3));
+    broker.rig.fake.put(partition("orders", 0).alive(2, "0:130").stray(3, "0:150").isr(3));
     broker.put(partition("short", 0).alive(2, "0:150").onDisk(3, "0:100").isr(3)).fill(0, 100);
 
     JsonNode check =

@@ -391,12 +391,12 @@ final class RestoreOriginsTest extends RestoreFixture {
     if (sinceThen != null) {
       incident.leaderGets(RestoreRig.marker(9, 13, 7, sinceThen));
     }
-    assertThat(findings()).contains("NOT_RESTORED");
+    assertThat(incident.rig.tools.findings()).contains("NOT_RESTORED");
 
     assertThat(incident.produce().status()).isEqualTo(status);
 
     assertThat(incident.restored()).isEqualTo(restored);
-    assertThat(findings().contains("NOT_RESTORED")).isEqualTo(sinceThen == null);
+    assertThat(incident.rig.tools.findings().contains("NOT_RESTORED")).isEqualTo(sinceThen == null);
   }
 
   @Test
@@ -431,12 +431,12 @@ final class RestoreOriginsTest extends RestoreFixture {
     if (sinceThen != null) {
       incident.leaderGets(RestoreRig.marker(9, 15, 7, sinceThen));
     }
-    assertThat(findings()).contains("NOT_RESTORED");
+    assertThat(incident.rig.tools.findings()).contains("NOT_RESTORED");
 
     assertThat(incident.produce("--skip-abandoned").status()).isEqualTo(status);
 
     assertThat(incident.restored()).isEqualTo(restored);
-    assertThat(findings().contains("NOT_RESTORED")).isEqualTo(sinceThen == null);
+    assertThat(incident.rig.tools.findings().contains("NOT_RESTORED")).isEqualTo(sinceThen == null);
   }
 
   @ParameterizedTest
@@ -585,15 +585,5 @@ final class RestoreOriginsTest extends RestoreFixture {
     incident.produce();
 
     assertThat(incident.restored()).isEqualTo("a b");
-  }
-
-  private List<String> findings() {
-    return incident
-        .rig
-        .tools
-        .verb("check --output json")
-        .tree()
-        .at("/result/findings")
-        .findValuesAsText("kind");
   }
 }

@@ -142,6 +142,11 @@ final class Rig {
     return program("kafka-recovery", OperationRig.with(words.split(" ", -1), arguments));
   }
 
+  /** Returns the kinds of a check's findings. */
+  List<String> findings() {
+    return verb("check --output json").tree().at("/result/findings").findValuesAsText("kind");
+  }
+
   /** Runs a program of bin/. */
   Run program(String name, String... arguments) {
     return name.equals("kafka-recovery")

@@ -18,7 +18,6 @@ import dev.kafkarecovery.salvage.SavedRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,10 +62,6 @@ final class SaveSourcesTest {
   private void declareLost(int broker) {
     new IncidentLog(Journals.store(null, rig.environment()), FakeCluster.ID)
         .record(IncidentEvent.Declared.lost(Set.of(broker)));
-  }
-
-  private List<String> findings() {
-    return rig.verb("check --output json").tree().at("/result/findings").findValuesAsText("kind");
   }
 
   @ParameterizedTest
@@ -163,7 +158,7 @@ final class SaveSourcesTest {
   void a_read_only_save_saves_and_journals() {
     rig.file("config/kafka-recovery-console/config.properties", "read-only=true");
     assertThat(save("--read-only").at("/result/contents/records").asInt()).isEqualTo(10);
-    assertThat(findings()).contains("NOT_RESTORED");
+    assertThat(rig.findings()).contains("NOT_RESTORED");
   }
 
   @ParameterizedTest
@@ -199,9 +194,9 @@ final class SaveSourcesTest {
     Path topicId = disk.directory.resolve("pay-0/partition.metadata");
     Path aside = Files.move(topicId, folder.resolve("aside"));
     save("--whole-logs", "--dry-run");
-    assertThat(findings()).doesNotContain("UNSAVED_FOLDERS");
+    assertThat(rig.findings()).doesNotContain("UNSAVED_FOLDERS");
     assertThat(save("--whole-logs").get("exitStatus").asInt()).isEqualTo(1);
-    assertThat(findings()).contains("UNSAVED_FOLDERS");
+    assertThat(rig.findings()).contains("UNSAVED_FOLDERS");
     assertThat(rig.verb("check").out()).contains("old/data/pay-0 on broker 3");
 
     if (dismissed) {
@@ -211,7 +206,7 @@ final class SaveSourcesTest {
       save("--whole-logs");
     }
 
-    assertThat(findings()).doesNotContain("UNSAVED_FOLDERS", "NOT_RESTORED");
+    assertThat(rig.findings()).doesNotContain("UNSAVED_FOLDERS", "NOT_RESTORED");
   }
 
   @Test

@@ -438,6 +438,38 @@ final class StartVerdictTest {
     assertThat(broker.verdict()).isEqualTo(verdict);
   }
 
+  @ParameterizedTest
+  @CsvSource({"0:10 2:40, KEEP_DOWN", "0:10, SAVE_FIRST"})
+  void emptied_last_leader_stays_down_if_a_stale_replica_has_led_unseen(
+      String stale, String verdict) throws IOException {
+    broker.rig.fake.put(partition("orders", 0).alive(2, "0:10").onDisk(3, 20, "").isr(3));
+    broker.check();
+
+    broker
+        .put(partition("orders", 0).alive(2, stale).dead(3).isr(3).passedOn(2))
+        .startAt(20)
+        .fill(2, 40);
+
+    assertThat(broker.verdict()).isEqualTo(verdict);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, true", "0, false"})
+  void the_step_that_starts_the_last_leader_names_a_live_log_that_would_skip_its_records(
+      long emptiedAt, boolean named) throws IOException {
+    broker.put(partition("orders", 0).alive(2, emptiedAt, "").dead(3).isr(3)).fill(0, 40);
+
+    JsonNode step =
+        broker
+            .rig
+            .verb("check --output json", "--log-dirs=3=" + broker.disk.directory)
+            .tree()
+            .at("/steps/0");
+
+    assertThat(step.get("action").asText()).isEqualTo("START");
+    assertThat(step.get("text").asText().contains("orders-0")).isEqualTo(named);
+  }
+
   private Path logWithHole(Partitions partition) throws IOException {
     DiskFolder.Log log = broker.put(partition).fill(0, 50).roll().fill(0, 100);
     Files.write(log.segment(), new byte[0]);

@@ -94,6 +94,8 @@ final class AdviceHost implements AutoCloseable {
     words.addAll(List.of("unshare", "--mount"));
     if (draw.has(Condition.PID_NAMESPACE)) {
       words.addAll(List.of("--pid", "--kill-child", "--mount-proc"));
+      // A shell that is the first process has a container of its own, whose files end with it.
+      words.addAll(List.of("timeout", "--foreground", "0"));
     }
     return words;
   }

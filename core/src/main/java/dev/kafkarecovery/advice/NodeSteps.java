@@ -198,11 +198,7 @@ record NodeSteps(
   private boolean isNeeded(int id) {
     for (StartAdvice other : nodes.values()) {
       for (StartRisk risk : other.outcome().risks()) {
-        boolean waits =
-            risk.kind() == StartRisk.Kind.TRUNCATES_STOPPED
-                || risk.kind() == StartRisk.Kind.BETTER_LOG_STOPPED
-                || risk.kind() == StartRisk.Kind.EMPTIED_AWAITS_LEADER;
-        if (waits && risk.brokers().contains(id)) {
+        if (risk.kind().awaitsBrokers() && risk.brokers().contains(id)) {
           return true;
         }
       }

@@ -9,11 +9,52 @@ import java.util.OptionalInt;
  *
  * @param ledFrom where the log of the latest leader began; {@code end} if that is unknown
  * @param ledIn the epoch of that leader
+ * @param electableFrom where the earliest log began that an unclean election could have chosen in
+ *     place of that leader
  */
 public record EmptiedLog(
-    TopicPartition id, String topicId, int broker, long end, long ledFrom, int ledIn) {
+    TopicPartition id,
+    String topicId,
+    int broker,
+    long end,
+    long ledFrom,
+    int ledIn,
+    long electableFrom) {
   public EmptiedLog ledFrom(long offset, int leaderEpoch) {
-    return new EmptiedLog(id, topicId, broker, end, offset, leaderEpoch);
+    return new EmptiedLog(id, topicId, broker, end, offset, leaderEpoch, offset);
+  }
+
+  public EmptiedLog afterUncleanElection() {
+    return ledFrom(electableFrom, ledIn);
+  }
+
+  /** Whether an unclean election would have made it skip more than the expected leader does. */
+  public boolean dependsOnElection() {
+    return electableFrom < ledFrom;
+  }
+
+  /**
+   * Returns this with what a later log of the partition shows. One that begins early, and was
+   * written since the outage, is that of a stale leader or its follower.
+   */
+  public EmptiedLog beside(long start, int lastEpoch) {
+    boolean staleLeader = dependsOnElection() && start < ledFrom && lastEpoch >= ledIn;
+    return staleLeader ? afterUncleanElection() : this;
+  }
+
+  /** Returns this with the earlier leaders of a reading that no check has followed. */
+  public EmptiedLog after(EmptiedLog earlier) {
+    if (ledFrom <= earlier.ledFrom && electableFrom <= earlier.electableFrom) {
+      return this;
+    }
+    return new EmptiedLog(
+        id,
+        topicId,
+        broker,
+        end,
+        Math.min(ledFrom, earlier.ledFrom),
+        earlier.ledIn,
+        Math.min(electableFrom, earlier.electableFrom));
   }
 
   /** Returns the flaw of a replica that has this log's late start, if an offset is such a start. */

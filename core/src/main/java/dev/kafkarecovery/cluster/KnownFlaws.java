@@ -16,7 +16,9 @@ public record KnownFlaws(
     for (EmptiedLog earlier : emptied.getOrDefault(partition.id(), List.of())) {
       boolean hasFollowed = !log.empty() || partition.wasInSync(broker);
       if (hasFollowed) {
-        earlier.skipped(earlier.broker(), log.startOffset(), earlier.ledIn()).ifPresent(flaws::add);
+        beside(partition, earlier)
+            .skipped(earlier.broker(), log.startOffset(), earlier.ledIn())
+            .ifPresent(flaws::add);
       }
     }
     for (FlawedReplica flaw : flaws) {
@@ -26,5 +28,21 @@ public record KnownFlaws(
       }
     }
     return Optional.empty();
+  }
+
+  /** Whether one replica's log can show a hole in another's. */
+  public boolean dependOnOtherLogs(TopicPartition id) {
+    return emptied.getOrDefault(id, List.of()).stream().anyMatch(EmptiedLog::dependsOnElection);
+  }
+
+  private static EmptiedLog beside(PartitionState partition, EmptiedLog earlier) {
+    EmptiedLog known = earlier;
+    for (Replica replica : partition.replicas()) {
+      Optional<ReplicaLog> log = replica.latestLog();
+      if (log.isPresent()) {
+        known = known.beside(log.get().startOffset(), log.get().lastEpoch());
+      }
+    }
+    return known;
   }
 }

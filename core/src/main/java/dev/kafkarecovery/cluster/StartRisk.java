@@ -138,6 +138,13 @@ public record StartRisk(
     public StartVerdict.Kind verdict() {
       return verdict;
     }
+
+    /** Whether the node has to stay down until the brokers that the risk names lead. */
+    public boolean awaitsBrokers() {
+      return this == TRUNCATES_STOPPED
+          || this == BETTER_LOG_STOPPED
+          || this == EMPTIED_AWAITS_LEADER;
+    }
   }
 
   public StartRisk {

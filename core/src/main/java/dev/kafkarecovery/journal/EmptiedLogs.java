@@ -1,6 +1,7 @@
 package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.cluster.EmptiedLog;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.ledger.LeaderAnswer;
 import dev.kafkarecovery.ledger.LogReading;
@@ -9,49 +10,62 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.TreeMap;
 
 /** The emptied logs that were read, until a check has compared them with a leader. */
 final class EmptiedLogs {
   private final Map<TopicPartition, List<EmptiedLog>> open = new HashMap<>();
 
   void take(PartitionReading reading) {
-    List<EmptiedLog> logs = new ArrayList<>(of(reading.id()));
-    logs.removeIf(log -> !log.topicId().equals(reading.topicId()));
-    for (LogReading log : reading.logs()) {
-      Optional<EmptiedLog> earlier =
-          logs.stream().filter(known -> known.broker() == log.broker()).findFirst();
-      if (log.emptied()) {
-        earlier.ifPresent(logs::remove);
-        EmptiedLog now = withLeader(reading, log);
-        // The logs of a later outage may begin late because this one has followed or led.
-        if (earlier.isPresent()
-            && reading.leader().isEmpty()
-            && earlier.get().ledFrom() < now.ledFrom()) {
-          now = now.ledFrom(earlier.get().ledFrom(), earlier.get().ledIn());
-        }
-        logs.add(now);
-      } else {
-        // A log that begins as early as its leader's has been copied again.
-        earlier.filter(known -> log.start() <= known.ledFrom()).ifPresent(logs::remove);
+    if (!open.containsKey(reading.id()) && reading.logs().stream().noneMatch(LogReading::emptied)) {
+      return;
+    }
+    Map<Integer, EmptiedLog> logs = new TreeMap<>();
+    for (EmptiedLog earlier : of(reading.id())) {
+      if (earlier.topicId().equals(reading.topicId())) {
+        logs.put(earlier.broker(), earlier);
       }
     }
-    put(reading.id(), logs);
+    for (LogReading log : reading.logs()) {
+      logs.replaceAll((broker, earlier) -> earlier.beside(log.start(), log.lastEpoch()));
+    }
+    for (LogReading log : reading.logs()) {
+      EmptiedLog earlier = logs.get(log.broker());
+      if (log.emptied()) {
+        EmptiedLog now = withLeader(reading, log);
+        // The logs of a later outage may begin late because this one has followed or led.
+        if (earlier != null && reading.leader().isEmpty()) {
+          now = now.after(earlier);
+        }
+        logs.put(log.broker(), now);
+      } else if (earlier != null && log.start() <= earlier.electableFrom()) {
+        // A log that begins as early as its leader's has been copied again.
+        logs.remove(log.broker());
+      }
+    }
+    put(reading.id(), List.copyOf(logs.values()));
   }
 
   /** During an outage, the in-sync replicas stand for the next leader. */
   private static EmptiedLog withLeader(PartitionReading reading, LogReading emptied) {
-    List<Integer> leaders =
-        reading.leader().isPresent() ? List.of(reading.leader().getAsInt()) : reading.inSync();
+    boolean offline = reading.leader().isEmpty();
+    List<Integer> leaders = offline ? reading.inSync() : List.of(reading.leader().getAsInt());
     long start =
         reading.logs().stream()
             .filter(log -> leaders.contains(log.broker()))
             .mapToLong(LogReading::start)
             .max()
             .orElse(emptied.end());
-    int epoch = reading.leaderEpoch() + (reading.leader().isPresent() ? 0 : 1);
+    long electable = start;
+    // Without the outage's epoch, no later log or leader can be told from those of that time.
+    if (offline && reading.leaderEpoch() != ReplicaLog.NO_EPOCH) {
+      for (LogReading log : reading.logs()) {
+        electable = Math.min(electable, log.start());
+      }
+    }
+    int epoch = reading.leaderEpoch() + (offline ? 1 : 0);
     return new EmptiedLog(
-        reading.id(), reading.topicId(), emptied.broker(), emptied.end(), start, epoch);
+        reading.id(), reading.topicId(), emptied.broker(), emptied.end(), start, epoch, electable);
   }
 
   void take(LeaderAnswer answer) {

@@ -260,7 +260,8 @@ public record LedgerUpdate(RecoveryContext context) {
         diverged.stream().anyMatch(flaw -> flaw.broker() == partition.leader());
     // Replacing this leader would bring nothing back, so its answer is final.
     for (EmptiedLog earlier : emptied) {
-      earlier.passedOn(partition, log.startOffset()).ifPresent(diverged::add);
+      EmptiedLog led = onlyReturns(history, answer) ? earlier : earlier.afterUncleanElection();
+      led.passedOn(partition, log.startOffset()).ifPresent(diverged::add);
     }
     List<IncidentEvent> news = new ArrayList<>();
     for (FlawedReplica flaw : diverged) {
@@ -274,5 +275,12 @@ public record LedgerUpdate(RecoveryContext context) {
       news.add(new IncidentEvent.Answered(confirmed));
     }
     return news;
+  }
+
+  /** Whether a metadata log shows that no outage of a partition ended in an unclean election. */
+  private static boolean onlyReturns(IncidentHistory history, LeaderAnswer answer) {
+    return answer.electionsListed()
+        && history.outages(answer.id()).stream()
+            .allMatch(outage -> outage.choice().isEmpty() && outage.external().isEmpty());
   }
 }

@@ -53,12 +53,8 @@ public record StartAdvice(
   /** Whether a script repairs it, and waits for no more than a save or for other leaders. */
   public boolean repairWaits() {
     return rehearsed.isPresent()
-        && outcome()
-            .without(StartRisk.Kind.TRUNCATES_OTHERS)
-            .without(StartRisk.Kind.TRUNCATES_STOPPED)
-            .without(StartRisk.Kind.BETTER_LOG_STOPPED)
-            .obstacles()
-            .isEmpty();
+        && outcome().without(StartRisk.Kind.TRUNCATES_OTHERS).obstacles().stream()
+            .allMatch(risk -> risk.kind().awaitsBrokers());
   }
 
   /** Whether its verdict speaks against a start. */

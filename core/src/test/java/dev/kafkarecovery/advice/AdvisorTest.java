@@ -12,7 +12,6 @@ import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
-import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
@@ -44,7 +43,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -406,25 +404,7 @@ final class AdvisorTest {
 
   @Test
   void a_log_that_cannot_be_fixed_leaves_the_election() {
-    Optional<Replica.Storage> stray =
-        Optional.of(
-            new Replica.Storage(
-                "/d",
-                1,
-                Optional.of("a stray"),
-                Optional.empty(),
-                Optional.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
-                OptionalLong.empty(),
-                Optional.empty(),
-                Optional.empty()));
-    cluster.put(
-        partition("a", 0)
-            .alive(1, "0:10")
-            .onDisk(3, "0:20")
-            .with(replica -> replica.withStorage(stray))
-            .isr(3));
+    cluster.put(partition("a", 0).alive(1, "0:10").stray(3, "0:20").isr(3));
     readDisk(3);
     assertThat(named(advise().steps())).startsWith("FIX_LOG [3]", "ELECT");
   }

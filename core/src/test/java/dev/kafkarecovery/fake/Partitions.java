@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
@@ -92,6 +93,23 @@ public final class Partitions {
                                     new Replica.Dated(0, 0),
                                     /* clean= */ false,
                                     OptionalLong.of(SOME_TIME_MS)))));
+  }
+
+  /** The same where the log is a stray one, which Kafka would not load. */
+  public Partitions stray(int broker, String epochs) {
+    Replica.Storage storage =
+        new Replica.Storage(
+            "/d",
+            1,
+            Optional.of("a stray"),
+            Optional.empty(),
+            Optional.empty(),
+            OptionalLong.empty(),
+            Optional.empty(),
+            OptionalLong.empty(),
+            Optional.empty(),
+            Optional.empty());
+    return onDisk(broker, epochs).with(replica -> replica.withStorage(Optional.of(storage)));
   }
 
   /** As if the controller had made so many dead brokers the leader after the last write. */

@@ -111,8 +111,12 @@ public record ReportText(IncidentReport report, String cluster) {
   }
 
   /** What the sums do not cover. */
-  public List<String> limits(RecordTotals net) {
-    List<String> limits = new ArrayList<>(UnknownLossText.of(RecordTotals.of(report.topics())));
+  private List<String> limits(RecordTotals net) {
+    return limits(net, UnknownLossText.of(RecordTotals.of(report.topics())));
+  }
+
+  private List<String> limits(RecordTotals net, List<String> unknowns) {
+    List<String> limits = new ArrayList<>(unknowns);
     suspected().ifPresent(limits::add);
     TopicText.abortMarkers(report.topics()).ifPresent(limits::add);
     recreated().ifPresent(limits::add);
@@ -123,6 +127,11 @@ public record ReportText(IncidentReport report, String cluster) {
       limits.add("The report is incomplete: see its notes.");
     }
     return limits;
+  }
+
+  /** What the sums do not cover, without the causes of unknown losses. */
+  public List<String> briefLimits(RecordTotals net) {
+    return limits(net, UnknownLossText.brief(RecordTotals.of(report.topics())).stream().toList());
   }
 
   private Optional<String> suspected() {

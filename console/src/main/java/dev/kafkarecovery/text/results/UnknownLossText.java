@@ -6,6 +6,8 @@ import dev.kafkarecovery.text.Words;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 
 /** Names what the sum could not count, and what would settle it. */
@@ -28,6 +30,15 @@ final class UnknownLossText {
     return byCause.values().stream()
         .map(loss -> "Unknown for %s: %s".formatted(Words.few(loss.topics(), 3), explanation(loss)))
         .toList();
+  }
+
+  /** Returns one sentence for all causes; empty if nothing is unknown. */
+  static Optional<String> brief(RecordTotals totals) {
+    Set<String> topics = new TreeSet<>();
+    totals.unknowns().forEach(loss -> topics.addAll(loss.topics()));
+    return topics.isEmpty()
+        ? Optional.empty()
+        : Optional.of("Unknown for %s: the report says why.".formatted(Words.few(topics, 3)));
   }
 
   private static String explanation(UnknownLoss loss) {

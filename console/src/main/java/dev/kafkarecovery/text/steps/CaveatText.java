@@ -59,6 +59,11 @@ record CaveatText(Advice advice, Step step) {
           "The disk does not show this fault, so the step stays until the next start. After the repair, go by the verdict on that start.");
     }
     sentences.add(suspectedElections());
+    if (step.action().starts() || step.action() == Action.WAIT) {
+      for (StartRisk risk : advice.risks(step.nodes(), StartRisk.Kind.EMPTY_FOLLOWER_SKIPS)) {
+        sentences.add(Words.capital(StartRiskText.reason(risk, /* noBlindStart= */ false)));
+      }
+    }
     ReleaseText.startOnCopy(advice, step).ifPresent(sentences::add);
     ReleaseText.discardedLogs(advice, step).ifPresent(sentences::add);
     sentences.addAll(ChangedIdText.caveats(advice, step));

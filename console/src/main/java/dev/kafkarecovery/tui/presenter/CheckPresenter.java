@@ -217,8 +217,7 @@ public final class CheckPresenter {
     RecordTotals net = report.net();
     ReportText text = new ReportText(report, "");
     RecordTotals internal = RecordTotals.of(report.topics(/* internal= */ true));
-    List<String> remarks = text.limits(net);
-
+    List<String> remarks = text.briefLimits(net);
     text.reminders(net).forEach(reminder -> remarks.add("To do: " + reminder));
     return new Result(net, internal, remarks);
   }

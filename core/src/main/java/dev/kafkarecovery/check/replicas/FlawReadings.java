@@ -123,8 +123,8 @@ final class FlawReadings {
     if (chunk == null) {
       return answer.equals(LogChunk.CORRUPT) ? Records.MISSING : Records.UNKNOWN;
     }
-    if (chunk.endOffset() == 0) {
-      // A log that was created again has no flaw. The ledger counts what it lacks.
+    if (chunk.endOffset() <= flaw.from()) {
+      // A log that was truncated or created again has no flaw. The ledger counts what it lacks.
       return Records.SERVED;
     }
     if (flaw.ownEpoch().isPresent() && chunk.startOffset() <= offset) {

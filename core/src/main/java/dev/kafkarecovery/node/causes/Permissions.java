@@ -43,10 +43,16 @@ record Permissions(Path path, long user, int count, List<FileOperation> operatio
     public List<DiskFault> find(ProbeInput evidence) {
       List<DiskFault> faults = new ArrayList<>();
       long user = evidence.user();
+      // A broker replaces this file in each of its directories every few seconds.
+      boolean ranAsUser =
+          evidence.directories().stream()
+              .map(directory -> directory.entries().get(KafkaFiles.HIGH_WATERMARKS))
+              .anyMatch(stat -> stat != null && stat.owner() == user);
       for (StorageDirectory directory : evidence.directories()) {
         // A broker that runs as root has written such a directory, and needs no permission.
         boolean runsAsRoot =
-            !directory.folders().isEmpty()
+            !ranAsUser
+                && !directory.folders().isEmpty()
                 && directory.folders().stream().allMatch(folder -> folder.stat().owner() == 0)
                 && !evidence.logged().contains(CAUSE);
         // A refusal speaks against the group's permissions, unless fsGroup has set them up.

@@ -89,8 +89,19 @@ record SnapshotLogs(
 
   private static PartitionState withLogs(
       PartitionState partition, Map<Integer, DiskReader> stopped, DiskHints hints) {
+    PartitionState read = withLogs(partition.replicas(), partition, stopped, hints);
+    return hints.flaws().dependOnOtherLogs(partition.id())
+        ? withLogs(partition.replicas(), read, stopped, hints)
+        : read;
+  }
+
+  private static PartitionState withLogs(
+      List<Replica> assigned,
+      PartitionState partition,
+      Map<Integer, DiskReader> stopped,
+      DiskHints hints) {
     List<Replica> replicas = new ArrayList<>();
-    for (Replica replica : partition.replicas()) {
+    for (Replica replica : assigned) {
       DiskReader reader = stopped.get(replica.broker());
       replicas.add(
           reader == null || replica.online()
@@ -98,7 +109,8 @@ record SnapshotLogs(
               : reader.describe(replica, partition, hints));
     }
     for (DiskReader reader : stopped.values()) {
-      if (!partition.offline() && partition.replica(reader.broker()).isEmpty()) {
+      if (!partition.offline()
+          && assigned.stream().noneMatch(own -> own.broker() == reader.broker())) {
         Replica former = reader.stopped().describe(reader.broker(), partition, hints);
         if (former.onDisk()) {
           replicas.add(former);
