@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.EmptiedLog;
 import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.KnownFlaws;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed;
@@ -31,6 +33,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Broker 3 is stopped, and its log directory is read. */
 final class BrokerDisksTest {
@@ -116,6 +120,31 @@ final class BrokerDisksTest {
       }
     }
     return offsets;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"2, ON_DISK_DAMAGED", "0, ON_DISK"})
+  void an_emptied_log_has_a_hole_if_another_disk_shows_a_stale_leader(
+      int staleEpoch, Replica.State state) throws Exception {
+    disk.log(P).startAt(20).fill(2, 40);
+    DiskFolder stale = new DiskFolder(folder.resolve("stale"), 4, "cluster-1");
+    stale.log(P).fill(0, 10).fill(staleEpoch, 15);
+    BrokerDisks disks =
+        LocalDisks.open(List.of(disk.directory.toString(), stale.directory.toString()));
+    EmptiedLog emptied = new EmptiedLog(P, DiskFolder.TOPIC_ID, 3, 20, 20, 2, 0);
+    disks.proofs().recallFlawsFrom(id -> new KnownFlaws(Map.of(), Map.of(P, List.of(emptied))));
+
+    List<PartitionState> read =
+        disks.addLogs(
+            List.of(partition(DiskFolder.TOPIC_ID, 3, 4)),
+            Set.of(),
+            DiskHints.NONE,
+            gaps,
+            DiskWait.of(LIMIT));
+
+    assertThat(read.get(0).replicas())
+        .map(Replica::state)
+        .containsExactly(state, Replica.State.ON_DISK);
   }
 
   @Test
