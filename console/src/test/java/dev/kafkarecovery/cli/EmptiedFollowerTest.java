@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.fake.Partitions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -137,8 +138,15 @@ final class EmptiedFollowerTest {
             .passedOn(changes - 1));
 
     assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
-    assertThat(rig.tools.verb("report --output json").tree().toString().contains("REPLICA_FLAWED"))
-        .isEqualTo(unknown);
+    assertThat(unknownCauses()).isEqualTo(unknown ? List.of("RETURNED_UNREAD") : List.of());
+  }
+
+  private List<String> unknownCauses() {
+    return rig.tools
+        .verb("check --output json")
+        .tree()
+        .at("/netResult/unknown")
+        .findValuesAsText("cause");
   }
 
   @ParameterizedTest

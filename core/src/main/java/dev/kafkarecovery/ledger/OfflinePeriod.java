@@ -185,6 +185,11 @@ final class OfflinePeriod {
     return logs;
   }
 
+  /** Returns the first log of a broker that was read after the period. */
+  Optional<LogReading> nextLog(int broker) {
+    return laterLogs.stream().skip(logs().size()).filter(log -> log.broker() == broker).findFirst();
+  }
+
   /** Whether a log shows all that its broker had at that time. */
   boolean whole(LogReading log) {
     return !damaged(log)

@@ -542,6 +542,7 @@ public final class RecordLedger {
 
   private Cut findCut(OfflinePeriod period) {
     Map<Integer, UnknownLoss.Cause> unread = new UnreadLogs(period, leaders).find();
+    new SkippedRecords(period).find().forEach(unread::putIfAbsent);
     Set<Integer> stopped = new TreeSet<>(unread.keySet());
     stopped.removeIf(
         broker ->

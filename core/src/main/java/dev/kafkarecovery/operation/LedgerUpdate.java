@@ -260,7 +260,8 @@ public record LedgerUpdate(RecoveryContext context) {
         diverged.stream().anyMatch(flaw -> flaw.broker() == partition.leader());
     // Replacing this leader would bring nothing back, so its answer is final.
     for (EmptiedLog earlier : emptied) {
-      EmptiedLog led = onlyReturns(history, answer) ? earlier : earlier.afterUncleanElection();
+      EmptiedLog led =
+          electedUncleanly(history, partition) ? earlier.afterUncleanElection() : earlier;
       led.passedOn(partition, log.startOffset()).ifPresent(diverged::add);
     }
     List<IncidentEvent> news = new ArrayList<>();
@@ -277,10 +278,8 @@ public record LedgerUpdate(RecoveryContext context) {
     return news;
   }
 
-  /** Whether a metadata log shows that no outage of a partition ended in an unclean election. */
-  private static boolean onlyReturns(IncidentHistory history, LeaderAnswer answer) {
-    return answer.electionsListed()
-        && history.outages(answer.id()).stream()
-            .allMatch(outage -> outage.choice().isEmpty() && outage.external().isEmpty());
+  private static boolean electedUncleanly(IncidentHistory history, PartitionHealth partition) {
+    return history.outages(partition.id()).stream()
+        .anyMatch(outage -> outage.choice().isPresent() || outage.external().isPresent());
   }
 }

@@ -62,6 +62,18 @@ final class RecordLedgerTest {
     return new RecordLedger(seen, changes, List.of(), OffsetSet.EMPTY);
   }
 
+  @ParameterizedTest
+  @CsvSource({"15, '', true", "0, 0:10 2:15, false", "0, 0:10, false"})
+  void an_elected_log_that_begins_later_in_the_next_outage_may_have_been_skipped(
+      long start, String log, boolean unknown) {
+    elect(pay().alive(1, "0:10").onDisk(3, 20, "").isr(3).build(), 1);
+    PartitionState again = pay().onDisk(1, start, log).onDisk(3, 15, "").isr(3).passedOn(5).build();
+    seen.add(PartitionReading.ofOffline(again, ElectionSources.NONE).orElseThrow());
+
+    assertThat(ledger().cut(changes.get(0)).unread())
+        .isEqualTo(unknown ? Map.of(1, UnknownLoss.Cause.NOT_COUNTED) : Map.of());
+  }
+
   @Test
   void a_leader_that_has_copied_a_compacted_log_changes_nothing() {
     elect(

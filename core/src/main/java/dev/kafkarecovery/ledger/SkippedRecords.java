@@ -1,0 +1,53 @@
+package dev.kafkarecovery.ledger;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Finds the outages after which an emptied log may have followed a stale leader and then led. Every
+ * replica then takes its start, so that no log shows the stale leader's first records.
+ */
+record SkippedRecords(OfflinePeriod period) {
+  /** Returns why the loss is unknown, by broker. */
+  Map<Integer, UnknownLoss.Cause> find() {
+    Map<Integer, UnknownLoss.Cause> causes = new TreeMap<>();
+    boolean returned = period.kind() == LeaderChange.Kind.RETURNED;
+    if (!period.seenByCluster() || (returned && period.electionsListed)) {
+      return causes;
+    }
+    List<LogReading> logs = period.logs();
+    for (LogReading emptied : logs) {
+      for (LogReading stale : logs) {
+        if (!emptied.emptied() || !mayHaveBeenSkipped(stale, emptied.end())) {
+          continue;
+        }
+        if (returned) {
+          causes.put(emptied.broker(), UnknownLoss.Cause.RETURNED_UNREAD);
+        } else if (period.answer.isEmpty()) {
+          // An answer after a known election is judged by EmptiedLog.
+          causes.put(stale.broker(), UnknownLoss.Cause.NOT_COUNTED);
+        }
+      }
+    }
+    return causes;
+  }
+
+  /**
+   * Whether the first that was seen after the outage begins between this log's start and an end.
+   */
+  private boolean mayHaveBeenSkipped(LogReading stale, long end) {
+    LogReading later = period.nextLog(stale.broker()).orElse(null);
+    if (later != null && later.sameAs(stale)) {
+      return false;
+    }
+    long start = later == null ? stale.start() : later.start();
+    if (period.answer.isPresent()) {
+      LeaderAnswer answer = period.answer.get();
+      // The stale replica led first, the emptied one second, and the stale one perhaps again.
+      int leaders = answer.leader() == stale.broker() ? 3 : 2;
+      start = answer.leaderEpoch() >= period.epoch + leaders ? answer.start() : stale.start();
+    }
+    return stale.start() < start && start <= end;
+  }
+}
