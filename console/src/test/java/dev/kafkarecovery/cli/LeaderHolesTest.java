@@ -536,6 +536,23 @@ final class LeaderHolesTest {
     assertThat(check.at("/result/findings").findValuesAsText("kind")).contains("HOLES_UNSAVED");
   }
 
+  @ParameterizedTest
+  @CsvSource({"3, false", "10, true"})
+  void a_disk_that_is_read_for_the_first_time_is_asked_only_for_a_hole_that_it_may_fill(
+      long end, boolean asked) throws IOException {
+    addFollowerFrom(0);
+    assertThat(records("--verify-leaders")).isEqualTo(17);
+    Partitions led = partition("pay", 0).alive(1, "0:10").onDisk(4, "0:" + end).leader(1).isr(1);
+    rig.cluster.put(led);
+    new DiskFolder(folder.resolve("former"), 4, FakeCluster.ID).log(led.build()).fill(0, end);
+    Files.move(folder.resolve("data"), folder.resolve("gone"));
+
+    JsonNode check = rig.tools.verb("check --log-dirs 4=@former --output json").tree();
+
+    assertThat(check.at("/result/findings").findValuesAsText("kind").contains("HOLES_UNSAVED"))
+        .isEqualTo(asked);
+  }
+
   @Test
   void a_follower_that_begins_after_a_hole_of_the_leader_has_each_of_its_own_flaws_named() {
     setRetention(9_000_000_000_000L);

@@ -346,8 +346,8 @@ public final class ElectionSearch {
   }
 
   /**
-   * Returns the partitions of which a supplied disk has, or may have, records that the totals
-   * count.
+   * Returns the partitions of which a supplied disk has, or may have, records that the totals count
+   * or that a live replica lacks.
    */
   private Set<TopicPartition> wantedFromDisks(IncidentHistory history, ClusterHealth health) {
     Set<Integer> supplied = sources.onDisks().keySet();
@@ -356,6 +356,7 @@ public final class ElectionSearch {
         id ->
             health.partition(id).filter(partition -> !partition.offline()).isEmpty()
                 || Collections.disjoint(history.salvage().wantedDisks(id), supplied));
+    history.observations().hints().flawed().all().forEach(flaw -> ids.add(flaw.id()));
     return ids;
   }
 }
