@@ -566,14 +566,30 @@ final class RestoreOriginsTest extends RestoreFixture {
     assertThat(restoredAfterLateSaveAndCommit()).isEmpty();
   }
 
+  @Test
+  void without_the_journals_nothing_shows_that_a_late_save_was_in_sync() throws IOException {
+    incident.holds(3, RestoreRig.transactional(0, 10, 7, "a b"));
+    incident.elect(pay().alive(1, "0:10").dead(2).dead(3).isr(2));
+    saveLateAndCommit();
+    Files.move(folder.resolve("state"), folder.resolve("elsewhere"));
+
+    assertThat(incident.rig.tools.verb("restore @late --yes").status()).isZero();
+
+    assertThat(incident.restored()).isEmpty();
+  }
+
   private String restoredAfterLateSaveAndCommit() throws IOException {
+    saveLateAndCommit();
+    assertThat(incident.rig.tools.verb("restore @late --yes").status()).isZero();
+    return incident.restored();
+  }
+
+  private void saveLateAndCommit() throws IOException {
     Partitions led = pay().alive(1, "0:10").dead(2).onDisk(3, "0:12").leader(1).isr(1).passedOn(4);
     incident.rig.cluster.put(led);
     new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID).log(led.build()).fill(0, 12);
     assertThat(incident.rig.tools.verb("save @late --log-dirs @disk").status()).isZero();
     incident.leaderGets(RestoreRig.marker(9, 10, 7, ControlRecordType.COMMIT));
-    assertThat(incident.rig.tools.verb("restore @late --yes").status()).isZero();
-    return incident.restored();
   }
 
   @Test

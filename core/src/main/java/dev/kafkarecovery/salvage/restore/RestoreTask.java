@@ -69,14 +69,17 @@ public record RestoreTask(
     }
 
     /**
-     * Whether the replica of a range had every committed record, as far as is known. A range that
-     * was saved after its election does not say so itself.
+     * Whether the replica of a range is known to have had every committed record. A range that was
+     * saved after its election does not say so itself, and needs the journal of that outage.
      */
     boolean inSync(RangeOutline range) {
       if (range.saved.election().isPresent()) {
         return range.saved.election().get().inSync();
       }
       int epoch = range.lastEpoch();
+      if (outages.stream().noneMatch(outage -> outage >= epoch)) {
+        return false;
+      }
       int cutIn = Objects.requireNonNullElse(lossyOutages().ceiling(epoch), Integer.MAX_VALUE);
       IntPredicate beforeCut = later -> epoch <= later && later <= cutIn;
       OffsetSet behind = known.current().inEpochs(beforeCut).from(range.saved.range().to());
