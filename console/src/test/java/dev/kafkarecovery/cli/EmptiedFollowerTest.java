@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.fake.Partitions;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -165,6 +166,28 @@ final class EmptiedFollowerTest {
     assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED", "HOLES_UNSAVED");
     assertThat(rig.tools.verb("report --output json").tree().toString().contains("REPLICA_FLAWED"))
         .isEqualTo(unknown);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"20, true", "0, false"})
+  void a_later_incident_names_it_unless_it_was_copied_again(long start, boolean named) {
+    Partitions offline = partition("pay", 0).alive(1, "0:10").onDisk(2, 20, "").isr(2);
+    rig.cluster.put(offline);
+    assertThat(rig.recover().status()).isZero();
+    followerStart = start;
+    rig.cluster.put(
+        partition("pay", 0)
+            .alive(1, "0:10 2:40")
+            .alive(2, start, "2:40")
+            .leader(1)
+            .isr(1, 2)
+            .passedOn(-1));
+
+    rig.now = rig.now.plus(Duration.ofDays(2));
+    rig.cluster.put(partition("later", 0).alive(1, "0:1").dead(3).isr(3));
+    rig.tools.verb("partitions --all-offline-partitions");
+
+    assertThat(rig.tools.findings().contains("REPLICAS_FLAWED")).isEqualTo(named);
   }
 
   @Test

@@ -85,6 +85,17 @@ public final class FlawedReplicas {
         all().stream().collect(Collectors.groupingBy(FlawedReplica::id)), emptied.all());
   }
 
+  /**
+   * Begins an incident, whose checks no longer ask the earlier one's leaders. An emptied log that
+   * would skip its leader's records counts as flawed, until a check finds those records in it.
+   */
+  synchronized void newIncident() {
+    for (EmptiedLog log : emptied.takeAwaited()) {
+      log.skipped(log.broker(), log.end(), log.ledIn())
+          .ifPresent(flaw -> take(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false)));
+    }
+  }
+
   /** Returns the events that later incidents still need. */
   List<IncidentEvent> events() {
     return all().stream()
