@@ -10,6 +10,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cli.TieredRig.Upload;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.salvage.RemoteMetadata;
@@ -353,6 +355,20 @@ final class RemoteSegmentsTest {
     salvage("segments", "--dismiss");
 
     assertThat(incident.tables()).contains("2 lost");
+  }
+
+  @Test
+  void saved_segments_do_not_count_as_a_save_of_their_brokers_disk() {
+    tiered.offline("0:12", 12);
+    tiered.copy(tiered.upload(plain(0, 10, "a b")));
+    incident.rig.cluster.put(RestoreRig.pay().alive(1, "0:10").dead(3).isr(3));
+
+    assertThat(collect().status()).isZero();
+
+    HeadlessConsole console = incident.rig.console();
+    StartVerdict verdict = console.advice().nodes().get(3).verdict();
+    console.stopWatching();
+    assertThat(verdict.risks()).map(StartRisk::kind).doesNotContain(StartRisk.Kind.SAVED_EARLIER);
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.EpochRange;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.journal.repairs.RepairEvent;
 import dev.kafkarecovery.journal.repairs.Unfinished;
@@ -530,8 +531,13 @@ public final class SalvageLedger {
     return of(id).remote().compared();
   }
 
+  /** Whether records were saved from a broker's logs, and not just from its remote segments. */
   public boolean anySavedFrom(int broker) {
     return partitions.values().stream()
+        .filter(
+            ledger ->
+                ledger.remote().compared().isEmpty()
+                    || disks.comparedSince(ledger.id(), broker, ReplicaLog.NO_EPOCH))
         .flatMap(ledger -> ledger.saved().stream())
         .anyMatch(saved -> saved.span().broker() == broker);
   }
