@@ -422,7 +422,9 @@ final class DrawnHistory {
                       document.at("/netResult/unknown")));
       fault(Fault.SHOWS_LESS_LOSS, shown.complete() && truth.exceedsLossOf(shown));
       fault(Fault.SHOWS_MORE_PUT_BACK, shown.complete() && truth.hasLessBackThan(shown));
-      fault(Fault.UNKNOWN_ALTHOUGH_READ, inTime && !shown.complete());
+      fault(
+          Fault.UNKNOWN_ALTHOUGH_READ,
+          inTime && !shown.complete() && !partition.anyFollowerSkipped());
       fault(Fault.INEXACT_ALTHOUGH_READ, inTime && shown.complete() && !truth.matches(shown));
     }
     return document;

@@ -87,6 +87,13 @@ final class SimulatedPartition {
     return isr.stream().filter(broker -> broker != leader).toList();
   }
 
+  /**
+   * Whether a live follower lacks the leader's first records, as one does whose log was emptied.
+   */
+  boolean anyFollowerSkipped() {
+    return live.stream().anyMatch(broker -> log(broker).start() > log(leader).start());
+  }
+
   long highWatermark(int broker) {
     return Math.min(highWatermarks.getOrDefault(broker, 0L), log(broker).end());
   }

@@ -37,12 +37,12 @@ final class DownBrokerQuestion extends Screen {
                     'p',
                     "Give a shell",
                     "The records on a broker's disk can then be counted and saved.",
-                    session.progress()::askForShell),
+                    () -> app.act(session.progress().binding(/* onlyShell= */ true))),
                 new Answer(
                     'r',
                     "Give a disk that is mounted here",
                     "The same, without a shell.",
-                    session.disks().binding('r').action()),
+                    () -> app.act(session.disks().binding('r'))),
                 new Answer(
                     'w',
                     "Wait, or ask the provider for it",

@@ -257,11 +257,15 @@ final class ProgressMonitor {
   }
 
   Binding binding() {
+    return binding(/* onlyShell= */ false);
+  }
+
+  Binding binding(boolean onlyShell) {
     return Binding.of(
             'p',
             "",
             "set a source: a shell, a broker's log, JMX or an exporter",
-            () -> editSources(/* onlyShell= */ false))
+            () -> editSources(onlyShell))
         .unless(
             () ->
                 sources.editor().isEmpty()
@@ -271,10 +275,6 @@ final class ProgressMonitor {
 
   void close() {
     watch.ifPresent(RecoveryWatch::close);
-  }
-
-  void askForShell() {
-    editSources(/* onlyShell= */ true);
   }
 
   private void editSources(boolean onlyShell) {

@@ -313,6 +313,11 @@ public final class App {
       }
       return;
     }
-    disabled(binding.get()).ifPresentOrElse(this::say, binding.get().action());
+    act(binding.get());
+  }
+
+  /** Does what a binding's key does, or says why it cannot. */
+  public void act(Binding binding) {
+    disabled(binding).ifPresentOrElse(this::say, binding.action());
   }
 }
