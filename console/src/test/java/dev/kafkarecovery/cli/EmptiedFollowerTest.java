@@ -139,7 +139,7 @@ final class EmptiedFollowerTest {
             .passedOn(changes - 1));
 
     assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
-    assertThat(unknownCauses()).isEqualTo(unknown ? List.of("RETURNED_UNREAD") : List.of());
+    assertThat(unknownCauses()).isEqualTo(unknown ? List.of("EMPTIED_LOG_LED") : List.of());
   }
 
   private List<String> unknownCauses() {

@@ -263,8 +263,7 @@ final class PartitionAccount {
         balance,
         RecordTotals.ofPartition(id, salvaged, terms, unknown, flags),
         ledger.question(
-            toSave.keySet(),
-            unknown.stream().anyMatch(loss -> loss.cause() == UnknownLoss.Cause.RETURNED_UNREAD)),
+            toSave.keySet(), unknown.stream().anyMatch(loss -> loss.cause().needsElections())),
         Map.copyOf(toSave),
         cuts.isEmpty() || !unknown.isEmpty()
             ? OptionalLong.empty()

@@ -543,11 +543,13 @@ public final class RecordLedger {
   private Cut findCut(OfflinePeriod period) {
     Map<Integer, UnknownLoss.Cause> unread = new UnreadLogs(period, leaders).find();
     new SkippedRecords(period).find().forEach(unread::putIfAbsent);
-    Set<Integer> stopped = new TreeSet<>(unread.keySet());
-    stopped.removeIf(
-        broker ->
-            period.followed.contains(broker)
-                || unread.get(broker) == UnknownLoss.Cause.RETURNED_UNREAD);
+    Set<Integer> stopped = new TreeSet<>();
+    unread.forEach(
+        (broker, cause) -> {
+          if (!period.followed.contains(broker) && !cause.needsElections()) {
+            stopped.add(broker);
+          }
+        });
     // Beside an unread log, the traces of an election by others may show more than the readings.
     boolean read =
         !period.readings.isEmpty()

@@ -23,7 +23,7 @@ record SkippedRecords(OfflinePeriod period) {
           continue;
         }
         if (returned) {
-          causes.put(emptied.broker(), UnknownLoss.Cause.RETURNED_UNREAD);
+          causes.put(emptied.broker(), UnknownLoss.Cause.EMPTIED_LOG_LED);
         } else if (period.answer.isEmpty()) {
           // An answer after a known election is judged by EmptiedLog.
           causes.put(stale.broker(), UnknownLoss.Cause.NOT_COUNTED);

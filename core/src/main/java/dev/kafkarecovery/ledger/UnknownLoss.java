@@ -39,6 +39,11 @@ public record UnknownLoss(Cause cause, Set<String> topics, Set<Integer> brokers)
      */
     RETURNED_UNREAD,
     /**
+     * These brokers' emptied logs have led, and nothing rules out a stale leader before that, whose
+     * first records they would have skipped.
+     */
+    EMPTIED_LOG_LED,
+    /**
      * A disk, a commit or the metadata point to a truncation, and nothing shows that the last
      * leader had no more.
      */
@@ -65,9 +70,15 @@ public record UnknownLoss(Cause cause, Set<String> topics, Set<Integer> brokers)
           || this == NOT_COUNTED;
     }
 
+    /** Whether a list of the unclean elections can settle it, and no disk can. */
+    public boolean needsElections() {
+      return this == RETURNED_UNREAD || this == EMPTIED_LOG_LED;
+    }
+
     /** Whether something hints at a loss, and may have a harmless explanation too. */
     public boolean suspect() {
       return this == LAST_LEADER_UNKNOWN
+          || this == EMPTIED_LOG_LED
           || this == WHOLE_LOGS_NOT_COMPARED
           || this == OFFSETS_SKIPPED
           || this == METADATA_OLDER;

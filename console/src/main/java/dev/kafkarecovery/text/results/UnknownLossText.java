@@ -66,6 +66,9 @@ final class UnknownLossText {
       case RETURNED_UNREAD ->
           "whether %s was the next leader, and on its old disk. A check with --broker-shell or --metadata-log may settle that."
               .formatted(brokers);
+      case EMPTIED_LOG_LED ->
+          "whether a stale replica led first, whose first records the emptied log on %s would have skipped. A check with --broker-shell or --metadata-log may settle that."
+              .formatted(brokers);
       case LAST_LEADER_UNKNOWN ->
           "whether the last leader had more than was found. If somebody else elected, a check with --metadata-log may settle that.";
       case WHOLE_LOGS_NOT_COMPARED ->
