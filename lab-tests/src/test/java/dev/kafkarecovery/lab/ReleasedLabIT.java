@@ -1,6 +1,7 @@
 package dev.kafkarecovery.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.contentOf;
 
 import dev.kafkarecovery.lab.Expected.ExpectedPartition;
 import dev.kafkarecovery.lab.cli.RecoveryLab;
@@ -61,6 +62,24 @@ class ReleasedLabIT {
     assertThat(RecoveryLab.execute(System.err, "--scenario=none", "--console-command=" + script))
         .isEqualTo(7);
     assertThat(dir.resolve("console.out")).content().startsWith("--bootstrap-server 127.0.0.1:");
+  }
+
+  @Test
+  void another_terminal_finds_the_lab_of_an_open_console(@TempDir Path dir) throws Exception {
+    Path launcher = Path.of(System.getProperty("recovery.home"), "bin", "recovery-lab");
+    Path script =
+        Files.writeString(
+            dir.resolve("console"), "#!/bin/sh\nexec '%s' broker kill 4\n".formatted(launcher));
+    assertThat(script.toFile().setExecutable(true)).isTrue();
+    Path temporary = Files.createDirectory(dir.resolve("tmp"));
+    ProcessBuilder lab =
+        new ProcessBuilder(launcher.toString(), "--scenario=none", "--console-command=" + script)
+            .redirectErrorStream(true)
+            .redirectOutput(dir.resolve("out").toFile());
+    lab.environment().put("TMPDIR", temporary.toString());
+
+    assertThat(lab.start().waitFor()).as(() -> contentOf(dir.resolve("out").toFile())).isZero();
+    assertThat(temporary).isEmptyDirectory();
   }
 
   private static ExpectedPartition first(Expected expected, String topic) {

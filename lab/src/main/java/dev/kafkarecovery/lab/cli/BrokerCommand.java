@@ -45,7 +45,7 @@ final class BrokerCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Path dir = where.dir();
+    Path dir = where.existing();
     if (!Lab.existsIn(dir)) {
       throw new LabException.Usage("--dir: there is no lab in " + dir + ".");
     }

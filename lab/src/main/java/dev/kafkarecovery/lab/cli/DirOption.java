@@ -1,5 +1,6 @@
 package dev.kafkarecovery.lab.cli;
 
+import dev.kafkarecovery.lab.Lab;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -13,11 +14,17 @@ final class DirOption {
       description = "The lab's folder. Default: kafka-recovery-lab in the temporary folder.")
   private @Nullable Path dir;
 
+  static Path temporary(String name) {
+    return Path.of(System.getProperty("java.io.tmpdir"), name).toAbsolutePath().normalize();
+  }
+
   Path dir() {
-    Path wanted = dir;
-    if (wanted == null) {
-      wanted = Path.of(System.getProperty("java.io.tmpdir"), "kafka-recovery-lab");
-    }
-    return wanted.toAbsolutePath().normalize();
+    return dir == null ? temporary("kafka-recovery-lab") : dir.toAbsolutePath().normalize();
+  }
+
+  /** The same, or without the option and a lab there, that of an open console. */
+  Path existing() {
+    boolean ofConsole = dir == null && !Lab.existsIn(dir()) && Lab.existsIn(ConsoleFolder.path());
+    return ofConsole ? ConsoleFolder.path() : dir();
   }
 }

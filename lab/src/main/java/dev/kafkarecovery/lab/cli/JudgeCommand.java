@@ -19,7 +19,7 @@ final class JudgeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    try (LabLock lock = LabLock.take(where.dir());
+    try (LabLock lock = LabLock.take(where.existing());
         Lab lab = Lab.attach(lock.dir())) {
       List<Judgement> judgements = Judge.of(lab);
       judgements.forEach(System.out::println);

@@ -18,7 +18,7 @@ final class LineCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     options.check();
-    try (LabLock lock = LabLock.take(where.dir());
+    try (LabLock lock = LabLock.take(where.existing());
         Lab lab = Lab.attach(lock.dir())) {
       options.applyTo(lab);
       SshLine line = lab.line();

@@ -19,7 +19,7 @@ final class OutageCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     Outage outage = LabOptions.argument("NAME", () -> Outage.named(name));
-    try (LabLock lock = LabLock.take(where.dir());
+    try (LabLock lock = LabLock.take(where.existing());
         Lab lab = Lab.attach(lock.dir())) {
       outage.strike(lab, RecoveryLab::say);
       return 0;

@@ -98,9 +98,10 @@ public final class RecoveryLab implements Callable<Integer> {
   public Integer call() {
     Scenario scenario = options.scenario();
     LabSpec spec = options.spec();
-    try (LabSession session = new LabSession(RecoveryLab::say, () -> {})) {
+    try (ConsoleFolder folder = new ConsoleFolder();
+        LabSession session = new LabSession(RecoveryLab::say, folder::close)) {
       try {
-        Lab lab = session.start(spec, options.incident(), options.fresh());
+        Lab lab = session.start(folder.place(spec), options.incident(), options.fresh());
         return session.runConsole(command(lab, scenario));
       } catch (RuntimeException e) {
         return session.statusOf(e);

@@ -1,0 +1,44 @@
+package dev.kafkarecovery.lab.cli;
+
+import dev.kafkarecovery.lab.Lab;
+import dev.kafkarecovery.lab.LabException;
+import dev.kafkarecovery.lab.LabSpec;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The folder of the lab that opens the console. It has a fixed name, so that a command in another
+ * terminal finds it. A second such lab gets a temporary folder.
+ */
+final class ConsoleFolder implements AutoCloseable {
+  private final Optional<LabLock> lock = tryLock();
+
+  static Path path() {
+    return DirOption.temporary("kafka-recovery-lab-console");
+  }
+
+  /** The folder's own lock stays free for the commands that change the lab. */
+  private static Optional<LabLock> tryLock() {
+    try {
+      return Optional.of(LabLock.take(DirOption.temporary(path().getFileName() + "-session")));
+    } catch (LabException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Returns the spec with this folder, if it is free. Removes the lab of a killed session. */
+  LabSpec place(LabSpec spec) {
+    if (lock.isEmpty()) {
+      return spec;
+    }
+    if (Lab.existsIn(path())) {
+      Lab.attach(path()).destroy();
+    }
+    return spec.withDir(path());
+  }
+
+  @Override
+  public void close() {
+    lock.ifPresent(LabLock::close);
+  }
+}
