@@ -422,9 +422,15 @@ final class DrawnHistory {
                       document.at("/netResult/unknown")));
       fault(Fault.SHOWS_LESS_LOSS, shown.complete() && truth.exceedsLossOf(shown));
       fault(Fault.SHOWS_MORE_PUT_BACK, shown.complete() && truth.hasLessBackThan(shown));
-      fault(
-          Fault.UNKNOWN_ALTHOUGH_READ,
-          inTime && !shown.complete() && !partition.anyFollowerSkipped());
+      // Only a list of the elections shows whom an emptied log has followed between two runs.
+      boolean needsElections =
+          !hasMetadataLog
+              && document
+                  .at("/netResult/unknown")
+                  .findValuesAsText("cause")
+                  .equals(List.of("EMPTIED_LOG_LED"));
+      boolean knowable = !needsElections && !partition.anyFollowerSkipped();
+      fault(Fault.UNKNOWN_ALTHOUGH_READ, inTime && !shown.complete() && knowable);
       fault(Fault.INEXACT_ALTHOUGH_READ, inTime && shown.complete() && !truth.matches(shown));
     }
     return document;

@@ -169,8 +169,9 @@ final class EmptiedFollowerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"20, true", "0, false"})
-  void a_later_incident_names_it_unless_it_was_copied_again(long start, boolean named) {
+  @CsvSource({"20, true, true", "15, true, true", "20, false, true", "0, true, false"})
+  void days_later_a_check_names_it_unless_it_was_copied_again(
+      long start, boolean newOutage, boolean named) {
     Partitions offline = partition("pay", 0).alive(1, "0:10").onDisk(2, 20, "").isr(2);
     rig.cluster.put(offline);
     assertThat(rig.recover().status()).isZero();
@@ -184,7 +185,9 @@ final class EmptiedFollowerTest {
             .passedOn(-1));
 
     rig.now = rig.now.plus(Duration.ofDays(2));
-    rig.cluster.put(partition("later", 0).alive(1, "0:1").dead(3).isr(3));
+    if (newOutage) {
+      rig.cluster.put(partition("later", 0).alive(1, "0:1").dead(3).isr(3));
+    }
     rig.tools.verb("partitions --all-offline-partitions");
 
     assertThat(rig.tools.findings().contains("REPLICAS_FLAWED")).isEqualTo(named);

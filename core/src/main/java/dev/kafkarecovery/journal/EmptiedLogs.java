@@ -8,16 +8,13 @@ import dev.kafkarecovery.ledger.LogReading;
 import dev.kafkarecovery.ledger.PartitionReading;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** The emptied logs that were read, until a check has compared them with a leader. */
 final class EmptiedLogs {
   private final Map<TopicPartition, List<EmptiedLog>> open = new HashMap<>();
-  private final Set<TopicPartition> answered = new HashSet<>();
 
   void take(PartitionReading reading) {
     if (!open.containsKey(reading.id()) && reading.logs().stream().noneMatch(LogReading::emptied)) {
@@ -76,9 +73,6 @@ final class EmptiedLogs {
     logs.removeIf(log -> answer.following().contains(log.broker()) || log.end() <= answer.start());
     logs.replaceAll(log -> log.ledFrom(answer.start(), answer.leaderEpoch()));
     put(answer.id(), logs);
-    if (!logs.isEmpty()) {
-      answered.add(answer.id());
-    }
   }
 
   private void put(TopicPartition id, List<EmptiedLog> logs) {
@@ -87,14 +81,6 @@ final class EmptiedLogs {
     } else {
       open.put(id, List.copyOf(logs));
     }
-  }
-
-  /** Returns the logs that have not followed the leaders which answered since the last call. */
-  List<EmptiedLog> takeAwaited() {
-    List<EmptiedLog> logs = new ArrayList<>();
-    answered.forEach(id -> logs.addAll(of(id)));
-    answered.clear();
-    return logs;
   }
 
   List<EmptiedLog> of(TopicPartition id) {

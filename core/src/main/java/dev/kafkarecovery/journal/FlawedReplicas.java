@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -80,20 +81,13 @@ public final class FlawedReplicas {
         .toList();
   }
 
+  public synchronized Set<TopicPartition> withEmptiedLogs() {
+    return new HashSet<>(emptied.all().keySet());
+  }
+
   synchronized KnownFlaws known() {
     return new KnownFlaws(
         all().stream().collect(Collectors.groupingBy(FlawedReplica::id)), emptied.all());
-  }
-
-  /**
-   * Begins an incident, whose checks no longer ask the earlier one's leaders. An emptied log that
-   * would skip its leader's records counts as flawed, until a check finds those records in it.
-   */
-  synchronized void newIncident() {
-    for (EmptiedLog log : emptied.takeAwaited()) {
-      log.skipped(log.broker(), log.end(), log.ledIn())
-          .ifPresent(flaw -> take(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false)));
-    }
   }
 
   /** Returns the events that later incidents still need. */

@@ -136,7 +136,6 @@ public final class IncidentHistory {
   /** The events from which a later incident learns all that it needs of the ones so far. */
   List<IncidentEvent> carried() {
     salvage.newIncident();
-    observations.hints().flawed().newIncident();
     return Stream.of(
             IncidentEvent.Repairs.of(repairs.unfinished()),
             salvage.earlierEvents(),

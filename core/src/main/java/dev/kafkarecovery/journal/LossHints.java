@@ -79,7 +79,6 @@ public final class LossHints {
   /** Begins an incident. A verification or a save of whole logs can come before its first event. */
   void forget(Instant before) {
     suspected = Map.of();
-    flawed.newIncident();
     verified.values().forEach(logs -> logs.removeIf(log -> !log.at().isAfter(before)));
     aheadOfControllers.clear();
     startedAhead.clear();

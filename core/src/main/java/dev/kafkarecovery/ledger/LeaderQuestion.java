@@ -28,6 +28,17 @@ public record LeaderQuestion(
     OptionalInt answeredIn,
     Set<Integer> stopped,
     boolean mayBeUnclean) {
+  /** Returns the question that asks only where the leader's log begins and ends. */
+  public static LeaderQuestion none(String topicId) {
+    return new LeaderQuestion(
+        topicId,
+        List.of(),
+        DecidedRecords.NONE,
+        OptionalInt.empty(),
+        Set.of(),
+        /* mayBeUnclean= */ false);
+  }
+
   /**
    * Whether an answer could change the counts. A leader's history does not change within its epoch.
    */

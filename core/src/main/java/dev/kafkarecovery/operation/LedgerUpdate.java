@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.common.DebugLog;
@@ -23,6 +24,7 @@ import dev.kafkarecovery.store.FileException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -50,9 +52,15 @@ public record LedgerUpdate(RecoveryContext context) {
       Consumer<FileException> notJournalled)
       throws InterruptedException {
     Optional<Instant> begun = history.continuedBy(health.cluster());
+    // An emptied log can skip records long after its incident.
+    Set<TopicPartition> ids = history.observations().hints().flawed().withEmptiedLogs();
     if (begun.isEmpty()) {
-      return history;
+      return ids.isEmpty()
+          ? history
+          : withNews(
+              history, answers(history, health, ids, /* electionsListed= */ false), notJournalled);
     }
+    ids.addAll(history.concerned());
     boolean electionsListed =
         ElectionTraces.anyCurrentMetadataLog(
             searched.stream()
@@ -62,7 +70,7 @@ public record LedgerUpdate(RecoveryContext context) {
                             .noneMatch(first -> first.instant().isAfter(begun.get())))
                 .toList());
     List<IncidentEvent> news = history.salvage().testFiles();
-    news.addAll(answers(history, health, electionsListed));
+    news.addAll(answers(history, health, ids, electionsListed));
     news.addAll(returns(history, health));
     return withNews(history, news, notJournalled);
   }
@@ -128,7 +136,7 @@ public record LedgerUpdate(RecoveryContext context) {
             context.cluster().repairs().assignments(topics, context.settings().readTimeout());
         return withNews(
             history,
-            answers(history, health, /* electionsListed= */ false),
+            answers(history, health, history.concerned(), /* electionsListed= */ false),
             failure -> DebugLog.failure("journalling the leaders' answers", failure));
       }
     } catch (ClusterException e) {
@@ -141,28 +149,31 @@ public record LedgerUpdate(RecoveryContext context) {
   }
 
   private List<IncidentEvent> answers(
-      IncidentHistory history, ClusterHealth health, boolean electionsListed)
+      IncidentHistory history,
+      ClusterHealth health,
+      Set<TopicPartition> ids,
+      boolean electionsListed)
       throws InterruptedException {
     Set<Integer> live = health.liveBrokers();
     Map<TopicPartition, Set<Integer>> epochs = new TreeMap<>();
     Map<TopicPartition, List<Integer>> following = new HashMap<>();
     Map<Integer, Map<TopicPartition, OffsetSet>> toTruncate = new HashMap<>();
-    Set<TopicPartition> led = history.concerned();
+    Set<TopicPartition> led = new HashSet<>(ids);
     led.removeIf(id -> health.partition(id).filter(partition -> !partition.offline()).isEmpty());
     history.salvage().sumUp(led);
     for (TopicPartition id : led) {
       PartitionHealth partition = health.partition(id).orElseThrow();
-      LeaderQuestion question = history.salvage().question(id).orElse(null);
-      if (question == null) {
+      boolean mayHaveSkipped =
+          !history.observations().hints().flawed().emptied(partition).isEmpty();
+      if (!mayHaveSkipped && history.salvage().question(id).isEmpty()) {
         continue;
       }
+      LeaderQuestion question = question(history, partition);
       // A broker removes a log that was moved away from it, and keeps one in a failed directory.
       Set<Integer> brokers = new TreeSet<>(partition.replicas());
       brokers.addAll(question.stopped());
       brokers.retainAll(live);
       partition.down().forEach(brokers::remove);
-      boolean mayHaveSkipped =
-          !history.observations().hints().flawed().emptied(partition).isEmpty();
       if (mayHaveSkipped || question.dueFor(partition, brokers, electionsListed)) {
         epochs.put(
             id,
@@ -229,7 +240,7 @@ public record LedgerUpdate(RecoveryContext context) {
       LeaderAnswer answer,
       DivergedFollowers followers)
       throws InterruptedException {
-    LeaderQuestion question = history.salvage().question(partition.id()).orElseThrow();
+    LeaderQuestion question = question(history, partition);
     Set<Long> doubtful = question.doubtfulOffsets(log);
     List<Integer> following = new ArrayList<>(answer.following());
     for (Integer broker : question.returned(partition, answer.following())) {
@@ -261,7 +272,7 @@ public record LedgerUpdate(RecoveryContext context) {
     // Replacing this leader would bring nothing back, so its answer is final.
     for (EmptiedLog earlier : emptied) {
       EmptiedLog led =
-          electedUncleanly(history, partition) ? earlier.afterUncleanElection() : earlier;
+          electedUncleanly(history, earlier) ? earlier.afterUncleanElection() : earlier;
       led.passedOn(partition, log.startOffset()).ifPresent(diverged::add);
     }
     List<IncidentEvent> news = new ArrayList<>();
@@ -278,8 +289,18 @@ public record LedgerUpdate(RecoveryContext context) {
     return news;
   }
 
-  private static boolean electedUncleanly(IncidentHistory history, PartitionHealth partition) {
-    return history.outages(partition.id()).stream()
+  /** A partition of an earlier incident has no epochs to ask about. */
+  private static LeaderQuestion question(IncidentHistory history, PartitionHealth partition) {
+    return history
+        .salvage()
+        .question(partition.id())
+        .orElseGet(() -> LeaderQuestion.none(partition.topicId()));
+  }
+
+  /** Whether an unclean election has ended the outage in which a log was seen empty. */
+  private static boolean electedUncleanly(IncidentHistory history, EmptiedLog log) {
+    return history.outages(log.id()).stream()
+        .filter(outage -> PartitionState.sameOutage(outage.leaderEpoch(), log.ledIn() - 1))
         .anyMatch(outage -> outage.choice().isPresent() || outage.external().isPresent());
   }
 }
