@@ -422,14 +422,19 @@ final class DrawnHistory {
                       document.at("/netResult/unknown")));
       fault(Fault.SHOWS_LESS_LOSS, shown.complete() && truth.exceedsLossOf(shown));
       fault(Fault.SHOWS_MORE_PUT_BACK, shown.complete() && truth.hasLessBackThan(shown));
-      // Only a list of the elections shows whom an emptied log has followed between two runs.
-      boolean needsElections =
-          !hasMetadataLog
-              && document
-                  .at("/netResult/unknown")
-                  .findValuesAsText("cause")
-                  .equals(List.of("EMPTIED_LOG_LED"));
-      boolean knowable = !needsElections && !partition.anyFollowerSkipped();
+      List<String> causes =
+          new ArrayList<>(document.at("/netResult/unknown").findValuesAsText("cause"));
+      // Missing files are listed among the causes, but leave the sum complete.
+      causes.remove("FILES_MISSING");
+      List<String> justified = new ArrayList<>();
+      if (!hasMetadataLog) {
+        // Only a list of the elections shows whom an emptied log has followed between two runs.
+        justified.add("EMPTIED_LOG_LED");
+      }
+      if (partition.anyFollowerSkipped()) {
+        justified.add("REPLICA_FLAWED");
+      }
+      boolean knowable = causes.isEmpty() || !justified.containsAll(causes);
       fault(Fault.UNKNOWN_ALTHOUGH_READ, inTime && !shown.complete() && knowable);
       fault(Fault.INEXACT_ALTHOUGH_READ, inTime && shown.complete() && !truth.matches(shown));
     }

@@ -7,9 +7,11 @@ import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.fake.Partitions;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +48,18 @@ final class EmptiedFollowerTest {
     rig.cluster.put(offline.leader(1).isr(1, 2).passedOn(1));
   }
 
+  /** Makes broker 2 an in-sync follower of broker 1, with a log that begins at this offset. */
+  private void follow(long start, int idleEpochs) {
+    followerStart = start;
+    rig.cluster.put(
+        partition("pay", 0)
+            .alive(1, "0:10 2:40")
+            .alive(2, start, "2:40")
+            .leader(1)
+            .isr(1, 2)
+            .passedOn(idleEpochs));
+  }
+
   @Test
   void a_check_names_it_after_an_election_until_it_is_replaced() {
     elect(pay(0, "0:10 2:40"));
@@ -71,15 +85,8 @@ final class EmptiedFollowerTest {
   void after_a_return_it_is_named_if_it_still_begins_where_it_was_empty(long start, boolean named) {
     rig.cluster.put(partition("pay", 0).dead(1).alive(2, 20, "").isr(1));
     assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
-    followerStart = start;
 
-    rig.cluster.put(
-        partition("pay", 0)
-            .alive(1, "0:10 2:40")
-            .alive(2, start, "2:40")
-            .leader(1)
-            .isr(1, 2)
-            .passedOn(1));
+    follow(start, 1);
 
     assertThat(rig.tools.findings().contains("REPLICAS_FLAWED")).isEqualTo(named);
   }
@@ -175,14 +182,7 @@ final class EmptiedFollowerTest {
     Partitions offline = partition("pay", 0).alive(1, "0:10").onDisk(2, 20, "").isr(2);
     rig.cluster.put(offline);
     assertThat(rig.recover().status()).isZero();
-    followerStart = start;
-    rig.cluster.put(
-        partition("pay", 0)
-            .alive(1, "0:10 2:40")
-            .alive(2, start, "2:40")
-            .leader(1)
-            .isr(1, 2)
-            .passedOn(-1));
+    follow(start, -1);
 
     rig.now = rig.now.plus(Duration.ofDays(2));
     if (newOutage) {
@@ -191,6 +191,26 @@ final class EmptiedFollowerTest {
     rig.tools.verb("partitions --all-offline-partitions");
 
     assertThat(rig.tools.findings().contains("REPLICAS_FLAWED")).isEqualTo(named);
+  }
+
+  @Test
+  void a_digest_of_old_journals_keeps_it() throws IOException {
+    rig.cluster.put(partition("pay", 0).alive(1, "0:10").onDisk(2, 20, "").isr(2));
+    for (String topic : List.of("first", "second")) {
+      for (int number = 0; number < 300; number++) {
+        rig.cluster.put(partition(topic, number).alive(1, "0:5").elr(1));
+      }
+      assertThat(rig.recover().status()).isZero();
+      rig.now = rig.now.plus(Duration.ofDays(100));
+    }
+    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
+    try (Stream<Path> files = Files.walk(folder)) {
+      assertThat(files).anyMatch(file -> file.getFileName().toString().startsWith(".digest-"));
+    }
+
+    follow(20, -1);
+
+    assertThat(rig.tools.findings()).contains("REPLICAS_FLAWED");
   }
 
   @Test

@@ -319,6 +319,7 @@ final class KubernetesIT {
           operator.shell(
               "bin/kafka-unclean-recovery.sh --all-offline-partitions --automated-recovery --yes"
                   + operator.options());
+      assertThat(elected.out()).as(elected.err()).contains("7 elected, 0 had a leader, 0 failed");
       assertThat(reviewed).hasSize(1);
       assertThat(elected.err()).contains(reviewed);
       String hold = PodOperator.commands(operator.check("set image"));

@@ -181,27 +181,8 @@ final class AdviceTest {
 
   @Test
   void other_ways_in_which_a_start_would_truncate_the_survivors_are_caught() {
-    Replica.Storage noId =
-        new Replica.Storage(
-            "/d",
-            1,
-            Optional.of("partition.metadata is missing"),
-            Optional.empty(),
-            Optional.empty(),
-            OptionalLong.empty(),
-            Optional.empty(),
-            OptionalLong.empty(),
-            Optional.empty(),
-            Optional.empty());
-    assertThat(
-            everything(
-                snapshot(
-                    partition("t", 0)
-                        .alive(1, "0:100")
-                        .onDisk(3, "0:200")
-                        .with(one -> one.withStorage(Optional.of(noId)))
-                        .isr(3))))
-        .contains("KEEP IT DOWN", "partition.metadata is missing", "100 records")
+    assertThat(everything(snapshot(partition("t", 0).alive(1, "0:100").stray(3, "0:200").isr(3))))
+        .contains("KEEP IT DOWN", "a stray", "100 records")
         .doesNotContain("start 3");
     assertThat(everything(snapshot(partition("t", 0).onDisk(1, "0:100").onDisk(3, "").isr(3))))
         .contains("KEEP IT DOWN")

@@ -79,11 +79,15 @@ public record EmptiedLog(
    * followers then take its start.
    */
   public Optional<FlawedReplica> passedOn(PartitionHealth partition, long leaderStart) {
-    int changes = partition.leader() == broker ? 1 : 2;
     // A broker that is down has probably not run, so only its own end points to it.
     boolean mayHaveRun = !partition.down().contains(broker) || leaderStart == end;
-    return mayHaveRun && partition.leaderEpoch() - ledIn >= changes
+    return mayHaveRun && mayHaveLed(broker, ledIn, partition.leader(), partition.leaderEpoch())
         ? skipped(partition.leader(), leaderStart, ReplicaLog.NO_EPOCH)
         : Optional.empty();
+  }
+
+  /** Whether the leader has changed often enough after an epoch for a broker to have led. */
+  public static boolean mayHaveLed(int broker, int afterEpoch, int leader, int leaderEpoch) {
+    return leaderEpoch - afterEpoch >= (leader == broker ? 1 : 2);
   }
 }

@@ -75,7 +75,7 @@ final class EmptiedLogs {
     put(answer.id(), logs);
   }
 
-  private void put(TopicPartition id, List<EmptiedLog> logs) {
+  void put(TopicPartition id, List<EmptiedLog> logs) {
     if (logs.isEmpty()) {
       open.remove(id);
     } else {

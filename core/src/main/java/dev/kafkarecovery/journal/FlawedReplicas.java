@@ -42,6 +42,8 @@ public final class FlawedReplicas {
       }
     } else if (event instanceof IncidentEvent.Read read) {
       emptied.take(read.reading());
+    } else if (event instanceof IncidentEvent.Emptied carried) {
+      emptied.put(carried.id(), carried.logs());
     } else if (event instanceof IncidentEvent.Answered answered) {
       emptied.take(answered.answer());
     } else if (event instanceof IncidentEvent.LeaderVerified log && open.containsKey(log.id())) {
@@ -91,10 +93,11 @@ public final class FlawedReplicas {
   }
 
   /** Returns the events that later incidents still need. */
-  List<IncidentEvent> events() {
-    return all().stream()
-        .<IncidentEvent>map(flaw -> new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false))
-        .toList();
+  synchronized List<IncidentEvent> events() {
+    List<IncidentEvent> events = new ArrayList<>();
+    all().forEach(flaw -> events.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false)));
+    emptied.all().forEach((id, logs) -> events.add(new IncidentEvent.Emptied(id, logs)));
+    return events;
   }
 
   /** Returns a snapshot with these flaws, so that elections go by them. */

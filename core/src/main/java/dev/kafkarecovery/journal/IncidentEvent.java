@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.EmptiedLog;
 import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -73,6 +74,7 @@ import java.util.TreeMap;
   @JsonSubTypes.Type(name = "unsaved", value = IncidentEvent.Unsaved.class),
   @JsonSubTypes.Type(name = "leader-verified", value = IncidentEvent.LeaderVerified.class),
   @JsonSubTypes.Type(name = "replica-flawed", value = IncidentEvent.ReplicaFlawed.class),
+  @JsonSubTypes.Type(name = "emptied", value = IncidentEvent.Emptied.class),
   @JsonSubTypes.Type(name = "metadata-older", value = IncidentEvent.MetadataOlder.class),
   @JsonSubTypes.Type(name = "suspected", value = IncidentEvent.ElectionsSuspected.class),
   @JsonSubTypes.Type(name = "transactional", value = IncidentEvent.TransactionsSeen.class),
@@ -111,6 +113,9 @@ public sealed interface IncidentEvent {
 
   /** A follower lacks records of its leader, or a check has found that it no longer does. */
   record ReplicaFlawed(FlawedReplica replica, boolean ended) implements IncidentEvent {}
+
+  /** In a digest, a partition's emptied logs that no check has seen to follow a leader. */
+  record Emptied(TopicPartition id, List<EmptiedLog> logs) implements IncidentEvent {}
 
   /**
    * Whether a stopped node's disk shows that the controllers run from older metadata. Its start

@@ -2,6 +2,7 @@ package dev.kafkarecovery.journal;
 
 import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.EpochRange;
+import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -270,10 +271,16 @@ public final class SalvageLedger {
     return accountOf(id).nothingToSave(broker);
   }
 
-  /** Whether a replica was read without any of these offsets, and has not followed since. */
-  public boolean lacks(TopicPartition id, int broker, long from, long to) {
-    Optional<OffsetSet> held = accountOf(id).statuses().ledger().heldBy(broker);
-    return held.isPresent() && held.get().from(from).before(to).isEmpty();
+  /** Whether any of these brokers may have records that a flawed replica lacks. */
+  public boolean mayFill(FlawedReplica flaw, Set<Integer> brokers) {
+    var ledger = accountOf(flaw.id()).statuses().ledger();
+    for (int broker : brokers) {
+      Optional<OffsetSet> held = ledger.heldBy(broker);
+      if (held.isEmpty() || !held.get().from(flaw.from()).before(flaw.to()).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns the offset up to which the leader of this epoch was shown to have a tail's records. */

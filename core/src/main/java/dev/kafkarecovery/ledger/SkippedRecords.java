@@ -1,5 +1,6 @@
 package dev.kafkarecovery.ledger;
 
+import dev.kafkarecovery.cluster.EmptiedLog;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,7 +20,7 @@ record SkippedRecords(OfflinePeriod period) {
     List<LogReading> logs = period.logs();
     for (LogReading emptied : logs) {
       for (LogReading stale : logs) {
-        if (!emptied.emptied() || !mayHaveBeenSkipped(stale, emptied.end())) {
+        if (!emptied.emptied() || !mayHaveBeenSkipped(stale, emptied)) {
           continue;
         }
         if (returned) {
@@ -34,9 +35,10 @@ record SkippedRecords(OfflinePeriod period) {
   }
 
   /**
-   * Whether the first that was seen after the outage begins between this log's start and an end.
+   * Whether the first that was seen after the outage begins between a stale log's start and an
+   * emptied one's end.
    */
-  private boolean mayHaveBeenSkipped(LogReading stale, long end) {
+  private boolean mayHaveBeenSkipped(LogReading stale, LogReading emptied) {
     LogReading later = period.nextLog(stale.broker()).orElse(null);
     if (later != null && later.sameAs(stale)) {
       return false;
@@ -44,10 +46,12 @@ record SkippedRecords(OfflinePeriod period) {
     long start = later == null ? stale.start() : later.start();
     if (period.answer.isPresent()) {
       LeaderAnswer answer = period.answer.get();
-      // The stale replica led first, the emptied one second, and the stale one perhaps again.
-      int leaders = answer.leader() == stale.broker() ? 3 : 2;
-      start = answer.leaderEpoch() >= period.epoch + leaders ? answer.start() : stale.start();
+      int staleLedIn = period.epoch + 1;
+      boolean emptiedLed =
+          EmptiedLog.mayHaveLed(
+              emptied.broker(), staleLedIn, answer.leader(), answer.leaderEpoch());
+      start = emptiedLed ? answer.start() : stale.start();
     }
-    return stale.start() < start && start <= end;
+    return stale.start() < start && start <= emptied.end();
   }
 }

@@ -351,7 +351,10 @@ public final class ElectionSearch {
    */
   private Set<TopicPartition> wantedFromDisks(IncidentHistory history, ClusterHealth health) {
     Set<Integer> supplied = sources.onDisks().keySet();
-    Set<TopicPartition> ids = supplied.isEmpty() ? new HashSet<>() : history.concerned();
+    if (supplied.isEmpty()) {
+      return Set.of();
+    }
+    Set<TopicPartition> ids = history.concerned();
     ids.removeIf(
         id ->
             health.partition(id).filter(partition -> !partition.offline()).isEmpty()

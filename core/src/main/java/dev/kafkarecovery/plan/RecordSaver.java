@@ -30,7 +30,7 @@ public interface RecordSaver {
         replica
             .log()
             .asOptional()
-            .filter(log -> elected.isPresent() && Truncation.mayPartEarlier(elected.get(), log))
+            .filter(log -> elected.isPresent() && Truncation.incomparable(elected.get(), log))
             .ifPresent(log -> wholeLogs.put(replica.broker(), log.startOffset()));
       }
       return new Removal(partition, election, wholeLogs);

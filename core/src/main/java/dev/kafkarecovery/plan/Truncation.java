@@ -66,11 +66,17 @@ public final class Truncation {
         : OptionalLong.empty();
   }
 
+  /** Whether nothing shows which of a follower's records its leader has, or has had. */
+  static boolean incomparable(ReplicaLog leader, ReplicaLog follower) {
+    boolean endsBeforeLeader = !follower.empty() && follower.endOffset() < leader.startOffset();
+    return endsBeforeLeader || mayPartEarlier(leader, follower);
+  }
+
   /**
    * Whether two logs may part at any offset before the one that {@link #offset} gives. A leader
    * that has deleted the start of an epoch tells only that the earlier ones ended by its log start.
    */
-  public static boolean mayPartEarlier(ReplicaLog leader, ReplicaLog follower) {
+  private static boolean mayPartEarlier(ReplicaLog leader, ReplicaLog follower) {
     OptionalLong offset = offset(leader, follower);
     if (offset.isEmpty()) {
       return true;

@@ -39,7 +39,7 @@ final class LostEpochsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"120, 0:150, true", "120, 0:120, true", "90, 0:150, false", "120, 0:110, false"})
+  @CsvSource({"120, 0:150, true", "120, 0:120, true", "90, 0:150, false", "120, 0:110, true"})
   void a_diverged_log_is_saved_whole_if_the_leader_has_deleted_where_they_part(
       long leaderStart, String follower, boolean whole) {
     PartitionState offline =

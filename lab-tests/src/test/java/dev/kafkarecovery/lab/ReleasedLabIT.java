@@ -61,7 +61,10 @@ class ReleasedLabIT {
     assertThat(script.toFile().setExecutable(true)).isTrue();
     assertThat(RecoveryLab.execute(System.err, "--scenario=none", "--console-command=" + script))
         .isEqualTo(7);
-    assertThat(dir.resolve("console.out")).content().startsWith("--bootstrap-server 127.0.0.1:");
+    assertThat(dir.resolve("console.out"))
+        .content()
+        .startsWith("--bootstrap-server 127.0.0.1:")
+        .contains("--broker-shell env");
   }
 
   @Test
@@ -80,6 +83,21 @@ class ReleasedLabIT {
 
     assertThat(lab.start().waitFor()).as(() -> contentOf(dir.resolve("out").toFile())).isZero();
     assertThat(temporary).isEmptyDirectory();
+  }
+
+  @Test
+  void a_console_leaves_a_running_lab_in_its_folder_alone(@TempDir Path dir) throws Exception {
+    Path launcher = Path.of(System.getProperty("recovery.home"), "bin", "recovery-lab");
+    LabSpec spec =
+        LabSpec.defaults().withOneJvm(true).withDir(dir.resolve("kafka-recovery-lab-console"));
+    try (Lab running = Lab.start(spec, Progress.silent())) {
+      ProcessBuilder console =
+          new ProcessBuilder(launcher.toString(), "--scenario=none", "--console-command=true");
+      console.environment().put("TMPDIR", dir.toString());
+
+      assertThat(console.start().waitFor()).isEqualTo(2);
+      assertThat(running.isRunning()).isTrue();
+    }
   }
 
   private static ExpectedPartition first(Expected expected, String topic) {

@@ -256,8 +256,14 @@ public record ReportText(IncidentReport report, String cluster) {
   public List<String> reminders(RecordTotals net) {
     List<String> reminders = new ArrayList<>();
     if (net.needsRemoteCopy()) {
+      List<String> topics =
+          report.topics().stream()
+              .filter(topic -> topic.totals().needsRemoteCopy())
+              .map(Topic::topic)
+              .toList();
       reminders.add(
-          "copy the remote segments that kafka-recovery save segments lists, before Kafka deletes them, and save them.");
+          "copy the remote segments of %s that kafka-recovery save segments lists, before Kafka deletes them, and save them."
+              .formatted(Words.few(topics)));
     }
     RepairText.lowered(report).ifPresent(reminders::add);
     return reminders;

@@ -39,7 +39,7 @@ final class StepsWithoutLeader {
       return new QuorumStep(
           Kind.STOP,
           List.copyOf(new TreeSet<>(evidence.running())),
-          "they belong to the other quorum, which ends with them. The next steps start the one that you keep");
+          "they belong to the other quorum, which ends with them. The next steps start the one that you keep, unless their data are newer than its metadata. That shows only once they are stopped; the records then go to a new cluster");
     }
     Optional<QuorumStep> first = harmfulNode().or(this::wrongVoters);
     if (first.isPresent()) {

@@ -101,8 +101,7 @@ public record FlawedReplicaCheck(RecoveryContext context) {
         stopped.add(disk.getKey());
       }
     }
-    stopped.removeIf(broker -> history.salvage().lacks(flaw.id(), broker, flaw.from(), flaw.to()));
-    return !stopped.isEmpty();
+    return !stopped.isEmpty() && history.salvage().mayFill(flaw, stopped);
   }
 
   private static List<Integer> lacking(

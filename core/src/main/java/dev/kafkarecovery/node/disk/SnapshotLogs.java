@@ -90,6 +90,7 @@ record SnapshotLogs(
   private static PartitionState withLogs(
       PartitionState partition, Map<Integer, DiskReader> stopped, DiskHints hints) {
     PartitionState read = withLogs(partition.replicas(), partition, stopped, hints);
+    // A log's late start can be a hole only by what another disk shows, so all are read first.
     return hints.flaws().dependOnOtherLogs(partition.id())
         ? withLogs(partition.replicas(), read, stopped, hints)
         : read;

@@ -77,10 +77,10 @@ record UnreadReplicas(
   private Optional<String> flawed(int broker) {
     for (PartitionState partition : snapshot.partitions()) {
       boolean mayFillHole =
-          history.observations().hints().flawed().of(partition.id()).stream()
-              .anyMatch(
-                  flaw -> !history.salvage().lacks(flaw.id(), broker, flaw.from(), flaw.to()));
-      if (partition.log(broker).isPresent() && mayFillHole) {
+          partition.log(broker).isPresent()
+              && history.observations().hints().flawed().of(partition.id()).stream()
+                  .anyMatch(flaw -> history.salvage().mayFill(flaw, Set.of(broker)));
+      if (mayFillHole) {
         return Optional.of(
             "a replica of %s was found to lack records: repeat this with --verify-leaders"
                 .formatted(partition.id()));

@@ -1,6 +1,5 @@
 package dev.kafkarecovery.lab.cli;
 
-import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabException;
 import dev.kafkarecovery.lab.LabSpec;
 import java.nio.file.Path;
@@ -26,14 +25,12 @@ final class ConsoleFolder implements AutoCloseable {
     }
   }
 
-  /** Returns the spec with this folder, if it is free. Removes the lab of a killed session. */
+  /** Returns the spec with this folder, unless another console has it. */
   LabSpec place(LabSpec spec) {
     if (lock.isEmpty()) {
       return spec;
     }
-    if (Lab.existsIn(path())) {
-      Lab.attach(path()).destroy();
-    }
+    Leftovers.clear(path());
     return spec.withDir(path());
   }
 

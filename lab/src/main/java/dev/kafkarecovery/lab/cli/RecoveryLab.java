@@ -133,6 +133,9 @@ public final class RecoveryLab implements Callable<Integer> {
     }
     if (options.ssh() || ABOUT_STARTS.contains(scenario.name())) {
       addFiles(command, lab);
+    } else {
+      // The brokers run on this machine.
+      command.addAll(List.of("--broker-shell", "env"));
     }
     if (scenario.name().equals(Scenario.ALREADY_ELECTED.name())
         && !options.ssh()

@@ -9,7 +9,6 @@ import dev.kafkarecovery.lab.PodModel;
 import dev.kafkarecovery.lab.SecuredAccess;
 import dev.kafkarecovery.lab.SshAccess;
 import dev.kafkarecovery.lab.incident.Scenario;
-import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -74,7 +73,7 @@ final class UpCommand implements Callable<Integer> {
 
     try (LabLock lock = LabLock.take(where.dir());
         LabSession session = new LabSession(RecoveryLab::say, lock::close)) {
-      clearLeftovers(lock.dir());
+      Leftovers.clear(lock.dir());
       try {
         Lab lab = session.start(spec, incident, options.fresh());
         if (model.isPresent()) {
@@ -146,17 +145,5 @@ final class UpCommand implements Callable<Integer> {
         .forEach(
             user ->
                 System.out.println(user + ".client.properties=" + access.clientProperties(user)));
-  }
-
-  private static void clearLeftovers(Path dir) {
-    if (!Lab.existsIn(dir)) {
-      return;
-    }
-    Lab left = Lab.attach(dir);
-    if (left.isRunning()) {
-      throw new LabException.Usage(
-          "--dir: a lab is running in " + dir + " already; end it with recovery-lab down first.");
-    }
-    left.destroy();
   }
 }
