@@ -26,6 +26,10 @@ final class DownCommand implements Callable<Integer> {
         throw new LabException.Usage("--dir: " + dir + " is not a lab's folder; it is left alone.");
       } else {
         RecoveryLab.say("There is no lab in " + dir + ".");
+        if (Lab.existsIn(where.existing())) {
+          RecoveryLab.say(
+              "To end the lab of a console: bin/recovery-lab down --dir " + where.existing());
+        }
       }
       return 0;
     }

@@ -24,7 +24,7 @@ final class Leftovers {
     Lab left = Lab.attach(dir);
     if (left.isRunning()) {
       throw new LabException.Usage(
-          "A lab is running in %s already; end it first: recovery-lab down --dir %s"
+          "A lab is running in %s already; end it first: bin/recovery-lab down --dir %s"
               .formatted(dir, dir));
     }
     left.destroy();
