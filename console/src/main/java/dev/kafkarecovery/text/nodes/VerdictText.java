@@ -184,6 +184,12 @@ public final class VerdictText {
               .formatted(
                   Words.size(bytes), Words.duration(time), Words.size(ASSUMED_BYTES_PER_SECOND)));
     }
+    int offline = subject.outcome().offline().size();
+    if (offline > 0) {
+      sentences.add(
+          "The save can be larger, since it includes what elections would truncate in %s."
+              .formatted(Words.count(offline, "offline partition")));
+    }
     unsaved
         .cannotSave()
         .ifPresent(why -> sentences.add("Give the command another directory: %s.".formatted(why)));
