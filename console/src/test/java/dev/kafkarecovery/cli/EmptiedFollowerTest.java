@@ -157,22 +157,53 @@ final class EmptiedFollowerTest {
         .findValuesAsText("cause");
   }
 
-  @ParameterizedTest
-  @CsvSource({"true, 15, false", "true, 20, true", "false, 20, false"})
-  void a_purge_is_no_skip_while_it_is_down_or_once_it_is_replaced(
-      boolean assigned, long start, boolean unknown) {
-    rig.cluster.put(partition("pay", 0).alive(1, "0:10").onDisk(2, 20, "").isr(2));
-    assertThat(rig.tools.verb("elect --all-offline-partitions --yes --salvage-dir none").status())
-        .isZero();
+  /** Makes broker 1 the only in-sync replica, with a log that begins at this offset. */
+  private void leadAlone(long start, int idleEpochs, boolean assigned) {
     rig.cluster.logs(
         (id, broker, offset, bytes) ->
             Observed.known(new LogChunk(RestoreRig.plain(2, start, "a").buffer(), start, 40)));
-    Partitions led = partition("pay", 0).alive(1, start, "2:40").leader(1).isr(1).passedOn(2);
+    Partitions led =
+        partition("pay", 0).alive(1, start, "2:40").leader(1).isr(1).passedOn(idleEpochs);
     rig.cluster.put(assigned ? led.dead(2) : led);
+  }
 
-    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED", "HOLES_UNSAVED");
-    assertThat(rig.tools.verb("report --output json").tree().toString().contains("REPLICA_FLAWED"))
-        .isEqualTo(unknown);
+  private void electBesideItsDisk() {
+    rig.cluster.put(partition("pay", 0).alive(1, "0:10").onDisk(2, 20, "").isr(2));
+    assertThat(rig.tools.verb("elect --all-offline-partitions --yes --salvage-dir none").status())
+        .isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 15, 0", "true, 20, 0", "false, 20, 0", "false, 15, 2"})
+  void the_loss_is_unknown_if_it_may_have_led_before_it_died_or_was_replaced(
+      boolean assigned, long start, int daysLater) {
+    electBesideItsDisk();
+    leadAlone(start, 2, assigned);
+    rig.now = rig.now.plus(Duration.ofDays(daysLater));
+
+    assertThat(unknownCauses()).containsExactly("REPLICA_FLAWED");
+  }
+
+  @Test
+  void a_purge_is_no_skip_once_a_check_has_seen_it_replaced() {
+    electBesideItsDisk();
+    leadAlone(0, 2, /* assigned= */ false);
+    assertThat(unknownCauses()).doesNotContain("REPLICA_FLAWED");
+
+    leadAlone(15, 4, /* assigned= */ false);
+
+    assertThat(unknownCauses()).doesNotContain("REPLICA_FLAWED");
+  }
+
+  @Test
+  void the_election_of_a_second_outage_counts_although_the_first_had_none() {
+    rig.cluster.put(partition("pay", 0).alive(1, "0:10").onDisk(2, 12, "").isr(2).passedOn(-1));
+    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
+    electBesideItsDisk();
+
+    leadAlone(15, 2, /* assigned= */ true);
+
+    assertThat(unknownCauses()).contains("REPLICA_FLAWED");
   }
 
   @ParameterizedTest

@@ -34,10 +34,12 @@ public record Findings(
   }
 
   /**
-   * The report as of this check; empty if the journals have no incident, or only an earlier one.
+   * The report as of this check; empty if the journals have no incident, or only an earlier one
+   * that has left no flawed replica.
    */
   public Optional<IncidentReport> report() {
-    if (incident.continuedBy(health.cluster()).isEmpty()) {
+    boolean anyFlawed = !incident.observations().hints().flawed().all().isEmpty();
+    if (incident.continuedBy(health.cluster()).isEmpty() && !anyFlawed) {
       return Optional.empty();
     }
     return incident.report().map(report -> report.checked(asCheck()));

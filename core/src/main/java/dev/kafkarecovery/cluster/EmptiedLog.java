@@ -42,19 +42,9 @@ public record EmptiedLog(
     return staleLeader ? afterUncleanElection() : this;
   }
 
-  /** Returns this with the earlier leaders of a reading that no check has followed. */
-  public EmptiedLog after(EmptiedLog earlier) {
-    if (ledFrom <= earlier.ledFrom && electableFrom <= earlier.electableFrom) {
-      return this;
-    }
-    return new EmptiedLog(
-        id,
-        topicId,
-        broker,
-        end,
-        Math.min(ledFrom, earlier.ledFrom),
-        earlier.ledIn,
-        Math.min(electableFrom, earlier.electableFrom));
+  /** Whether this shows every skip that an earlier reading of the same log could. */
+  public boolean covers(EmptiedLog earlier) {
+    return ledFrom <= earlier.ledFrom && electableFrom <= earlier.electableFrom;
   }
 
   /** Returns the flaw of a replica that has this log's late start, if an offset is such a start. */
@@ -76,12 +66,10 @@ public record EmptiedLog(
 
   /**
    * Returns the flaw of a leader that begins here, if this log may have led meanwhile. All its
-   * followers then take its start.
+   * followers then take its start, and keep it after its broker has gone.
    */
   public Optional<FlawedReplica> passedOn(PartitionHealth partition, long leaderStart) {
-    // A broker that is down has probably not run, so only its own end points to it.
-    boolean mayHaveRun = !partition.down().contains(broker) || leaderStart == end;
-    return mayHaveRun && mayHaveLed(broker, ledIn, partition.leader(), partition.leaderEpoch())
+    return mayHaveLed(broker, ledIn, partition.leader(), partition.leaderEpoch())
         ? skipped(partition.leader(), leaderStart, ReplicaLog.NO_EPOCH)
         : Optional.empty();
   }

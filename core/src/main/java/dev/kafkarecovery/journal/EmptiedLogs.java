@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 
 /** The emptied logs that were read, until a check has compared them with a leader. */
 final class EmptiedLogs {
@@ -20,30 +19,27 @@ final class EmptiedLogs {
     if (!open.containsKey(reading.id()) && reading.logs().stream().noneMatch(LogReading::emptied)) {
       return;
     }
-    Map<Integer, EmptiedLog> logs = new TreeMap<>();
-    for (EmptiedLog earlier : of(reading.id())) {
-      if (earlier.topicId().equals(reading.topicId())) {
-        logs.put(earlier.broker(), earlier);
-      }
+    List<EmptiedLog> logs = new ArrayList<>(of(reading.id()));
+    logs.removeIf(earlier -> !earlier.topicId().equals(reading.topicId()));
+    for (LogReading log : reading.logs()) {
+      logs.replaceAll(earlier -> earlier.beside(log.start(), log.lastEpoch()));
     }
     for (LogReading log : reading.logs()) {
-      logs.replaceAll((broker, earlier) -> earlier.beside(log.start(), log.lastEpoch()));
-    }
-    for (LogReading log : reading.logs()) {
-      EmptiedLog earlier = logs.get(log.broker());
       if (log.emptied()) {
         EmptiedLog now = withLeader(reading, log);
         // The logs of a later outage may begin late because this one has followed or led.
-        if (earlier != null && reading.leader().isEmpty()) {
-          now = now.after(earlier);
-        }
-        logs.put(log.broker(), now);
-      } else if (earlier != null && log.start() <= earlier.electableFrom()) {
+        logs.removeIf(
+            earlier ->
+                earlier.broker() == log.broker()
+                    && (reading.leader().isPresent() || now.covers(earlier)));
+        logs.add(now);
+      } else {
         // A log that begins as early as its leader's has been copied again.
-        logs.remove(log.broker());
+        logs.removeIf(
+            earlier -> earlier.broker() == log.broker() && log.start() <= earlier.electableFrom());
       }
     }
-    put(reading.id(), List.copyOf(logs.values()));
+    put(reading.id(), logs);
   }
 
   /** During an outage, the in-sync replicas stand for the next leader. */
@@ -79,7 +75,7 @@ final class EmptiedLogs {
     if (logs.isEmpty()) {
       open.remove(id);
     } else {
-      open.put(id, List.copyOf(logs));
+      open.put(id, logs.stream().distinct().toList());
     }
   }
 

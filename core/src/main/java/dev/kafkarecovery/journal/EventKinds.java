@@ -34,6 +34,7 @@ final class EventKinds {
         || event instanceof IncidentEvent.ElectionsSuspected
         || event instanceof IncidentEvent.LeaderVerified
         || event instanceof IncidentEvent.ReplicaFlawed
+        || event instanceof IncidentEvent.Emptied
         || event instanceof IncidentEvent.MetadataOlder
         || event instanceof IncidentEvent.TransactionsSeen
         || event instanceof IncidentEvent.FilesMissing

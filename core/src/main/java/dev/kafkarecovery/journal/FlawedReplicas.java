@@ -79,7 +79,6 @@ public final class FlawedReplicas {
   public synchronized List<EmptiedLog> emptied(PartitionHealth partition) {
     return emptied.of(partition.id()).stream()
         .filter(log -> log.topicId().equals(partition.topicId()))
-        .filter(log -> partition.replicas().contains(log.broker()))
         .toList();
   }
 

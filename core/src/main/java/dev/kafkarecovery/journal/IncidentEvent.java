@@ -114,7 +114,7 @@ public sealed interface IncidentEvent {
   /** A follower lacks records of its leader, or a check has found that it no longer does. */
   record ReplicaFlawed(FlawedReplica replica, boolean ended) implements IncidentEvent {}
 
-  /** In a digest, a partition's emptied logs that no check has seen to follow a leader. */
+  /** The emptied logs of a partition that have still to be compared with a leader. */
   record Emptied(TopicPartition id, List<EmptiedLog> logs) implements IncidentEvent {}
 
   /**

@@ -252,9 +252,11 @@ public record LedgerUpdate(RecoveryContext context) {
         following.remove(broker);
       }
     }
-    List<FlawedReplica> diverged = new ArrayList<>();
+    Set<FlawedReplica> diverged = new LinkedHashSet<>();
     List<EmptiedLog> emptied = history.observations().hints().flawed().emptied(partition);
-    for (EmptiedLog earlier : emptied) {
+    List<EmptiedLog> assigned = new ArrayList<>(emptied);
+    assigned.removeIf(earlier -> !partition.replicas().contains(earlier.broker()));
+    for (EmptiedLog earlier : assigned) {
       if (following.contains(earlier.broker())
           && !followers.compareStart(partition, log, earlier, diverged::add)) {
         following.remove(Integer.valueOf(earlier.broker()));
@@ -281,6 +283,10 @@ public record LedgerUpdate(RecoveryContext context) {
           .noneMatch(flaw::samePlace)) {
         news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false));
       }
+    }
+    if (assigned.size() < emptied.size()) {
+      // A log that was moved away can pass nothing on from now.
+      news.add(new IncidentEvent.Emptied(partition.id(), assigned));
     }
     LeaderAnswer confirmed = answer.followedBy(following);
     if (followersRead && !leaderDiverged && history.observations().isNews(confirmed)) {
