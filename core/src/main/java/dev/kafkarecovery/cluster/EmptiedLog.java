@@ -42,9 +42,9 @@ public record EmptiedLog(
     return staleLeader ? afterUncleanElection() : this;
   }
 
-  /** Whether this shows every skip that an earlier reading of the same log could. */
+  /** Whether its leader has all that the same log could skip by an earlier reading. */
   public boolean covers(EmptiedLog earlier) {
-    return ledFrom <= earlier.ledFrom && electableFrom <= earlier.electableFrom;
+    return broker == earlier.broker && ledFrom <= earlier.electableFrom;
   }
 
   /** Returns the flaw of a replica that has this log's late start, if an offset is such a start. */

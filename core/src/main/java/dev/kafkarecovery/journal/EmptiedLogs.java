@@ -27,11 +27,8 @@ final class EmptiedLogs {
     for (LogReading log : reading.logs()) {
       if (log.emptied()) {
         EmptiedLog now = withLeader(reading, log);
-        // The logs of a later outage may begin late because this one has followed or led.
-        logs.removeIf(
-            earlier ->
-                earlier.broker() == log.broker()
-                    && (reading.leader().isPresent() || now.covers(earlier)));
+        // A leader that begins later may have taken this log's start, so that reading stays.
+        logs.removeIf(now::covers);
         logs.add(now);
       } else {
         // A log that begins as early as its leader's has been copied again.
