@@ -110,6 +110,9 @@ final class DrawnHistory {
   /** Whether something that an exact sum needs went by unread. */
   private boolean tooLate;
 
+  /** Whether an emptied log has skipped records of a leader at any time. */
+  private boolean followerSkipped;
+
   /** Whether a run could ask the leader since the last outage, with all replicas read. */
   private boolean leaderAsked = true;
 
@@ -431,7 +434,7 @@ final class DrawnHistory {
         // Only a list of the elections shows whom an emptied log has followed between two runs.
         justified.add("EMPTIED_LOG_LED");
       }
-      if (partition.anyFollowerSkipped()) {
+      if (followerSkipped) {
         justified.add("REPLICA_FLAWED");
       }
       boolean knowable = causes.isEmpty() || !justified.containsAll(causes);
@@ -497,6 +500,7 @@ final class DrawnHistory {
   private void tell(String what, Event... events) {
     played.events().addAll(List.of(events));
     played.story().add("%-48s %s".formatted(what, partition));
+    followerSkipped |= !partition.offline() && partition.anyFollowerSkipped();
     tooLate |= !partition.offline() && !Collections.disjoint(unread, partition.live);
     partition.now = partition.now.plusSeconds(random.nextInt(30, 300));
   }

@@ -149,6 +149,25 @@ final class EmptiedFollowerTest {
     assertThat(unknownCauses()).isEqualTo(unknown ? List.of("EMPTIED_LOG_LED") : List.of());
   }
 
+  @Test
+  void the_loss_is_unknown_if_the_stale_replica_was_replaced_before_a_second_outage() {
+    rig.cluster.put(partition("pay", 0).alive(1, "0:10").onDisk(2, 20, "").isr(2).passedOn(1));
+    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
+    Partitions second = partition("pay", 0).alive(2, 20, "3:40").onDisk(3, 20, "3:40");
+    rig.cluster.put(second.isr(3).passedOn(3));
+    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
+
+    rig.cluster.put(
+        partition("pay", 0)
+            .alive(2, 20, "3:40")
+            .alive(3, 20, "3:40")
+            .leader(3)
+            .isr(2, 3)
+            .passedOn(4));
+
+    assertThat(unknownCauses()).contains("EMPTIED_LOG_LED");
+  }
+
   private List<String> unknownCauses() {
     return rig.tools
         .verb("check --output json")

@@ -52,6 +52,10 @@ final class FlawedReplicaTest {
         .asText();
   }
 
+  private String verdict() {
+    return rig.tools.verb("check --output json").tree().at("/stoppedNodes/0/explanation").asText();
+  }
+
   private List<String> steps() {
     return rig.tools.verb("check --output json").tree().get("steps").findValuesAsText("finding");
   }
@@ -111,10 +115,12 @@ final class FlawedReplicaTest {
                 .findValuesAsText("cause"))
         .contains("REPLICA_FLAWED");
     assertThat(steps()).containsSubsequence("HOLES_UNSAVED", "REPLICAS_OFFLINE");
+    assertThat(verdict()).contains("pay-0", "--verify-leaders");
     assertThat(volume()).isEqualTo("UNVERIFIED");
     assertThat(volume("--verify-leaders")).isEqualTo("RELEASABLE");
     assertThat(SalvageContents.read(folder.resolve("saved")).ranges().get(0).range().from())
         .isEqualTo(4);
+    assertThat(verdict()).doesNotContain("--verify-leaders");
     assertThat(steps()).doesNotContain("HOLES_UNSAVED");
   }
 

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.advice;
 
 import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.replicas.FlawedReplicaCheck;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
@@ -80,6 +81,19 @@ public record Evidence(
   /** See {@link SuspectedElections#byBroker}. */
   Map<Integer, Set<TopicPartition>> suspectedElections() {
     return findings.asOptional().map(found -> found.offline().suspected()).orElse(Map.of());
+  }
+
+  /** Returns the partitions with holes whose last copy this node may have, by the last check. */
+  List<TopicPartition> holesFilledBy(int node) {
+    return findings
+        .asOptional()
+        .flatMap(found -> found.get(FlawedReplicaCheck.HOLES_UNSAVED))
+        .stream()
+        .flatMap(finding -> finding.evidence().stream())
+        .filter(hole -> hole.stopped().contains(node))
+        .map(hole -> hole.flaw().id())
+        .distinct()
+        .toList();
   }
 
   /** The verdict on the restart of each live broker that has a failed log directory. */

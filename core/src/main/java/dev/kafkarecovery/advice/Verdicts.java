@@ -93,6 +93,7 @@ final class Verdicts {
       basis.add(
           List.of(
               anySaved(node, evidence),
+              evidence.holesFilledBy(node),
               evidence.starting(node),
               evidence.loadsLogs(node),
               collected(node, evidence)));
@@ -119,7 +120,7 @@ final class Verdicts {
       verdict = verdict.afterElections(node, StartVerdict.offlineOn(node, own));
     }
     UnaryOperator<StartVerdict> limited =
-        known -> withLimits(known.withLost(lost), outOfDate, evidence);
+        known -> withLimits(withHoles(node, known.withLost(lost), evidence), outOfDate, evidence);
     Optional<Remedy> remedy =
         start
             .remedy()
@@ -306,6 +307,13 @@ final class Verdicts {
       }
     }
     return false;
+  }
+
+  private static StartVerdict withHoles(int node, StartVerdict verdict, Evidence evidence) {
+    List<TopicPartition> ids = evidence.holesFilledBy(node);
+    return ids.isEmpty()
+        ? verdict
+        : verdict.with(List.of(new StartRisk(StartRisk.Kind.MAY_FILL_HOLE, ids, List.of(), "")));
   }
 
   private static StartVerdict withLimits(

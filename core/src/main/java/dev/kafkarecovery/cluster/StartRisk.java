@@ -98,6 +98,8 @@ public record StartRisk(
     REPLICAS_UNREAD(StartVerdict.Kind.UNKNOWN),
     /** A journal that could not be read may hold a warning. */
     JOURNAL_UNREAD(StartVerdict.Kind.UNKNOWN),
+    /** It may have the last copy of records that every in-sync replica lacks. */
+    MAY_FILL_HOLE(StartVerdict.Kind.UNKNOWN),
     /** Logs of it are not plain. */
     UNUSUAL_LOG(StartVerdict.Kind.UNKNOWN),
     /** Segments that Kafka will recover may be damaged, which would cost records. */

@@ -24,6 +24,7 @@ public record StartVerdict(
       Set.of(
           StartRisk.Kind.REPLICAS_UNREAD,
           StartRisk.Kind.JOURNAL_UNREAD,
+          StartRisk.Kind.MAY_FILL_HOLE,
           StartRisk.Kind.UNUSUAL_LOG,
           StartRisk.Kind.SEGMENTS_NOT_VERIFIED);
 

@@ -31,12 +31,17 @@ final class EmptiedLogs {
         logs.removeIf(now::covers);
         logs.add(now);
       } else {
-        // A log that begins as early as its leader's has been copied again.
-        logs.removeIf(
-            earlier -> earlier.broker() == log.broker() && log.start() <= earlier.electableFrom());
+        logs.removeIf(earlier -> copiedAgain(earlier, log));
       }
     }
     put(reading.id(), logs);
+  }
+
+  /** A new disk or an old copy begins early too, but has nothing that was written since. */
+  private static boolean copiedAgain(EmptiedLog earlier, LogReading log) {
+    return earlier.broker() == log.broker()
+        && log.start() <= earlier.electableFrom()
+        && log.lastEpoch() >= earlier.ledIn();
   }
 
   /** During an outage, the in-sync replicas stand for the next leader. */

@@ -271,16 +271,20 @@ public final class SalvageLedger {
     return accountOf(id).nothingToSave(broker);
   }
 
-  /** Whether any of these brokers may have records that a flawed replica lacks. */
-  public boolean mayFill(FlawedReplica flaw, Set<Integer> brokers) {
+  /** Returns those of the brokers that may have records which a flawed replica lacks. */
+  public Set<Integer> mayFill(FlawedReplica flaw, Set<Integer> brokers) {
+    if (brokers.isEmpty()) {
+      return Set.of();
+    }
     var ledger = accountOf(flaw.id()).statuses().ledger();
+    Set<Integer> holders = new TreeSet<>();
     for (int broker : brokers) {
       Optional<OffsetSet> held = ledger.heldBy(broker);
       if (held.isEmpty() || !held.get().from(flaw.from()).before(flaw.to()).isEmpty()) {
-        return true;
+        holders.add(broker);
       }
     }
-    return false;
+    return holders;
   }
 
   /** Returns the offset up to which the leader of this epoch was shown to have a tail's records. */

@@ -3,6 +3,7 @@ package dev.kafkarecovery.ledger;
 import dev.kafkarecovery.cluster.EmptiedLog;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -43,7 +44,12 @@ record SkippedRecords(OfflinePeriod period) {
     if (later != null && later.sameAs(stale)) {
       return false;
     }
-    long start = later == null ? stale.start() : later.start();
+    // The stale replica may have been moved away since.
+    long start =
+        Optional.ofNullable(later)
+            .or(() -> period.nextLog(emptied.broker()).filter(log -> !log.sameAs(emptied)))
+            .orElse(stale)
+            .start();
     if (period.answer.isPresent()) {
       LeaderAnswer answer = period.answer.get();
       int staleLedIn = period.epoch + 1;

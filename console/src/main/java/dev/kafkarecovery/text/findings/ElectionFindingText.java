@@ -229,9 +229,9 @@ final class ElectionFindingText {
         lines);
   }
 
-  private static List<String> flaws(Finding<FlawedReplica> finding, Findings all) {
+  private static List<String> flaws(List<FlawedReplica> flaws, Findings all) {
     List<String> lines = new ArrayList<>();
-    for (FlawedReplica flaw : finding.evidence()) {
+    for (FlawedReplica flaw : flaws) {
       boolean leads = all.health().partition(flaw.id()).orElseThrow().leader() == flaw.broker();
       lines.add(
           "%s: broker %d %shas %s"
@@ -250,11 +250,11 @@ final class ElectionFindingText {
         : HistoryText.hole(new SavedRange.Offsets(flaw.from(), flaw.to()));
   }
 
-  private static Description holes(Finding<FlawedReplica> finding, Findings all) {
+  private static Description holes(Finding<FlawedReplicaCheck.UnsavedHole> finding, Findings all) {
     return new Description(
         "consumers may miss records",
         "No in-sync replica has these records any more. Unless retention, a purge or the cleaner has removed them, a flawed replica has passed its hole on. Save them from a stopped broker's disk with --verify-leaders, and restore them. A start of that broker or a move of its replicas can remove the last copy.",
-        flaws(finding, all));
+        flaws(finding.evidence().stream().map(FlawedReplicaCheck.UnsavedHole::flaw).toList(), all));
   }
 
   /** Returns a warning about the partitions whose every in-sync replica has a flaw of its own. */
@@ -282,6 +282,6 @@ final class ElectionFindingText {
         "records missing if it leads",
         withoutIntactReplica(finding, all)
             + "Kafka can count these replicas as in sync, and never copies the missing records to them. Its leader rebalance can make one the leader at any time, so do this at once. Keep the stopped brokers' volumes. Copy each flawed replica's folder, and reassign the partition to its other live replicas with kafka-reassign-partitions.sh. Add a replica only afterwards, since a new replica copies its leader's holes. Until then the partition has fewer copies, and before Kafka 3.7 acks=all writes fail if they are fewer than the minimum ISR. Restore after the replacement, or those records come twice.",
-        flaws(finding, all));
+        flaws(finding.evidence(), all));
   }
 }

@@ -171,6 +171,9 @@ public final class StartRiskText {
       case HOLE_BESIDE_UNREAD ->
           "records are missing within its logs of %s, and %s, which was not read, may have them. Add that disk, or declare it lost (b in the console). If you start this broker without, consumers skip those records, and no later check can tell."
               .formatted(partitions, brokers);
+      case MAY_FILL_HOLE ->
+          "it may have the last copy of records that are missing from %s, and a start can remove those. Save them first, with --verify-leaders."
+              .formatted(partitions);
       case UNUSUAL_LOG ->
           "its logs of %s are unusual (%s), so records may be missing from them."
               .formatted(partitions, risk.detail());

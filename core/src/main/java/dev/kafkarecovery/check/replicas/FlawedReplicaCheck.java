@@ -29,8 +29,11 @@ public record FlawedReplicaCheck(RecoveryContext context) {
   public static final FindingKind<FlawedReplica> REPLICAS_FLAWED =
       new FindingKind<>("REPLICAS_FLAWED", Severity.PENDING, Stage.BROKERS, FlawedReplica::id);
 
-  public static final FindingKind<FlawedReplica> HOLES_UNSAVED =
-      new FindingKind<>("HOLES_UNSAVED", Severity.PENDING, Stage.BROKERS, FlawedReplica::id);
+  public static final FindingKind<UnsavedHole> HOLES_UNSAVED =
+      new FindingKind<>("HOLES_UNSAVED", Severity.PENDING, Stage.BROKERS, hole -> hole.flaw().id());
+
+  /** A flaw of every in-sync replica, and the stopped brokers that may have its records. */
+  public record UnsavedHole(FlawedReplica flaw, Set<Integer> stopped) {}
 
   /** Adds the findings, and returns the history with the flaws that have spread or ended. */
   public IncidentHistory run(IncidentHistory history, ClusterHealth health, FindingList found)
@@ -42,7 +45,7 @@ public record FlawedReplicaCheck(RecoveryContext context) {
     FlawReadings readings = new FlawReadings(context, health, known);
     Map<Integer, Set<TopicPartition>> disks = new HashMap<>(context.sources().onDisks());
     disks.keySet().removeAll(health.liveBrokers());
-    Set<FlawedReplica> onlyOnDisks = new LinkedHashSet<>();
+    Set<UnsavedHole> onlyOnDisks = new LinkedHashSet<>();
     Set<FlawedReplica> replaceable = new LinkedHashSet<>();
     Set<IncidentEvent> news = new LinkedHashSet<>();
     for (FlawedReplica flaw : known) {
@@ -61,8 +64,9 @@ public record FlawedReplicaCheck(RecoveryContext context) {
       for (int broker : removed ? List.<Integer>of() : lacking) {
         if (!lacking.containsAll(partition.isr())) {
           replaceable.add(left.on(broker));
-        } else if (broker == partition.leader() && mayBeOnDisk(left, partition, disks, history)) {
-          onlyOnDisks.add(left.on(broker));
+        } else if (broker == partition.leader()) {
+          onlyOnDisks.add(
+              new UnsavedHole(left.on(broker), mayHave(left, partition, disks, history)));
         }
         if (known.stream().noneMatch(left.on(broker)::samePlace)) {
           news.add(new IncidentEvent.ReplicaFlawed(left.on(broker), /* ended= */ false));
@@ -84,13 +88,14 @@ public record FlawedReplicaCheck(RecoveryContext context) {
         news.add(new IncidentEvent.ReplicaFlawed(left, /* ended= */ false));
       }
     }
+    onlyOnDisks.removeIf(hole -> hole.stopped().isEmpty());
     found.add(HOLES_UNSAVED, List.copyOf(onlyOnDisks), FindingAction.VERIFY_LEADERS);
     found.add(REPLICAS_FLAWED, List.copyOf(replaceable), FindingAction.REPLACE_REPLICAS);
     return context.withEvents(history, List.copyOf(news), found::notJournalled);
   }
 
-  /** Whether a replica that is down, or a former one on a supplied disk, may have the records. */
-  private static boolean mayBeOnDisk(
+  /** Returns the stopped replicas, and former ones on supplied disks, that may have the records. */
+  private static Set<Integer> mayHave(
       FlawedReplica flaw,
       PartitionHealth partition,
       Map<Integer, Set<TopicPartition>> disks,
@@ -101,7 +106,7 @@ public record FlawedReplicaCheck(RecoveryContext context) {
         stopped.add(disk.getKey());
       }
     }
-    return !stopped.isEmpty() && history.salvage().mayFill(flaw, stopped);
+    return history.salvage().mayFill(flaw, stopped);
   }
 
   private static List<Integer> lacking(

@@ -79,7 +79,7 @@ record UnreadReplicas(
       boolean mayFillHole =
           partition.log(broker).isPresent()
               && history.observations().hints().flawed().of(partition.id()).stream()
-                  .anyMatch(flaw -> history.salvage().mayFill(flaw, Set.of(broker)));
+                  .anyMatch(flaw -> !history.salvage().mayFill(flaw, Set.of(broker)).isEmpty());
       if (mayFillHole) {
         return Optional.of(
             "a replica of %s was found to lack records: repeat this with --verify-leaders"
