@@ -288,6 +288,7 @@ public record DataLoss(
     long newer = 0;
     long older = 0;
     long abandoned = 0;
+    boolean mayBePurged = false;
     for (int i = 0; i < logs.size(); i++) {
       ReplicaLog log = logs.get(i);
       OptionalLong current = Truncation.divergence(newest, log);
@@ -307,6 +308,7 @@ public record DataLoss(
               counted, Math.max(log.startOffset(), expired), Math.min(end, leader.startOffset()));
       newer += outside(counted, start, end);
       abandoned += outside(counted, Math.max(log.startOffset(), end), log.endOffset());
+      mayBePurged |= outside(counted, log.startOffset(), log.mayBePurgedBefore().orElse(0)) > 0;
     }
     long currentEnd = Math.min(leader.endOffset(), agreed.getAsLong());
     // Followers do not truncate what lies just before the elected log, so no election saves it.
@@ -315,6 +317,7 @@ public record DataLoss(
       newer += older;
       older = 0;
     }
+    boolean upperBound = newer + older + abandoned > 0 && (mayBePurged || anySparse(partition));
     return new DataLoss(
         OptionalLong.of(inSync ? newer : newer + older),
         inSync ? 0 : older,
@@ -322,11 +325,12 @@ public record DataLoss(
         Math.max(0, leader.endOffset() - Math.max(agreed.getAsLong(), leader.startOffset())),
         unseen,
         gone,
-        newer + older + abandoned == 0
-            ? Optional.empty()
-            : partition.replicas().stream()
-                .flatMap(replica -> replica.latestLog().flatMap(ReplicaLog::sparse).stream())
-                .findFirst());
+        upperBound ? Optional.of(true) : Optional.empty());
+  }
+
+  private static boolean anySparse(PartitionState partition) {
+    return partition.replicas().stream()
+        .anyMatch(replica -> replica.latestLog().flatMap(ReplicaLog::sparse).isPresent());
   }
 
   /**

@@ -178,10 +178,10 @@ final class RandomChecks {
     long abandoned = gone.stream().filter(entry -> entry.offset() >= start).count() - current;
     long lost = said.lost().orElse(steady ? -1 : Long.MAX_VALUE);
     boolean unknowable = said.lost().isEmpty() && epochsLost(run, logs);
-    if (!unknowable
-        && (current > lost
-            || (steady
-                && (gone.size() != lost + said.abandoned() || abandoned > said.abandoned())))) {
+    long surplus = lost + said.abandoned() - gone.size();
+    long mayBePurged = said.upperBound().isPresent() ? mayBePurged(seen) : 0;
+    boolean miscounted = surplus < 0 || surplus > mayBePurged || abandoned > said.abandoned();
+    if (!unknowable && (current > lost || (steady && miscounted))) {
       wrong.add(
           "of the logs of %s, %d offsets are gone (%d current, %d abandoned), not %s"
               .formatted(known, gone.size(), current, abandoned, said));
@@ -194,6 +194,15 @@ final class RandomChecks {
         wrong.add("nobody said that broker %d can have more than %s".formatted(broker, known));
       }
     }
+  }
+
+  /** Returns the most offsets of which a disk does not show whether they were purged. */
+  private static long mayBePurged(PartitionState seen) {
+    return seen.replicas().stream()
+        .flatMap(replica -> replica.log().asOptional().stream())
+        .mapToLong(log -> log.mayBePurgedBefore().orElse(log.startOffset()) - log.startOffset())
+        .max()
+        .orElse(0);
   }
 
   private static boolean epochsLost(Recovery run, Map<Integer, DiskLog> logs) {

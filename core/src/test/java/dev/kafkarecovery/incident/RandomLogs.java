@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -63,7 +64,8 @@ final class RandomLogs {
     }
 
     boolean is(ReplicaLog seen) {
-      return (seen.startOffset() == start || (phantom() && seen.empty()))
+      boolean purged = seen.mayBePurgedBefore().equals(OptionalLong.of(start));
+      return (seen.startOffset() == start || purged || (phantom() && seen.empty()))
           && seen.endOffset() == end
           && (seen.empty() || seen.lastEpoch() == lastEpoch());
     }

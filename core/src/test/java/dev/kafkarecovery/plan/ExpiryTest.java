@@ -5,10 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.TopicPolicy;
+import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.fake.Snapshots;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.disk.DiskFolder;
@@ -86,6 +89,25 @@ final class ExpiryTest {
 
     assertThat(ReplicaDifferences.beforeTruncation(read, 1, read.replica(3).orElseThrow(), at(now)))
         .isEqualTo(unsaved);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"21, 49, true", "0, 28, false"})
+  void a_loss_is_an_upper_bound_if_it_counts_records_that_may_be_purged(
+      long liveStart, long lost, boolean upperBound) {
+    ReplicaLog killed = Partitions.log(0, "0:58").possiblyPurgedBefore(OptionalLong.of(21));
+    PartitionState partition =
+        partition("t", 0)
+            .alive(1, liveStart, "0:30")
+            .onDisk(3, "0:58")
+            .with(one -> one.broker() == 3 ? one.withLog(Observed.known(killed)) : one)
+            .isr(3)
+            .build();
+
+    DataLoss loss = DataLoss.of(partition, 1, Set.of());
+
+    assertThat(loss.lost()).hasValue(lost);
+    assertThat(loss.upperBound().isPresent()).isEqualTo(upperBound);
   }
 
   @ParameterizedTest
