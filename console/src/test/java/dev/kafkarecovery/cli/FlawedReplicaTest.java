@@ -3,6 +3,7 @@ package dev.kafkarecovery.cli;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.fake.FakeCluster;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A verification has found that follower 2 lacks offset 4, which its leader 1 has. */
 final class FlawedReplicaTest {
@@ -52,8 +54,12 @@ final class FlawedReplicaTest {
         .asText();
   }
 
-  private String verdict() {
-    return rig.tools.verb("check --output json").tree().at("/stoppedNodes/0/explanation").asText();
+  private String verdict(String verb) {
+    return rig.tools
+        .verb(verb + " --output json")
+        .tree()
+        .at("/stoppedNodes/0/explanation")
+        .asText();
   }
 
   private List<String> steps() {
@@ -115,13 +121,34 @@ final class FlawedReplicaTest {
                 .findValuesAsText("cause"))
         .contains("REPLICA_FLAWED");
     assertThat(steps()).containsSubsequence("HOLES_UNSAVED", "REPLICAS_OFFLINE");
-    assertThat(verdict()).contains("pay-0", "--verify-leaders");
+    assertThat(verdict("check")).contains("pay-0", "--verify-leaders");
     assertThat(volume()).isEqualTo("UNVERIFIED");
     assertThat(volume("--verify-leaders")).isEqualTo("RELEASABLE");
     assertThat(SalvageContents.read(folder.resolve("saved")).ranges().get(0).range().from())
         .isEqualTo(4);
-    assertThat(verdict()).doesNotContain("--verify-leaders");
+    assertThat(verdict("check")).doesNotContain("--verify-leaders");
     assertThat(steps()).doesNotContain("HOLES_UNSAVED");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"brokers", "partitions", "check"})
+  void each_verb_names_the_last_copy_in_its_verdict(String verb) {
+    rig.cluster.put(partition("pay", 0).alive(1, "0:10").onDisk(3, "0:10").leader(1).isr(1));
+    withHole.add(1);
+
+    assertThat(verdict(verb)).contains("pay-0", "--verify-leaders");
+  }
+
+  @Test
+  void a_verdict_without_a_check_takes_a_journalled_flaw_to_be_in_every_live_replica() {
+    assertThat(verdict("brokers")).doesNotContain("--verify-leaders");
+
+    rig.cluster.repairs().step =
+        () -> {
+          throw new ClusterException(ClusterException.Kind.CONNECTION, "no answer");
+        };
+
+    assertThat(verdict("brokers")).contains("pay-0", "--verify-leaders");
   }
 
   @Test

@@ -5,6 +5,7 @@ import dev.kafkarecovery.check.replicas.FlawedReplicaCheck;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
@@ -83,8 +84,19 @@ public record Evidence(
     return findings.asOptional().map(found -> found.offline().suspected()).orElse(Map.of());
   }
 
-  /** Returns the partitions with holes whose last copy this node may have, by the last check. */
+  /**
+   * Returns the partitions with holes whose last copy this node may have. Until a check has read
+   * the live replicas, every journalled flaw may be in all of them.
+   */
   List<TopicPartition> holesFilledBy(int node) {
+    Optional<IncidentHistory> history = journals.asOptional().flatMap(JournalState::history);
+    if (cluster.isKnown() && !findings.isKnown() && history.isPresent()) {
+      return history.get().observations().hints().flawed().all().stream()
+          .filter(flaw -> !history.get().salvage().mayFill(flaw, Set.of(node)).isEmpty())
+          .map(FlawedReplica::id)
+          .distinct()
+          .toList();
+    }
     return findings
         .asOptional()
         .flatMap(found -> found.get(FlawedReplicaCheck.HOLES_UNSAVED))
