@@ -73,7 +73,17 @@ final class EmptiedLogs {
     put(answer.id(), logs);
   }
 
-  void put(TopicPartition id, List<EmptiedLog> logs) {
+  void take(IncidentEvent.Emptied event) {
+    List<EmptiedLog> logs = new ArrayList<>(of(event.log().id()));
+    if (event.left()) {
+      logs.removeIf(log -> log.broker() == event.log().broker());
+    } else {
+      logs.add(event.log());
+    }
+    put(event.log().id(), logs);
+  }
+
+  private void put(TopicPartition id, List<EmptiedLog> logs) {
     if (logs.isEmpty()) {
       open.remove(id);
     } else {

@@ -42,8 +42,8 @@ public final class FlawedReplicas {
       }
     } else if (event instanceof IncidentEvent.Read read) {
       emptied.take(read.reading());
-    } else if (event instanceof IncidentEvent.Emptied carried) {
-      emptied.put(carried.id(), carried.logs());
+    } else if (event instanceof IncidentEvent.Emptied seen) {
+      emptied.take(seen);
     } else if (event instanceof IncidentEvent.Answered answered) {
       emptied.take(answered.answer());
     } else if (event instanceof IncidentEvent.LeaderVerified log && open.containsKey(log.id())) {
@@ -95,7 +95,9 @@ public final class FlawedReplicas {
   synchronized List<IncidentEvent> events() {
     List<IncidentEvent> events = new ArrayList<>();
     all().forEach(flaw -> events.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false)));
-    emptied.all().forEach((id, logs) -> events.add(new IncidentEvent.Emptied(id, logs)));
+    for (List<EmptiedLog> logs : emptied.all().values()) {
+      logs.forEach(log -> events.add(new IncidentEvent.Emptied(log, /* left= */ false)));
+    }
     return events;
   }
 

@@ -114,8 +114,10 @@ public sealed interface IncidentEvent {
   /** A follower lacks records of its leader, or a check has found that it no longer does. */
   record ReplicaFlawed(FlawedReplica replica, boolean ended) implements IncidentEvent {}
 
-  /** The emptied logs of a partition that have still to be compared with a leader. */
-  record Emptied(TopicPartition id, List<EmptiedLog> logs) implements IncidentEvent {}
+  /**
+   * An emptied log has still to be compared with a leader, or its broker has left the partition.
+   */
+  record Emptied(EmptiedLog log, boolean left) implements IncidentEvent {}
 
   /**
    * Whether a stopped node's disk shows that the controllers run from older metadata. Its start

@@ -254,10 +254,12 @@ public record LedgerUpdate(RecoveryContext context) {
     }
     Set<FlawedReplica> diverged = new LinkedHashSet<>();
     List<EmptiedLog> emptied = history.observations().hints().flawed().emptied(partition);
-    List<EmptiedLog> assigned = new ArrayList<>(emptied);
-    assigned.removeIf(earlier -> !partition.replicas().contains(earlier.broker()));
-    for (EmptiedLog earlier : assigned) {
-      if (following.contains(earlier.broker())
+    List<IncidentEvent> left = new ArrayList<>();
+    for (EmptiedLog earlier : emptied) {
+      if (!partition.replicas().contains(earlier.broker())) {
+        // A log that was moved away can pass nothing on from now.
+        left.add(new IncidentEvent.Emptied(earlier, /* left= */ true));
+      } else if (following.contains(earlier.broker())
           && !followers.compareStart(partition, log, earlier, diverged::add)) {
         following.remove(Integer.valueOf(earlier.broker()));
       }
@@ -284,10 +286,7 @@ public record LedgerUpdate(RecoveryContext context) {
         news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false));
       }
     }
-    if (assigned.size() < emptied.size()) {
-      // A log that was moved away can pass nothing on from now.
-      news.add(new IncidentEvent.Emptied(partition.id(), assigned));
-    }
+    news.addAll(left);
     LeaderAnswer confirmed = answer.followedBy(following);
     if (followersRead && !leaderDiverged && history.observations().isNews(confirmed)) {
       news.add(new IncidentEvent.Answered(confirmed));
