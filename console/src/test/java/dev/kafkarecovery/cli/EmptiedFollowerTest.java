@@ -124,16 +124,16 @@ final class EmptiedFollowerTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0, 0, false", "0, 1, true", "20, 1, false"})
+  @CsvSource({
+    "0, 2, 0, false",
+    "0, 2, 1, true",
+    "20, 2, 1, false",
+    "0, 1, 1, false",
+    "0, 1, 2, true"
+  })
   void the_loss_is_unknown_if_it_was_in_sync_and_may_have_followed_a_stale_leader(
-      long staleStart, int changes, boolean unknown) {
-    rig.cluster.put(
-        partition("pay", 0)
-            .alive(1, staleStart, staleStart == 0 ? "0:10" : "")
-            .onDisk(2, 20, "")
-            .isr(2)
-            .passedOn(1));
-    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
+      long staleStart, int leader, int changes, boolean unknown) {
+    checkBesideItsDisk(partition("pay", 0).alive(1, staleStart, staleStart == 0 ? "0:10" : ""));
     rig.cluster.logs(
         (id, broker, offset, bytes) ->
             Observed.known(new LogChunk(RestoreRig.plain(3, 20, "a").buffer(), 20, 40)));
@@ -141,7 +141,7 @@ final class EmptiedFollowerTest {
         partition("pay", 0)
             .alive(1, 20, "3:40")
             .alive(2, 20, "3:40")
-            .leader(2)
+            .leader(leader)
             .isr(1, 2)
             .passedOn(changes - 1));
 
@@ -151,8 +151,7 @@ final class EmptiedFollowerTest {
 
   @Test
   void the_loss_is_unknown_if_the_stale_replica_was_replaced_before_a_second_outage() {
-    rig.cluster.put(partition("pay", 0).alive(1, "0:10").onDisk(2, 20, "").isr(2).passedOn(1));
-    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
+    checkBesideItsDisk(partition("pay", 0).alive(1, "0:10"));
     Partitions second = partition("pay", 0).alive(2, 20, "3:40").onDisk(3, 20, "3:40");
     rig.cluster.put(second.isr(3).passedOn(3));
     assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
@@ -166,6 +165,12 @@ final class EmptiedFollowerTest {
             .passedOn(4));
 
     assertThat(unknownCauses()).contains("EMPTIED_LOG_LED");
+  }
+
+  /** Runs a check while broker 2 is down as the last in-sync replica. */
+  private void checkBesideItsDisk(Partitions stale) {
+    rig.cluster.put(stale.onDisk(2, 20, "").isr(2).passedOn(1));
+    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED");
   }
 
   private List<String> unknownCauses() {
@@ -182,7 +187,11 @@ final class EmptiedFollowerTest {
         (id, broker, offset, bytes) ->
             Observed.known(new LogChunk(RestoreRig.plain(2, start, "a").buffer(), start, 40)));
     Partitions led =
-        partition("pay", 0).alive(1, start, "2:40").leader(1).isr(1).passedOn(idleEpochs);
+        partition("pay", 0)
+            .alive(1, start, start < 10 ? "0:10 2:40" : "2:40")
+            .leader(1)
+            .isr(1)
+            .passedOn(idleEpochs);
     rig.cluster.put(assigned ? led.dead(2) : led);
   }
 
@@ -207,11 +216,11 @@ final class EmptiedFollowerTest {
   void a_purge_is_no_skip_once_a_check_has_seen_it_replaced() {
     electBesideItsDisk();
     leadAlone(0, 2, /* assigned= */ false);
-    assertThat(unknownCauses()).doesNotContain("REPLICA_FLAWED");
+    assertThat(unknownCauses()).isEmpty();
 
     leadAlone(15, 4, /* assigned= */ false);
 
-    assertThat(unknownCauses()).doesNotContain("REPLICA_FLAWED");
+    assertThat(unknownCauses()).isEmpty();
   }
 
   @Test

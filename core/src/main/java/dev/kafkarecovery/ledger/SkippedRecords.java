@@ -35,29 +35,32 @@ record SkippedRecords(OfflinePeriod period) {
     return causes;
   }
 
-  /**
-   * Whether the first that was seen after the outage begins between a stale log's start and an
-   * emptied one's end.
-   */
+  /** Whether the partition has since begun after a stale log's start, where an emptied one can. */
   private boolean mayHaveBeenSkipped(LogReading stale, LogReading emptied) {
-    LogReading later = period.nextLog(stale.broker()).orElse(null);
-    if (later != null && later.sameAs(stale)) {
+    if (period.nextLog(stale.broker()).filter(stale::sameAs).isPresent()) {
       return false;
     }
-    // The stale replica may have been moved away since.
-    long start =
-        Optional.ofNullable(later)
-            .or(() -> period.nextLog(emptied.broker()).filter(log -> !log.sameAs(emptied)))
-            .orElse(stale)
-            .start();
+    long start = laterStart(stale, emptied).orElse(stale.start());
+    return stale.start() < start && start <= emptied.end();
+  }
+
+  /**
+   * Returns the log start that was first seen after the outage; empty if none was seen, or if the
+   * emptied log cannot have led by then.
+   */
+  private Optional<Long> laterStart(LogReading stale, LogReading emptied) {
     if (period.answer.isPresent()) {
       LeaderAnswer answer = period.answer.get();
       int staleLedIn = period.epoch + 1;
       boolean emptiedLed =
           EmptiedLog.mayHaveLed(
               emptied.broker(), staleLedIn, answer.leader(), answer.leaderEpoch());
-      start = emptiedLed ? answer.start() : stale.start();
+      return emptiedLed ? Optional.of(answer.start()) : Optional.empty();
     }
-    return stale.start() < start && start <= emptied.end();
+    // The stale replica may have been moved away, so the emptied one is a witness too.
+    return period
+        .nextLog(stale.broker())
+        .or(() -> period.nextLog(emptied.broker()).filter(log -> !log.sameAs(emptied)))
+        .map(LogReading::start);
   }
 }
