@@ -19,6 +19,11 @@ public final class Folders {
 
   private Folders() {}
 
+  /** Returns a path or other text as one word for a shell, quoted only where that is needed. */
+  public static String shellWord(String text) {
+    return text.matches("[\\w/.+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+  }
+
   /**
    * Deletes a folder with all that is in it, also what appears or vanishes meanwhile. One thread
    * after the other, since a shutdown hook and the main thread may both do it.

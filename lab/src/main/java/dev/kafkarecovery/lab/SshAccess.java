@@ -20,6 +20,6 @@ public record SshAccess(Path config) {
   }
 
   private String ssh() {
-    return "ssh -F " + SshServer.word(config.toString());
+    return "ssh -F " + Folders.shellWord(config.toString());
   }
 }

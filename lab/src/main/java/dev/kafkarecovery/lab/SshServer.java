@@ -111,7 +111,8 @@ final class SshServer {
       throw new LabException.Usage(
           "--ssh: OpenSSH would misread the folder's name " + folder + ".");
     }
-    String proxy = command(labDir).stream().map(SshServer::word).collect(Collectors.joining(" "));
+    String proxy =
+        command(labDir).stream().map(Folders::shellWord).collect(Collectors.joining(" "));
     if ("root".equals(System.getProperty("user.name")) && Files.isWritable(Path.of("/run"))) {
       Files.createDirectories(JAIL);
     }
@@ -139,10 +140,5 @@ final class SshServer {
 
   private static void run(Path folder, String... command) {
     Command.succeed(new ProcessBuilder(command), folder, LIMIT);
-  }
-
-  /** One word for a shell; quoted only where that is needed. */
-  static String word(String text) {
-    return text.matches("[\\w/.+-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 }

@@ -64,6 +64,11 @@ class RecoveryLabTest {
     assertThat(mine).exists();
   }
 
+  @Test
+  void a_printed_down_command_quotes_its_folder() {
+    assertThat(DownCommand.line(Path.of("/tmp/my lab"))).endsWith(" --dir '/tmp/my lab'");
+  }
+
   private static int execute(ByteArrayOutputStream said, String... arguments) {
     return RecoveryLab.execute(new PrintStream(said, true, StandardCharsets.UTF_8), arguments);
   }

@@ -15,6 +15,11 @@ final class DownCommand implements Callable<Integer> {
 
   @Mixin private DirOption where = new DirOption();
 
+  /** Returns the command that ends the lab in a folder. */
+  static String line(Path dir) {
+    return "bin/recovery-lab down --dir " + Folders.shellWord(dir.toString());
+  }
+
   @Override
   public Integer call() {
     try (LabLock lock = LabLock.take(where.dir())) {
@@ -27,8 +32,7 @@ final class DownCommand implements Callable<Integer> {
       } else {
         RecoveryLab.say("There is no lab in " + dir + ".");
         if (Lab.existsIn(where.existing())) {
-          RecoveryLab.say(
-              "To end the lab of a console: bin/recovery-lab down --dir " + where.existing());
+          RecoveryLab.say("To end the lab of a console: " + line(where.existing()));
         }
       }
       return 0;

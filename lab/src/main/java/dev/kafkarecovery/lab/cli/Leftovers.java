@@ -18,14 +18,13 @@ final class Leftovers {
     }
     if (!isOwn(dir)) {
       throw new LabException.Usage(
-          "The lab in %s is another user's; set TMPDIR or --dir to a folder of your own."
+          "The lab in %s is another user's; use a folder of your own, for example with TMPDIR."
               .formatted(dir));
     }
     Lab left = Lab.attach(dir);
     if (left.isRunning()) {
       throw new LabException.Usage(
-          "A lab is running in %s already; end it first: bin/recovery-lab down --dir %s"
-              .formatted(dir, dir));
+          "A lab is running in %s already; end it first: %s".formatted(dir, DownCommand.line(dir)));
     }
     left.destroy();
   }
