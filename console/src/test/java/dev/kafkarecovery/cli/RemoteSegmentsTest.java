@@ -296,7 +296,7 @@ final class RemoteSegmentsTest {
   void an_operator_who_cannot_copy_ends_the_reminder(boolean inConsole) {
     tiered.offline("0:12", 12);
     tiered.upload(plain(0, 10, "a b"));
-    assertThat(incident.rig.recover().out()).contains("To do: copy");
+    assertThat(incident.rig.recover().out()).contains("To do: copy the remote segments of pay ");
     assertThat(incident.rig.tools.run(RepairCommand::new, "check").out())
         .contains("kafka-recovery save segments");
 
