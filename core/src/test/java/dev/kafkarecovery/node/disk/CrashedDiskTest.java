@@ -170,6 +170,20 @@ class CrashedDiskTest {
         .containsExactly(start, doubtful);
   }
 
+  @ParameterizedTest
+  @CsvSource({"129, false, false", "130, false, true", "130, true, true"})
+  void a_log_is_not_plain_if_its_only_epoch_entry_is_dropped_on_loading(
+      long entry, boolean clean, boolean flawed) throws Exception {
+    disk.log(P).fill(0, 130);
+    write(EPOCHS, "0\n1\n1 " + entry + "\n", -5);
+    write(STARTS, "0\n0\n", 0);
+    if (clean) {
+      write(".kafka_cleanshutdown", "", 0);
+    }
+
+    assertThat(flaws()).isEqualTo(flawed ? List.of("DAMAGE 0") : List.of());
+  }
+
   @Test
   void checkpoints_from_before_a_truncation_move_no_offset() throws Exception {
     disk.log(P).fill(4, 130);
