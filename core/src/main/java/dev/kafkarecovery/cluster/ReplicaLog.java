@@ -20,6 +20,8 @@ import java.util.OptionalLong;
  *     too little
  * @param mayBePurgedBefore present if its disk does not show whether DeleteRecords has removed the
  *     records before this offset
+ * @param mayBeCleanedBefore present if its cleaner may have removed values for newer ones before
+ *     this offset. Of live replicas, only those of offline partitions have it
  */
 public record ReplicaLog(
     long startOffset,
@@ -30,7 +32,8 @@ public record ReplicaLog(
     OptionalLong localStartOffset,
     Optional<Boolean> sparse,
     Optional<Boolean> epochsLost,
-    OptionalLong mayBePurgedBefore) {
+    OptionalLong mayBePurgedBefore,
+    OptionalLong mayBeCleanedBefore) {
   /** The epoch of a log that knows none: nothing was written, or all records were deleted. */
   public static final int NO_EPOCH = -1;
 
@@ -58,6 +61,7 @@ public record ReplicaLog(
         OptionalLong.empty(),
         Optional.empty(),
         Optional.empty(),
+        OptionalLong.empty(),
         OptionalLong.empty());
   }
 
@@ -118,7 +122,8 @@ public record ReplicaLog(
         localStartOffset,
         sparse,
         epochsLost,
-        mayBePurgedBefore);
+        mayBePurgedBefore,
+        mayBeCleanedBefore);
   }
 
   public ReplicaLog withEpochsLost() {
@@ -131,7 +136,8 @@ public record ReplicaLog(
         localStartOffset,
         sparse,
         Optional.of(true),
-        mayBePurgedBefore);
+        mayBePurgedBefore,
+        mayBeCleanedBefore);
   }
 
   public ReplicaLog possiblyPurgedBefore(OptionalLong offset) {
@@ -144,7 +150,25 @@ public record ReplicaLog(
         localStartOffset,
         sparse,
         epochsLost,
-        offset);
+        offset,
+        mayBeCleanedBefore);
+  }
+
+  /** Returns this log with {@link #mayBeCleanedBefore}, if the condition holds. */
+  public ReplicaLog cleanableIf(boolean condition, long before) {
+    return condition
+        ? new ReplicaLog(
+            startOffset,
+            endOffset,
+            epochs,
+            highWatermark,
+            lastTimestampMs,
+            localStartOffset,
+            sparse,
+            epochsLost,
+            mayBePurgedBefore,
+            OptionalLong.of(before))
+        : this;
   }
 
   /** The same log without its records before this offset. */
@@ -158,7 +182,8 @@ public record ReplicaLog(
         localStartOffset,
         sparse,
         epochsLost,
-        mayBePurgedBefore);
+        mayBePurgedBefore,
+        mayBeCleanedBefore);
   }
 
   /** The same log, whose records before this offset are only in tiered storage. */
@@ -173,7 +198,8 @@ public record ReplicaLog(
         localStart > startOffset ? OptionalLong.of(localStart) : OptionalLong.empty(),
         sparse,
         epochsLost,
-        mayBePurgedBefore);
+        mayBePurgedBefore,
+        mayBeCleanedBefore);
   }
 
   /** True if it ends in message format v0 or v1, which has no leader epochs. */
@@ -198,7 +224,8 @@ public record ReplicaLog(
             localStartOffset,
             Optional.of(true),
             epochsLost,
-            mayBePurgedBefore)
+            mayBePurgedBefore,
+            mayBeCleanedBefore)
         : this;
   }
 }

@@ -57,6 +57,8 @@ public record StartRisk(
     INCOMPLETE_FOLLOWER(StartVerdict.Kind.KEEP_DOWN),
     /** Its emptied logs would skip the next leader's first records, and wait to be moved aside. */
     EMPTIED_AWAITS_LEADER(StartVerdict.Kind.KEEP_DOWN),
+    /** Its compacted logs may lack keys of the next leader, and wait to be moved aside. */
+    COMPACTED_AWAITS_LEADER(StartVerdict.Kind.KEEP_DOWN),
     /** Its disk has a fault. */
     NOT_REPAIRED(StartVerdict.Kind.KEEP_DOWN),
     /**
@@ -114,6 +116,8 @@ public record StartRisk(
 
     /** Live replicas with emptied logs would follow it without its first records. */
     EMPTY_FOLLOWER_SKIPS(StartVerdict.Kind.SAFE),
+    /** Live replicas with compacted logs may follow it without some of its keys. */
+    FOLLOWER_MAY_LOSE_KEYS(StartVerdict.Kind.SAFE),
     /** It is not in sync for offline partitions, so its start does not end their outage. */
     NOT_IN_SYNC(StartVerdict.Kind.SAFE),
     /** It truncates writes that were under way when it handed over the leadership. */
@@ -145,7 +149,8 @@ public record StartRisk(
     public boolean awaitsBrokers() {
       return this == TRUNCATES_STOPPED
           || this == BETTER_LOG_STOPPED
-          || this == EMPTIED_AWAITS_LEADER;
+          || this == EMPTIED_AWAITS_LEADER
+          || this == COMPACTED_AWAITS_LEADER;
     }
   }
 

@@ -94,6 +94,7 @@ public record StartVerdict(
             StartRisk.Kind.REPLICAS_UNREAD,
             StartRisk.Kind.HOLE_BESIDE_UNREAD,
             StartRisk.Kind.EMPTIED_AWAITS_LEADER,
+            StartRisk.Kind.COMPACTED_AWAITS_LEADER,
             StartRisk.Kind.OTHERS_ARE_NEWER);
     List<StartRisk> left = new ArrayList<>(risks);
     left.removeIf(risk -> aboutPeers.contains(risk.kind()) && lost.containsAll(risk.brokers()));

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.plan.Expiry;
@@ -110,10 +111,20 @@ final class TopicSettings {
     TopicPolicy retention = known.get(read.id().topic());
     PartitionState partition =
         new Expiry(Optional.ofNullable(retention), Instant.now()).applyToDisks(read);
-    return retention != null && !retention.compacted()
-        ? partition
-        : partition.mapReplicas(
-            replica -> replica.withLog(replica.log().map(log -> log.sparseIf(!log.empty()))));
+    if (retention != null && !retention.compacted()) {
+      return partition;
+    }
+    boolean mayTruncate = retention != null && partition.offline();
+    return partition.mapReplicas(replica -> asCompacted(replica, mayTruncate));
+  }
+
+  /** A live broker does not tell how far its cleaner is, which reads only committed records. */
+  private static Replica asCompacted(Replica replica, boolean mayTruncate) {
+    return replica.withLog(
+        replica
+            .log()
+            .map(log -> log.sparseIf(!log.empty()))
+            .map(log -> log.cleanableIf(mayTruncate && replica.online(), log.highWatermark())));
   }
 
   private void remember(DescribeConfigsResponseData response) {

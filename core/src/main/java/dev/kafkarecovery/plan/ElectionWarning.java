@@ -42,6 +42,8 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
     LEADER_LOST_EPOCHS,
     /** See {@link Truncation#keepsEmptyStart}. A stopped broker gets a start verdict instead. */
     EMPTY_FOLLOWER_SKIPS,
+    /** See {@link Truncation#mayLoseKeys}. A stopped broker gets a start verdict instead. */
+    FOLLOWER_MAY_LOSE_KEYS,
     /** The new leader was seen to go down lately. */
     LEADER_UNSTABLE,
     DISK_NEARLY_FULL,
@@ -144,8 +146,11 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
         warn.accept(new ElectionWarning(Kind.OFFLOADED_NOT_SALVAGEABLE, replica.broker()));
       }
     }
-    for (int broker : Truncation.skippingFollowers(partition, leader)) {
+    for (int broker : Truncation.liveFollowers(partition, leader, Truncation::keepsEmptyStart)) {
       warn.accept(new ElectionWarning(Kind.EMPTY_FOLLOWER_SKIPS, broker));
+    }
+    for (int broker : Truncation.liveFollowers(partition, leader, Truncation::mayLoseKeys)) {
+      warn.accept(new ElectionWarning(Kind.FOLLOWER_MAY_LOSE_KEYS, broker));
     }
     if (truncationSkipped) {
       warn.accept(new ElectionWarning(Kind.LEADER_LOST_EPOCHS, leader));

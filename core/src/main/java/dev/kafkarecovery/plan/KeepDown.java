@@ -75,20 +75,27 @@ public final class KeepDown {
         && betterReplicas(partition, replica).stream().anyMatch(Replica::onDisk);
   }
 
-  /** Returns the possible leaders whose first records a stopped, emptied replica would skip. */
+  /** Returns the possible leaders that a stopped replica would follow without all their records. */
   static List<Replica> skippedLeaders(PartitionState partition, Replica stopped) {
-    ReplicaLog own = stopped.log().asOptional().filter(ReplicaLog::empty).orElse(null);
+    ReplicaLog own = stopped.log().asOptional().orElse(null);
     if (own == null
+        || !(own.empty() || own.mayBeCleanedBefore().isPresent())
         || !partition.offline()
         || stopped.online()
         || partition.wasInSync(stopped.broker())) {
       return List.of();
     }
-    return possibleLeaders(partition).stream()
-        .filter(
-            next ->
-                next.latestLog().filter(led -> Truncation.keepsEmptyStart(led, own)).isPresent())
-        .toList();
+    return possibleLeaders(partition).stream().filter(next -> skips(partition, next, own)).toList();
+  }
+
+  private static boolean skips(PartitionState partition, Replica next, ReplicaLog own) {
+    ReplicaLog led = next.latestLog().orElse(null);
+    if (led == null) {
+      return false;
+    }
+    // Kafka elects an in-sync replica when it returns. Otherwise the newer log should lead.
+    boolean follows = (partition.wasInSync(next.broker()) && !next.online()) || own.isBehind(led);
+    return Truncation.keepsEmptyStart(led, own) || (follows && Truncation.mayLoseKeys(led, own));
   }
 
   /** Returns the in-sync replicas, or all if the log of one of those is unknown. */
@@ -99,7 +106,7 @@ public final class KeepDown {
     return known && !inSync.isEmpty() ? inSync : partition.replicas();
   }
 
-  /** Whether an emptied replica should wait for another stopped broker to lead. */
+  /** Whether an emptied or compacted replica should wait for another stopped broker to lead. */
   static boolean awaitsLeader(PartitionState partition, Replica replica) {
     return skippedLeaders(partition, replica).stream().anyMatch(next -> !next.online());
   }

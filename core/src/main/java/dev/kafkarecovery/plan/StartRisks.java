@@ -49,7 +49,7 @@ public final class StartRisks {
   private final Map<Group, List<TopicPartition>> risks = new LinkedHashMap<>();
   private final Map<StartRisk.Kind, String> details = new EnumMap<>(StartRisk.Kind.class);
   private final Map<Integer, Boolean> waiting = new HashMap<>();
-  private final Map<Integer, Boolean> emptied = new HashMap<>();
+  private final Map<Integer, Boolean> skipping = new HashMap<>();
   private final List<LogTail> unsaved = new ArrayList<>();
 
   private StartRisks(int node, ClusterSnapshot snapshot, Map<String, TopicPolicy> policies) {
@@ -201,6 +201,12 @@ public final class StartRisks {
               .formatted(log.endOffset()));
       add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, List.of());
     }
+    if (Truncation.mayLoseKeys(led, log)) {
+      details.putIfAbsent(
+          StartRisk.Kind.INCOMPLETE_FOLLOWER,
+          "compaction may have removed values for newer ones that a start truncates");
+      add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, List.of());
+    }
     TopicPolicy topic = policies.get(partition.id().topic());
     boolean mayBeCompacted = topic == null ? led.sparse().isPresent() : topic.compacted();
     for (LogFlaw flaw : own.flaws()) {
@@ -225,8 +231,11 @@ public final class StartRisks {
     } else {
       KeepDown.wipedLastLeader(partition)
           .ifPresent(broker -> add(StartRisk.Kind.ELECTS_EMPTY_BROKER, partition, List.of(broker)));
-      for (int broker : Truncation.skippingFollowers(partition, node)) {
+      for (int broker : Truncation.liveFollowers(partition, node, Truncation::keepsEmptyStart)) {
         add(StartRisk.Kind.EMPTY_FOLLOWER_SKIPS, partition, List.of(broker));
+      }
+      for (int broker : Truncation.liveFollowers(partition, node, Truncation::mayLoseKeys)) {
+        add(StartRisk.Kind.FOLLOWER_MAY_LOSE_KEYS, partition, List.of(broker));
       }
     }
     own.flaws().forEach(flaw -> add(StartRisk.Kind.UNUSUAL_LOG, partition, flaw));
@@ -243,7 +252,7 @@ public final class StartRisks {
     }
   }
 
-  /** Keeps an emptied log down for a leader whose records it would skip, if that can come first. */
+  /** Keeps a log down for a leader whose records it would skip, if that can come first. */
   private void awaitLeader(PartitionState partition, Replica own) {
     if (snapshot.has(MissingEvidence.Kind.CONTROLLER)) {
       // The quorum may need this node.
@@ -251,16 +260,20 @@ public final class StartRisks {
     }
     for (Replica next : KeepDown.skippedLeaders(partition, own)) {
       int other = next.broker();
-      // Of emptied brokers that wait for each other, one with a lower ID starts first.
+      // Of brokers that wait for each other, one with a lower ID starts first.
       boolean mayWaitInTurn = waits(other) || (other > node && awaitsLeader(other));
       if (next.online() || !mayWaitInTurn) {
-        add(StartRisk.Kind.EMPTIED_AWAITS_LEADER, partition, List.of(other));
+        boolean empty = own.latestLog().orElseThrow().empty();
+        add(
+            empty ? StartRisk.Kind.EMPTIED_AWAITS_LEADER : StartRisk.Kind.COMPACTED_AWAITS_LEADER,
+            partition,
+            List.of(other));
       }
     }
   }
 
   private boolean awaitsLeader(int broker) {
-    return emptied.computeIfAbsent(broker, any -> anyReplica(broker, KeepDown::awaitsLeader));
+    return skipping.computeIfAbsent(broker, any -> anyReplica(broker, KeepDown::awaitsLeader));
   }
 
   private boolean staysDown(PartitionState partition, Replica own) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.BiPredicate;
 
 /**
  * Where the logs of two replicas diverge, and so from which offset a follower removes its records.
@@ -111,15 +112,20 @@ public final class Truncation {
             < Math.min(leader.endOffset(), follower.endOffset());
   }
 
-  /** Returns the live replicas that would follow a broker without its first records. */
-  static List<Integer> skippingFollowers(PartitionState partition, int leader) {
+  /**
+   * Returns the live replicas of which a rule holds if they follow a broker.
+   *
+   * @param rule takes the leader's log and the follower's
+   */
+  static List<Integer> liveFollowers(
+      PartitionState partition, int leader, BiPredicate<ReplicaLog, ReplicaLog> rule) {
     ReplicaLog led = partition.log(leader).orElse(null);
     List<Integer> brokers = new ArrayList<>();
     for (Replica replica : partition.replicas()) {
       if (led != null
           && replica.online()
           && replica.log() instanceof Observed.Known<ReplicaLog> log
-          && keepsEmptyStart(led, log.value())) {
+          && rule.test(led, log.value())) {
         brokers.add(replica.broker());
       }
     }
@@ -134,5 +140,18 @@ public final class Truncation {
     return follower.empty()
         && follower.epochs().isEmpty()
         && leader.startOffset() < follower.endOffset();
+  }
+
+  /**
+   * Whether a follower may go on without keys that the leader has. Its cleaner may have removed
+   * their values for newer ones which it truncates, and it copies nothing before that offset again.
+   */
+  static boolean mayLoseKeys(ReplicaLog leader, ReplicaLog follower) {
+    if (follower.mayBeCleanedBefore().isEmpty()) {
+      return false;
+    }
+    long kept = offset(leader, follower).orElse(follower.startOffset());
+    return Math.max(leader.startOffset(), follower.startOffset()) < kept
+        && kept < follower.mayBeCleanedBefore().getAsLong();
   }
 }

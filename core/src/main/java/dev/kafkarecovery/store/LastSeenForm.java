@@ -75,7 +75,8 @@ record LastSeenForm(
               form.localStart,
               form.sparse,
               /* epochsLost= */ Optional.empty(),
-              /* mayBePurgedBefore= */ OptionalLong.empty()),
+              /* mayBePurgedBefore= */ OptionalLong.empty(),
+              /* mayBeCleanedBefore= */ OptionalLong.empty()),
           form.onDisk.orElse(false));
     }
   }

@@ -268,7 +268,8 @@ public final class Partitions {
         log.localStartOffset(),
         log.sparse(),
         log.epochsLost(),
-        log.mayBePurgedBefore());
+        log.mayBePurgedBefore(),
+        log.mayBeCleanedBefore());
   }
 
   /** The log that these epochs make. */

@@ -37,22 +37,55 @@ final class TopicSettingsTest {
     var partition = Partitions.partition("orders", 0).dead(1);
     List<PartitionState> partitions =
         List.of((staleBroker ? partition.dead(2) : partition).isr(1).build());
-    try (FakePort port = new FakePort(broker)) {
-      Properties client = new Properties();
-      client.setProperty("bootstrap.servers", "127.0.0.1:" + port.number());
-      try (BrokerClient brokers = new BrokerClient(new ClientSettings(client))) {
-        TopicSettings settings = new TopicSettings(brokers, currentFor);
-        assertThat(settings.tiered(partitions)).isEmpty();
-        assertThat(settings.tiered(partitions)).containsEntry("orders", true);
-        assertThat(settings.tiered(partitions)).containsEntry("orders", true);
-      }
+    try (FakePort port = new FakePort(broker);
+        BrokerClient brokers = client(port)) {
+      TopicSettings settings = new TopicSettings(brokers, currentFor);
+      assertThat(settings.tiered(partitions)).isEmpty();
+      assertThat(settings.tiered(partitions)).containsEntry("orders", true);
+      assertThat(settings.tiered(partitions)).containsEntry("orders", true);
     }
     assertThat(requests).hasValue(asked);
   }
 
+  @ParameterizedTest
+  @CsvSource({"compact, 80", "delete, -1"})
+  void the_cleaner_of_a_live_replica_may_have_read_its_committed_records(String policy, long before)
+      throws Exception {
+    FakeBroker broker =
+        new FakeBroker()
+            .on(
+                ApiKeys.DESCRIBE_CONFIGS,
+                AbstractRequest.class,
+                any -> response(Errors.NONE, "cleanup.policy", policy));
+    PartitionState offline =
+        Partitions.partition("orders", 0)
+            .alive(1, "0:100")
+            .highWatermark(1, 80)
+            .dead(2)
+            .isr(2)
+            .build();
+    try (FakePort port = new FakePort(broker);
+        BrokerClient brokers = client(port)) {
+      TopicSettings settings = new TopicSettings(brokers, Duration.ofHours(1));
+      var unused = settings.tiered(List.of(offline));
+
+      assertThat(settings.describe(offline).log(1).orElseThrow().mayBeCleanedBefore().orElse(-1))
+          .isEqualTo(before);
+    }
+  }
+
+  private static BrokerClient client(FakePort port) {
+    Properties client = new Properties();
+    client.setProperty("bootstrap.servers", "127.0.0.1:" + port.number());
+    return new BrokerClient(new ClientSettings(client));
+  }
+
   private static DescribeConfigsResponseData tiered(Errors error) {
-    var setting =
-        new DescribeConfigsResourceResult().setName("remote.storage.enable").setValue("true");
+    return response(error, "remote.storage.enable", "true");
+  }
+
+  private static DescribeConfigsResponseData response(Errors error, String name, String value) {
+    var setting = new DescribeConfigsResourceResult().setName(name).setValue(value);
     return new DescribeConfigsResponseData()
         .setResults(
             List.of(

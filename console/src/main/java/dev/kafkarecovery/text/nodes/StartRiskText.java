@@ -73,6 +73,9 @@ public final class StartRiskText {
       case EMPTIED_AWAITS_LEADER ->
           "its logs of %s were emptied, so it would not copy the earlier records that %s has, and could lead without them later. Let these partitions get a leader first; its verdict then has the repair."
               .formatted(partitions, brokers);
+      case COMPACTED_AWAITS_LEADER ->
+          "its compacted logs of %s would be truncated to those of %s, and could lead later without any value for some keys. Let these partitions get a leader first; its verdict then has the repair."
+              .formatted(partitions, brokers);
       case TIERED_EPOCHS_MISSING ->
           "its logs of %s have no leader-epoch-checkpoint. If they begin in tiered storage, Kafka deletes the remote segments once it leads. Restore the file from a backup or from a replica with the same log, or let another replica lead and move these folders out of the log directory."
               .formatted(partitions);
@@ -180,6 +183,9 @@ public final class StartRiskText {
       case OTHERS_ARE_NEWER ->
           "%s was the last leader of %s, and has all their records. Start it before this one if its own verdict allows that: nothing has to be saved or restored for them then."
               .formatted(brokers, partitions);
+      case FOLLOWER_MAY_LOSE_KEYS ->
+          "%s will truncate compacted logs of %s, and may have removed the older values of the same keys. Such keys have no value once %s leads, which Kafka's leader rebalance can cause at any time. Stop %s first, and follow its verdict."
+              .formatted(brokers, partitions, brokers, brokers);
       case EMPTY_FOLLOWER_SKIPS ->
           "%s has emptied logs of %s, and will not copy the records before their ends. Those are lost once %s leads, which Kafka's leader rebalance can cause at any time. Stop %s first, and follow its verdict."
               .formatted(brokers, partitions, brokers, brokers);

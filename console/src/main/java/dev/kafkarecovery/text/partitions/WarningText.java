@@ -116,6 +116,8 @@ public final class WarningText {
                   "Replicas of %s will keep differing from broker %d".formatted(partitions, broker);
               case EMPTY_FOLLOWER_SKIPS ->
                   "Broker %d will not copy the oldest records of %s".formatted(broker, partitions);
+              case FOLLOWER_MAY_LOSE_KEYS ->
+                  "Broker %d may lose keys of %s".formatted(broker, partitions);
               case NO_LEADER_EPOCHS ->
                   "More may be lost in %s without leader epochs".formatted(partitions);
               case DISK_UNKNOWN -> "Free disk space is unknown for " + partitions;
@@ -177,6 +179,9 @@ public final class WarningText {
               .formatted(broker, Words.partitions(ids));
       case EMPTY_FOLLOWER_SKIPS ->
           "Broker %d has emptied logs of %s, and will not copy the new leader's records before their ends. Those are lost once broker %d leads, which Kafka's leader rebalance can cause at any time. After an earlier unclean election, they can be others than it has deleted. Stop broker %d before you elect, and follow its verdict."
+              .formatted(broker, Words.partitions(ids), broker, broker);
+      case FOLLOWER_MAY_LOSE_KEYS ->
+          "Broker %d truncates compacted logs of %s, and may have removed the older values of the same keys. Such keys have no value once broker %d leads, which Kafka's leader rebalance can cause at any time. Stop broker %d before you elect, and follow its verdict."
               .formatted(broker, Words.partitions(ids), broker, broker);
       case NO_LEADER_EPOCHS ->
           "Logs of %s are in message format v0 or v1, without leader epochs. They are compared by length; if they diverged, more is lost than shown."

@@ -60,8 +60,11 @@ record CaveatText(Advice advice, Step step) {
     }
     sentences.add(suspectedElections());
     if (step.action().starts() || step.action() == Action.WAIT) {
-      for (StartRisk risk : advice.risks(step.nodes(), StartRisk.Kind.EMPTY_FOLLOWER_SKIPS)) {
-        sentences.add(Words.capital(StartRiskText.reason(risk, /* noBlindStart= */ false)));
+      for (StartRisk.Kind kind :
+          List.of(StartRisk.Kind.EMPTY_FOLLOWER_SKIPS, StartRisk.Kind.FOLLOWER_MAY_LOSE_KEYS)) {
+        for (StartRisk risk : advice.risks(step.nodes(), kind)) {
+          sentences.add(Words.capital(StartRiskText.reason(risk, /* noBlindStart= */ false)));
+        }
       }
     }
     ReleaseText.startOnCopy(advice, step).ifPresent(sentences::add);

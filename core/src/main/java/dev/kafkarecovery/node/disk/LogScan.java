@@ -87,6 +87,8 @@ final class LogScan {
     if (start >= end || (last == null && start >= localStart)) {
       return Observed.known(new ReplicaLog(end, end, List.of(), end, OptionalLong.empty()));
     }
+    // A pass that was cut short has gone beyond its checkpoint, but none reads the active segment.
+    boolean cleaned = directory.cleaned().offset(id).isPresent();
     return Observed.known(
         new ReplicaLog(
                 start,
@@ -99,6 +101,7 @@ final class LogScan {
                     : OptionalLong.of(last.maxTimestamp()))
             .offloadedBefore(localStart)
             .possiblyPurgedBefore(mayBePurgedBefore)
+            .cleanableIf(cleaned, segments.present().lastKey())
             .sparseIf(
                 (last != null && last.transactional())
                     || (first != null && first.transactional())));

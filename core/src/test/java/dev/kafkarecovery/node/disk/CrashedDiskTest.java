@@ -184,6 +184,16 @@ class CrashedDiskTest {
     assertThat(flaws()).isEqualTo(flawed ? List.of("DAMAGE 0") : List.of());
   }
 
+  @ParameterizedTest
+  @CsvSource({"t, 100", "other, -1"})
+  void a_cleaner_that_has_run_may_have_read_all_closed_segments(String topic, long before)
+      throws Exception {
+    disk.log(P).fill(0, 50).roll().fill(0, 100).roll().fill(0, 130);
+    write("cleaner-offset-checkpoint", "0\n1\n" + topic + " 0 50\n", 0);
+
+    assertThat(sound(0, 130).mayBeCleanedBefore().orElse(-1)).isEqualTo(before);
+  }
+
   @Test
   void checkpoints_from_before_a_truncation_move_no_offset() throws Exception {
     disk.log(P).fill(4, 130);
