@@ -2,12 +2,14 @@ package dev.kafkarecovery.cli;
 
 import static dev.kafkarecovery.cli.RestoreRig.pay;
 import static dev.kafkarecovery.cli.RestoreRig.plain;
+import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cli.options.Journals;
 import dev.kafkarecovery.cluster.AffectedClients;
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
@@ -18,6 +20,8 @@ import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentLog;
 import dev.kafkarecovery.node.disk.DiskFolder;
+import dev.kafkarecovery.salvage.SalvageContents;
+import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,6 +53,30 @@ final class UnknownLossTest extends RestoreFixture {
 
   private static String causes(JsonNode sum) {
     return String.join(" ", sum.get("unknown").findValuesAsText("cause"));
+  }
+
+  @Test
+  void offsets_that_a_save_could_not_read_are_not_truncated_before_an_election()
+      throws IOException {
+    Partitions offline = partition("pay", 0).alive(1, "0:10").onDisk(3, "0:50").dead(4).isr(4);
+    rig.cluster.put(offline);
+    new DiskFolder(rig.folder().resolve("data"), 3, FakeCluster.ID)
+        .log(offline.build())
+        .fill(0, 50);
+    rig.cluster.logs(
+        (id, broker, offset, bytes) -> {
+          long first = offset == 20 ? 30 : offset;
+          return Observed.known(
+              new LogChunk(RestoreRig.plain(0, first, "a").buffer(), offset == 20 ? first : 0, 50));
+        });
+
+    JsonNode sum = sum("save @saved --log-dirs 3=@data");
+
+    assertThat(SalvageContents.read(rig.folder().resolve("saved")).ranges())
+        .flatMap(SavedRange::deleted)
+        .containsExactly(new SavedRange.Offsets(20, 30));
+    assertThat(sum.at("/counted/saved").asLong()).isEqualTo(30);
+    assertThat(rig.tools.verb("report").out()).doesNotContain("10 saved");
   }
 
   @ParameterizedTest

@@ -344,7 +344,9 @@ final class PartitionAccount {
                             || !outage.impact().get().loss().equals(DataLoss.UNKNOWN)));
     long records = all.stream().mapToLong(StatusRange::records).sum();
     long truncated = 0;
-    for (StatusRange range : without(all, precautions(accounted).union(ledger.unacknowledged()))) {
+    // A range also spans the offsets that its save could not read.
+    OffsetSet undecided = precautions(accounted.union(unreadable));
+    for (StatusRange range : without(all, undecided.union(ledger.unacknowledged()))) {
       if (range.status() != RecordStatus.NOT_TRUNCATED
           && range.status() != RecordStatus.DUPLICATE) {
         boolean droppedEarlier =
