@@ -151,6 +151,23 @@ final class LeaderHolesTest {
     assertThat(records("--verify-leaders")).isEqualTo(12);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void after_an_outage_a_move_offers_the_full_read_despite_a_follower(boolean outage) {
+    if (outage) {
+      rig.cluster.put(
+          partition("pay", 0).alive(1, "0:10").alive(2, "0:3").onDisk(3, "0:20").isr(3));
+      assertThat(rig.recover("--lost-brokers", "3").status()).isZero();
+    }
+    addFollowerFrom(0);
+
+    Rig.Run move =
+        rig.tools.verb(
+            "repair replicas --lost-brokers 3 --lower-replication-factor --log-dirs 3=@data --dry-run");
+
+    assertThat((move.out() + move.err()).contains("--verify-leaders")).isEqualTo(outage);
+  }
+
   @Test
   void a_leader_that_was_not_read_keeps_the_volume() {
     refused = true;

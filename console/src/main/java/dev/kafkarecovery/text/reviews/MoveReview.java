@@ -222,16 +222,22 @@ final class MoveReview {
                   ? "The supplied disks are salvaged first."
                   : "If a lost broker's disk can be mounted, salvage it before that broker starts.")
               + " A broker that returns discards the logs that were moved away.");
-      List<String> alone = names(planned -> planned.partition().isr().size() == 1);
-      if (move.salvagesFirst() && !alone.isEmpty()) {
+      List<String> copied = names(this::mayShareLeadersHole);
+      if (move.salvagesFirst() && !copied.isEmpty()) {
         remarks.add(
-            "Only the leader is in sync in %s, and new replicas copy any hole in its log. Before a lost broker starts or its volume is released, save --verify-leaders rules that out."
-                .formatted(Words.few(alone)));
+            "If the leader's log of %s has a hole, its followers copy it, and a lost broker may have the last copy. Before that broker starts or its volume is released, save --verify-leaders rules that out."
+                .formatted(Words.few(copied)));
       }
     }
     if (findings.has(TemporarySettings.IN_FORCE)) {
       remarks.add("Temporary settings are restored once the replicas are in sync.");
     }
+  }
+
+  /** After an outage, the other in-sync replicas may have copied most of the leader's log. */
+  private boolean mayShareLeadersHole(ReplicaMove planned) {
+    return planned.partition().isr().size() == 1
+        || !findings.incident().outages(planned.id()).isEmpty();
   }
 
   private List<String> names(Predicate<ReplicaMove> wanted) {
