@@ -44,6 +44,15 @@ final class OlderMetadataTest {
         .contains("late-0");
   }
 
+  @Test
+  void the_step_has_a_command_that_saves_the_records() throws IOException {
+    disk.log(partition("pay", 1).onDisk(3, "0:10").build()).fill(0, 10);
+
+    assertThat(
+            rig.tools.verb("check --log-dirs 3=@disk --output json").tree().get("steps").toString())
+        .contains("save whole-logs --whole-logs");
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void a_start_does_not_settle_what_the_controllers_lack(boolean repaired) throws IOException {

@@ -121,7 +121,7 @@ record QuorumStateText(QuorumAdvice advice) {
     }
     if (!state.keepDown().isEmpty()) {
       warnings.add(
-          "Keep %s down, for missing logs or another quorum's metadata, until a check with --log-dirs allows the start."
+          "Keep %s down, for missing logs or another quorum's metadata, until a check with --log-dirs allows the start. save --whole-logs copies the records there."
               .formatted(QuorumText.nodes(state.keepDown())));
     }
     return warnings;

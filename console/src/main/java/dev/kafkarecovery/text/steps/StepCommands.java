@@ -275,9 +275,9 @@ public final class StepCommands {
             .filter(Controllers::zooKeeper)
             .isPresent()
         ? run("Once ZooKeeper has its newest data back", checkAgain())
-        : run(
-            "For the steps that bring back the newest metadata, or save the records",
-            Verb.QUORUM.command());
+        : List.of(
+            line("For the steps that bring back the newest metadata", Verb.QUORUM.command()),
+            line("To save the records without it", Verb.SAVE.command("whole-logs --whole-logs")));
   }
 
   private List<Instruction> readSources() {
