@@ -87,7 +87,7 @@ final class LogScan {
     if (start >= end || (last == null && start >= localStart)) {
       return Observed.known(new ReplicaLog(end, end, List.of(), end, OptionalLong.empty()));
     }
-    // A pass that was cut short has gone beyond its checkpoint, but none reads the active segment.
+    // An interrupted cleaner has gone beyond its checkpoint, but not into the active segment.
     boolean cleaned = directory.cleaned().offset(id).isPresent();
     return Observed.known(
         new ReplicaLog(
