@@ -20,14 +20,19 @@ public final class LostBrokerText {
     for (int broker : all.lost()) {
       StartAdvice advice = all.nodes().get(broker);
       if (advice != null) {
-        lines.add(
-            "Broker %d was declared lost.".formatted(broker)
-                + (advice.step() == StartAdvice.Need.START
-                    ? " If it can come back after all, it is safe to start."
-                    : ""));
+        lines.add("Broker %d was declared lost.".formatted(broker) + ifItReturns(advice));
       }
     }
     return lines;
+  }
+
+  private static String ifItReturns(StartAdvice advice) {
+    if (advice.step() != StartAdvice.Need.START) {
+      return "";
+    }
+    boolean mayBeElectedAway = !advice.verdict().offline().isEmpty();
+    return " If it can come back after all, it is safe to start."
+        + (mayBeElectedAway ? " After an election it needs a new verdict." : "");
   }
 
   /** A sentence for each of these brokers that is live or unknown, as after a typing mistake. */

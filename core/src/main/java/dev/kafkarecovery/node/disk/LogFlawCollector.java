@@ -223,8 +223,8 @@ final class LogFlawCollector {
     present = segments.present();
     writtenAtMs = present.lastEntry().getValue().stat().modified().toEpochMilli();
     checkFiles(log, segments);
-    if (!log.epochs().isEmpty()) {
-      checkEpochs(log, segments, epochs.epochStarts());
+    if (epochs.offsets().isEmpty() && !log.epochs().isEmpty()) {
+      checkWithoutEpochs(log, segments);
     }
     if (closedCleanly()) {
       Map.Entry<Long, DiskFile> active = segments.present().lastEntry();
@@ -337,24 +337,13 @@ final class LogFlawCollector {
     unchecked.remove(base);
   }
 
-  /**
-   * A follower truncates only if it has an epoch once its log is loaded. Kafka rebuilds those after
-   * the file's last entry from the segments that it recovers, and then drops any at the log end.
-   */
-  private void checkEpochs(
-      ReplicaLog log, SegmentFiles segments, NavigableMap<Integer, Long> epochStarts) {
-    boolean anyKept = epochStarts.values().stream().anyMatch(start -> start < log.endOffset());
-    if (anyKept || (epochStarts.isEmpty() && recoveryFindsEpochs(log, segments))) {
-      return;
-    }
-    damage(
-        log.startOffset(), folder.resolve(LogFolder.EPOCH_FILE) + " has no epochs of its records");
-  }
-
-  private boolean recoveryFindsEpochs(ReplicaLog log, SegmentFiles segments) {
+  /** Kafka rebuilds epochs only from the segments that it recovers, and truncates by them. */
+  private void checkWithoutEpochs(ReplicaLog log, SegmentFiles segments) {
     boolean unindexed = !SegmentFiles.file(folder, segments.present().firstKey(), "index").exists();
     boolean activeHasAll = log.epochs().size() == 1 || segments.present().size() == 1;
-    return unindexed || (!closedCleanly() && activeHasAll);
+    if (!unindexed && (closedCleanly() || !activeHasAll)) {
+      damage(log.startOffset(), folder.resolve(LogFolder.EPOCH_FILE) + " has no epochs");
+    }
   }
 
   /** Without a recovery, Kafka looks for the log end from the last entry of this index on. */
