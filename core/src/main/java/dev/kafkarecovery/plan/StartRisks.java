@@ -43,6 +43,9 @@ public final class StartRisks {
   /** The default {@code replica.fetch.max.bytes}. */
   private static final long ONE_FETCH_BYTES = 1 << 20;
 
+  private static final String NO_EPOCH_LOADED =
+      "Kafka would load no leader epoch, and so not truncate what differs";
+
   private final int node;
   private final ClusterSnapshot snapshot;
   private final Map<String, TopicPolicy> policies;
@@ -193,6 +196,10 @@ public final class StartRisks {
           "a leader has lost its epochs, so Kafka would not truncate what differs");
       add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, List.of());
     }
+    if (log.epochsLost().isPresent() && !contains(led, log)) {
+      details.putIfAbsent(StartRisk.Kind.INCOMPLETE_FOLLOWER, NO_EPOCH_LOADED);
+      add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, List.of());
+    }
     // The leader's records may have expired, but a live broker tells only the age of its last one.
     if (Truncation.keepsEmptyStart(led, log)) {
       details.putIfAbsent(
@@ -228,6 +235,10 @@ public final class StartRisks {
     if (!partition.wasInSync(node)) {
       add(StartRisk.Kind.NOT_IN_SYNC, partition, List.of());
       awaitLeader(partition, own);
+      if (own.log().asOptional().flatMap(ReplicaLog::epochsLost).isPresent()) {
+        details.putIfAbsent(StartRisk.Kind.UNUSUAL_LOG, NO_EPOCH_LOADED);
+        add(StartRisk.Kind.UNUSUAL_LOG, partition, List.of());
+      }
     } else {
       KeepDown.wipedLastLeader(partition)
           .ifPresent(broker -> add(StartRisk.Kind.ELECTS_EMPTY_BROKER, partition, List.of(broker)));

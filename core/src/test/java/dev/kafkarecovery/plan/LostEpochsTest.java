@@ -38,6 +38,35 @@ final class LostEpochsTest {
     assertThat(verdict.has(StartRisk.Kind.INCOMPLETE_FOLLOWER)).isEqualTo(diverged);
   }
 
+  private static Partitions diskWithoutEpochs(String live) {
+    return Partitions.partition("pay", 0)
+        .onDisk(1, "0:150")
+        .with(disk -> disk.withLog(disk.log().map(ReplicaLog::withEpochsLost)))
+        .alive(2, live);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0:10 2:300, true", "0:10, true", "0:150 2:300, false"})
+  void its_disk_has_to_be_copied_again_if_it_has_records_that_the_leader_lacks(
+      String led, boolean copies) {
+    PartitionState partition = diskWithoutEpochs(led).leader(2).isr(2).build();
+
+    StartVerdict verdict = StartRisks.of(1, snapshot(partition), Map.of());
+
+    assertThat(verdict.has(StartRisk.Kind.INCOMPLETE_FOLLOWER)).isEqualTo(copies);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "2, true"})
+  void without_a_leader_its_start_is_a_risk_only_as_a_follower(int inSync, boolean risk) {
+    PartitionState offline = diskWithoutEpochs("0:10").isr(inSync).build();
+
+    StartVerdict verdict = StartRisks.of(1, snapshot(offline), Map.of());
+
+    assertThat(verdict.has(StartRisk.Kind.UNUSUAL_LOG)).isEqualTo(risk);
+    assertThat(verdict.has(StartRisk.Kind.TRUNCATES_OTHERS)).isFalse();
+  }
+
   @ParameterizedTest
   @CsvSource({"120, 0:150, true", "120, 0:120, true", "90, 0:150, false", "120, 0:110, true"})
   void a_diverged_log_is_saved_whole_if_the_leader_has_deleted_where_they_part(

@@ -89,7 +89,7 @@ final class LogScan {
     }
     // An interrupted cleaner has gone beyond its checkpoint, but not into the active segment.
     boolean cleaned = directory.cleaned().offset(id).isPresent();
-    return Observed.known(
+    ReplicaLog log =
         new ReplicaLog(
                 start,
                 end,
@@ -103,8 +103,10 @@ final class LogScan {
             .possiblyPurgedBefore(mayBePurgedBefore)
             .cleanableIf(cleaned, segments.present().lastKey())
             .sparseIf(
-                (last != null && last.transactional())
-                    || (first != null && first.transactional())));
+                (last != null && last.transactional()) || (first != null && first.transactional()));
+    // Kafka drops an entry at the log end on loading, and recovery adds none before it.
+    boolean allDropped = !noEpochs && epochFile.epochStarts().firstEntry().getValue() >= end;
+    return Observed.known(allDropped ? log.withEpochsLost() : log);
   }
 
   private interface SegmentRead {

@@ -172,8 +172,8 @@ class CrashedDiskTest {
 
   @ParameterizedTest
   @CsvSource({"129, false, false", "130, false, true", "130, true, true"})
-  void a_log_is_not_plain_if_its_only_epoch_entry_is_dropped_on_loading(
-      long entry, boolean clean, boolean flawed) throws Exception {
+  void a_log_loses_its_only_epoch_entry_if_that_is_at_its_end(
+      long entry, boolean clean, boolean lost) throws Exception {
     disk.log(P).fill(0, 130);
     write(EPOCHS, "0\n1\n1 " + entry + "\n", -5);
     write(STARTS, "0\n0\n", 0);
@@ -181,7 +181,8 @@ class CrashedDiskTest {
       write(".kafka_cleanshutdown", "", 0);
     }
 
-    assertThat(flaws()).isEqualTo(flawed ? List.of("DAMAGE 0") : List.of());
+    assertThat(replica().log().asOptional().orElseThrow().epochsLost().isPresent()).isEqualTo(lost);
+    assertThat(flaws()).isEmpty();
   }
 
   @ParameterizedTest
