@@ -164,7 +164,7 @@ final class StepsPane {
     if (!list.done()) {
       return "Steps";
     }
-    return "Done. Nothing was found that blocks applications";
+    return "Done. No blocking problem found";
   }
 
   private String more(int end) {
