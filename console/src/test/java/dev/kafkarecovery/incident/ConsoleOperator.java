@@ -90,7 +90,9 @@ record ConsoleOperator(Shell shell) {
       return "";
     }
     if (review.contains("╭─ Elect")) {
-      assertThat(ScreenWords.of(review)).as(review).isLessThanOrEqualTo(80);
+      // No warning may be left out to save words, so each after the fourth gets a line of eight.
+      long further = Math.max(0, review.lines().filter(line -> line.startsWith("│ ▲")).count() - 4);
+      assertThat(ScreenWords.of(review)).as(review).isLessThanOrEqualTo(80 + 8 * further);
     }
     Matcher consent = CONSENT.matcher(review);
     if (!consent.find()) {
