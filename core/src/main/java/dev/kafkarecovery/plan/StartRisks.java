@@ -191,28 +191,27 @@ public final class StartRisks {
       return;
     }
     if (Truncation.isSkipped(led, log)) {
-      details.putIfAbsent(
+      add(
           StartRisk.Kind.INCOMPLETE_FOLLOWER,
+          partition,
           "a leader has lost its epochs, so Kafka would not truncate what differs");
-      add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, List.of());
     }
     if (log.epochsLost().isPresent() && !contains(led, log)) {
-      details.putIfAbsent(StartRisk.Kind.INCOMPLETE_FOLLOWER, NO_EPOCH_LOADED);
-      add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, List.of());
+      add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, NO_EPOCH_LOADED);
     }
     // The leader's records may have expired, but a live broker tells only the age of its last one.
     if (Truncation.keepsEmptyStart(led, log)) {
-      details.putIfAbsent(
+      add(
           StartRisk.Kind.INCOMPLETE_FOLLOWER,
+          partition,
           "Kafka would copy nothing before offset %d, where an empty log ends"
               .formatted(log.endOffset()));
-      add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, List.of());
     }
     if (Truncation.mayLoseKeys(led, log)) {
-      details.putIfAbsent(
+      add(
           StartRisk.Kind.INCOMPLETE_FOLLOWER,
+          partition,
           "compaction may have removed values for newer ones that a start truncates");
-      add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, List.of());
     }
     TopicPolicy topic = policies.get(partition.id().topic());
     boolean mayBeCompacted = topic == null ? led.sparse().isPresent() : topic.compacted();
@@ -226,7 +225,7 @@ public final class StartRisks {
         add(
             stays ? StartRisk.Kind.INCOMPLETE_FOLLOWER : StartRisk.Kind.UNUSUAL_LOG,
             partition,
-            flaw);
+            flaw.description());
       }
     }
   }
@@ -236,8 +235,7 @@ public final class StartRisks {
       add(StartRisk.Kind.NOT_IN_SYNC, partition, List.of());
       awaitLeader(partition, own);
       if (own.log().asOptional().flatMap(ReplicaLog::epochsLost).isPresent()) {
-        details.putIfAbsent(StartRisk.Kind.UNUSUAL_LOG, NO_EPOCH_LOADED);
-        add(StartRisk.Kind.UNUSUAL_LOG, partition, List.of());
+        add(StartRisk.Kind.UNUSUAL_LOG, partition, NO_EPOCH_LOADED);
       }
     } else {
       KeepDown.wipedLastLeader(partition)
@@ -249,7 +247,7 @@ public final class StartRisks {
         add(StartRisk.Kind.FOLLOWER_MAY_LOSE_KEYS, partition, List.of(broker));
       }
     }
-    own.flaws().forEach(flaw -> add(StartRisk.Kind.UNUSUAL_LOG, partition, flaw));
+    own.flaws().forEach(flaw -> add(StartRisk.Kind.UNUSUAL_LOG, partition, flaw.description()));
     if (staysDown(partition, own)) {
       // What has to be saved is decided once the better replica leads.
       return;
@@ -431,8 +429,8 @@ public final class StartRisks {
         Optional.ofNullable(policies.get(partition.id().topic())), snapshot.takenAt());
   }
 
-  private void add(StartRisk.Kind kind, PartitionState partition, LogFlaw flaw) {
-    details.putIfAbsent(kind, flaw.description());
+  private void add(StartRisk.Kind kind, PartitionState partition, String detail) {
+    details.putIfAbsent(kind, detail);
     add(kind, partition, List.of());
   }
 
