@@ -50,7 +50,7 @@ final class OlderMetadataTest {
 
     assertThat(
             rig.tools.verb("check --log-dirs 3=@disk --output json").tree().get("steps").toString())
-        .contains("save whole-logs --whole-logs");
+        .contains("save whole-logs --whole-logs --log-dirs");
   }
 
   @ParameterizedTest

@@ -250,12 +250,22 @@ public final class StepCommands {
     lines.add(
         Instruction.remark(
             "Do not rename a folder or write its partition.metadata by hand: Kafka can then delete the log."));
-    lines.add(line("To save those logs", Verb.SAVE.command("whole-logs --whole-logs")));
+    lines.add(saveWholeLogs("To save those logs"));
     lines.add(
         line(
             "Move a stray folder that is saved out of the log directory, and keep it. Afterwards",
             checkAgain()));
     return lines;
+  }
+
+  /** Without directories, that save tries every broker, and fails for those that run. */
+  private Instruction saveWholeLogs(String purpose) {
+    return line(
+        "%s, with DISKS set to %s"
+            .formatted(
+                purpose,
+                step.nodes().stream().map(node -> node + "=DIR").collect(Collectors.joining(","))),
+        Verb.SAVE.command("whole-logs --whole-logs --log-dirs \"${DISKS:?}\""));
   }
 
   private List<Instruction> reasons() {
@@ -277,7 +287,7 @@ public final class StepCommands {
         ? run("Once ZooKeeper has its newest data back", checkAgain())
         : List.of(
             line("For the steps that bring back the newest metadata", Verb.QUORUM.command()),
-            line("To save the records without it", Verb.SAVE.command("whole-logs --whole-logs")));
+            saveWholeLogs("To save the records without it"));
   }
 
   private List<Instruction> readSources() {
