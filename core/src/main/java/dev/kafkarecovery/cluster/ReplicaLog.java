@@ -17,8 +17,8 @@ import java.util.OptionalLong;
  * @param sparse present if offsets may outnumber records, because of compaction or transaction
  *     markers
  * @param epochsLost present if its broker misstates where an epoch ends, so that followers truncate
- *     too little. A log on a disk has it if Kafka would load no epoch, and so not truncate it
- *     either
+ *     too little. A log on a disk has it if Kafka would not load its first epochs, and so not
+ *     truncate it either
  * @param mayBePurgedBefore present if its disk does not show whether DeleteRecords has removed the
  *     records before this offset
  * @param mayBeCleanedBefore present if its cleaner may have removed values for newer ones before

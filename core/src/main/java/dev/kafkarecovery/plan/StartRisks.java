@@ -44,7 +44,7 @@ public final class StartRisks {
   private static final long ONE_FETCH_BYTES = 1 << 20;
 
   private static final String NO_EPOCH_LOADED =
-      "Kafka would load no leader epoch, and so not truncate what differs";
+      "Kafka would not load its leader epochs, and so not truncate what differs";
 
   private final int node;
   private final ClusterSnapshot snapshot;
@@ -196,7 +196,7 @@ public final class StartRisks {
           partition,
           "a leader has lost its epochs, so Kafka would not truncate what differs");
     }
-    if (log.epochsLost().isPresent() && !contains(led, log)) {
+    if (log.epochsLost().isPresent()) {
       add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, NO_EPOCH_LOADED);
     }
     // The leader's records may have expired, but a live broker tells only the age of its last one.
@@ -240,6 +240,9 @@ public final class StartRisks {
     } else {
       KeepDown.wipedLastLeader(partition)
           .ifPresent(broker -> add(StartRisk.Kind.ELECTS_EMPTY_BROKER, partition, List.of(broker)));
+      if (!Truncation.liveFollowers(partition, node, Truncation::isSkipped).isEmpty()) {
+        add(StartRisk.Kind.UNUSUAL_LOG, partition, NO_EPOCH_LOADED);
+      }
       for (int broker : Truncation.liveFollowers(partition, node, Truncation::keepsEmptyStart)) {
         add(StartRisk.Kind.EMPTY_FOLLOWER_SKIPS, partition, List.of(broker));
       }

@@ -40,26 +40,26 @@ final class LostEpochsTest {
 
   private static Partitions diskWithoutEpochs(String live) {
     return Partitions.partition("pay", 0)
-        .onDisk(1, "0:150")
+        .onDisk(1, "0:100 2:150")
         .with(disk -> disk.withLog(disk.log().map(ReplicaLog::withEpochsLost)))
         .alive(2, live);
   }
 
   @ParameterizedTest
-  @CsvSource({"0:10 2:300, true", "0:10, true", "0:150 2:300, false"})
-  void its_disk_has_to_be_copied_again_if_it_has_records_that_the_leader_lacks(
-      String led, boolean copies) {
+  @CsvSource({"0:10 3:300", "0:10", "0:100 2:300"})
+  void its_disk_has_to_be_copied_again_before_it_follows(String led) {
     PartitionState partition = diskWithoutEpochs(led).leader(2).isr(2).build();
 
     StartVerdict verdict = StartRisks.of(1, snapshot(partition), Map.of());
 
-    assertThat(verdict.has(StartRisk.Kind.INCOMPLETE_FOLLOWER)).isEqualTo(copies);
+    assertThat(verdict.has(StartRisk.Kind.INCOMPLETE_FOLLOWER)).isTrue();
   }
 
   @ParameterizedTest
-  @CsvSource({"1, false", "2, true"})
-  void without_a_leader_its_start_is_a_risk_only_as_a_follower(int inSync, boolean risk) {
-    PartitionState offline = diskWithoutEpochs("0:10").isr(inSync).build();
+  @CsvSource({"1, 0:10, false", "2, 0:10, true", "1, 0:10 1:20, true"})
+  void without_a_leader_its_start_is_a_risk_as_a_follower_or_to_one_that_differs(
+      int inSync, String live, boolean risk) {
+    PartitionState offline = diskWithoutEpochs(live).isr(inSync).build();
 
     StartVerdict verdict = StartRisks.of(1, snapshot(offline), Map.of());
 

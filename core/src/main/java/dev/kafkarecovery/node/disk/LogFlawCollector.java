@@ -223,9 +223,6 @@ final class LogFlawCollector {
     present = segments.present();
     writtenAtMs = present.lastEntry().getValue().stat().modified().toEpochMilli();
     checkFiles(log, segments);
-    if (epochs.offsets().isEmpty() && !log.epochs().isEmpty()) {
-      checkWithoutEpochs(log, segments);
-    }
     if (closedCleanly()) {
       Map.Entry<Long, DiskFile> active = segments.present().lastEntry();
       checkActiveIndex(active.getKey(), active.getValue());
@@ -335,15 +332,6 @@ final class LogFlawCollector {
       failed(base, e);
     }
     unchecked.remove(base);
-  }
-
-  /** Kafka rebuilds epochs only from the segments that it recovers, and truncates by them. */
-  private void checkWithoutEpochs(ReplicaLog log, SegmentFiles segments) {
-    boolean unindexed = !SegmentFiles.file(folder, segments.present().firstKey(), "index").exists();
-    boolean activeHasAll = log.epochs().size() == 1 || segments.present().size() == 1;
-    if (!unindexed && (closedCleanly() || !activeHasAll)) {
-      damage(log.startOffset(), folder.resolve(LogFolder.EPOCH_FILE) + " has no epochs");
-    }
   }
 
   /** Without a recovery, Kafka looks for the log end from the last entry of this index on. */

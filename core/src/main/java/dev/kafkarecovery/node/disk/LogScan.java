@@ -104,9 +104,20 @@ final class LogScan {
             .cleanableIf(cleaned, segments.present().lastKey())
             .sparseIf(
                 (last != null && last.transactional()) || (first != null && first.transactional()));
-    // Kafka drops an entry at the log end on loading, and recovery adds none before it.
-    boolean allDropped = !noEpochs && epochFile.epochStarts().firstEntry().getValue() >= end;
-    return Observed.known(allDropped ? log.withEpochsLost() : log);
+    return Observed.known(losesEpochs(log) ? log.withEpochsLost() : log);
+  }
+
+  /** Whether Kafka would load this log without the leader epochs of its first records. */
+  private boolean losesEpochs(ReplicaLog log) {
+    if (!epochFile.offsets().isEmpty()) {
+      // Kafka drops an entry at the log end on loading, and recovery adds none before it.
+      return epochFile.epochStarts().firstEntry().getValue() >= log.endOffset();
+    }
+    // Kafka rebuilds an epoch file only from the segments that it recovers.
+    boolean unindexed = !SegmentFiles.file(folder, segments.present().firstKey(), "index").exists();
+    boolean activeHasAll = log.epochs().size() == 1 || segments.present().size() == 1;
+    boolean rebuilt = unindexed || (activeHasAll && !plain.closedCleanly());
+    return !log.epochs().isEmpty() && !rebuilt;
   }
 
   private interface SegmentRead {

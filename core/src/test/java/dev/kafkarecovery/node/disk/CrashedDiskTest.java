@@ -186,6 +186,20 @@ class CrashedDiskTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"4, false, false", "4, true, true", "5, false, true"})
+  void an_epoch_file_is_rebuilt_only_from_the_segments_that_are_recovered(
+      int lastEpoch, boolean clean, boolean lost) throws Exception {
+    disk.log(P).fill(4, 50).roll().fill(lastEpoch, 130);
+    write(EPOCHS, "0\n0\n", 0);
+    if (clean) {
+      write(".kafka_cleanshutdown", "", 0);
+    }
+
+    assertThat(replica().log().asOptional().orElseThrow().epochsLost().isPresent()).isEqualTo(lost);
+    assertThat(flaws()).isEmpty();
+  }
+
+  @ParameterizedTest
   @CsvSource({"t, 100", "other, -1"})
   void a_cleaner_that_has_run_may_have_read_all_closed_segments(String topic, long before)
       throws Exception {
@@ -340,13 +354,12 @@ class CrashedDiskTest {
   @Test
   void side_files_count_where_no_recovery_rebuilds_them() throws Exception {
     DiskFolder.Log log = disk.log(P).fill(0, 20).roll().fill(0, 40).roll().fill(0, 60);
-    Files.delete(disk.directory.resolve(EPOCHS));
     Files.write(log.folder.resolve("00000000000000000020.timeindex"), new byte[24]);
     Files.write(log.index(), new byte[] {0, 0, 0, 19, 1, 0, 0, 0});
     assertThat(flaws()).isEmpty();
 
     write(".kafka_cleanshutdown", "", 0);
-    assertThat(flaws()).containsExactly("DAMAGE 0", "DAMAGE 20", "DAMAGE 40");
+    assertThat(flaws()).containsExactly("DAMAGE 20", "DAMAGE 40");
   }
 
   @Test
