@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.kafka.EpochSearch.Lookup;
 import dev.kafkarecovery.node.disk.BrokerDisks;
@@ -61,7 +62,7 @@ final class ReplicaCollector {
   /** The partitions with their logs. For {@code refresh}, see {@link ReplicaLogReader#read}. */
   List<PartitionState> collect(
       List<PartitionState> partitions,
-      Map<String, Boolean> tiered,
+      Map<String, TopicPolicy> policies,
       DiskWait diskWait,
       boolean refresh)
       throws InterruptedException {
@@ -82,7 +83,7 @@ final class ReplicaCollector {
                     new ReplicaLogReader(broker, deadline)
                         .read(
                             byBroker.getOrDefault(id, List.of()),
-                            topic -> tiered.getOrDefault(topic, false),
+                            topic -> policies.containsKey(topic) && policies.get(topic).tiered(),
                             refresh),
             deadline);
     answers.forEach(
@@ -111,7 +112,7 @@ final class ReplicaCollector {
                 .map(partition -> withStorage(withLogs(partition, answers)))
                 .toList(),
             live.keySet(),
-            new DiskHints(tiered, logDirs),
+            new DiskHints(Map.of(), logDirs).with(policies),
             gaps,
             diskWait));
   }

@@ -298,7 +298,7 @@ final class SnapshotReader implements AutoCloseable {
     wanted.addAll(others.partitions());
     boolean refresh = targets.disks() == Targets.Disks.IN_BACKGROUND;
     List<PartitionState> collected =
-        collector.collect(wanted, topics.tiered(wanted), diskWait, refresh);
+        collector.collect(wanted, topics.read(wanted), diskWait, refresh);
     if (collector.gaps().isEmpty()) {
       others.remember().accept(collected);
     }

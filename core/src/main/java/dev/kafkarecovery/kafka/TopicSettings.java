@@ -55,7 +55,7 @@ final class TopicSettings {
   }
 
   /** A topic is missing if its configuration cannot be read, as without DESCRIBE_CONFIGS. */
-  Map<String, Boolean> tiered(List<PartitionState> partitions) throws InterruptedException {
+  Map<String, TopicPolicy> read(List<PartitionState> partitions) throws InterruptedException {
     List<DescribeConfigsResource> topics =
         partitions.stream()
             .filter(this::due)
@@ -82,9 +82,7 @@ final class TopicSettings {
           .asOptional()
           .ifPresent(this::remember);
     }
-    Map<String, Boolean> tiered = new HashMap<>();
-    known.forEach((topic, retention) -> tiered.put(topic, retention.tiered()));
-    return tiered;
+    return topicPolicies();
   }
 
   private boolean due(PartitionState partition) {
@@ -105,7 +103,7 @@ final class TopicSettings {
 
   /**
    * Applies retention to the disks, and marks the logs of a topic that is compacted, or may be. To
-   * be called after {@link #tiered}.
+   * be called after {@link #read}.
    */
   PartitionState describe(PartitionState read) {
     TopicPolicy retention = known.get(read.id().topic());
@@ -155,7 +153,7 @@ final class TopicSettings {
         : OptionalLong.empty();
   }
 
-  /** Those with {@code unclean.leader.election.enable}. To be called after {@link #tiered}. */
+  /** Those with {@code unclean.leader.election.enable}. To be called after {@link #read}. */
   Set<String> unclean() {
     Map<String, TopicPolicy> unclean = new HashMap<>(known);
     unclean.values().removeIf(policy -> !policy.uncleanElections());

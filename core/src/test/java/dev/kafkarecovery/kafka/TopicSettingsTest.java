@@ -40,9 +40,9 @@ final class TopicSettingsTest {
     try (FakePort port = new FakePort(broker);
         BrokerClient brokers = client(port)) {
       TopicSettings settings = new TopicSettings(brokers, currentFor);
-      assertThat(settings.tiered(partitions)).isEmpty();
-      assertThat(settings.tiered(partitions)).containsEntry("orders", true);
-      assertThat(settings.tiered(partitions)).containsEntry("orders", true);
+      assertThat(settings.read(partitions)).isEmpty();
+      assertThat(settings.read(partitions).get("orders").tiered()).isTrue();
+      assertThat(settings.read(partitions).get("orders").tiered()).isTrue();
     }
     assertThat(requests).hasValue(asked);
   }
@@ -67,7 +67,7 @@ final class TopicSettingsTest {
     try (FakePort port = new FakePort(broker);
         BrokerClient brokers = client(port)) {
       TopicSettings settings = new TopicSettings(brokers, Duration.ofHours(1));
-      var unused = settings.tiered(List.of(offline));
+      var unused = settings.read(List.of(offline));
 
       assertThat(settings.describe(offline).log(1).orElseThrow().mayBeCleanedBefore().orElse(-1))
           .isEqualTo(before);

@@ -75,6 +75,7 @@ final class DiskLog {
   private volatile String topicId = NO_TOPIC_ID;
   private volatile long sizeBytes;
   private volatile boolean trimmed;
+  private volatile long activeBaseOffset;
   private volatile Optional<Boolean> scannedAsTiered = Optional.empty();
 
   /** The {@link SegmentFiles#signature} at the start of the scan. */
@@ -174,6 +175,17 @@ final class DiskLog {
     }
   }
 
+  /**
+   * Marks what the cleaner may have read of this folder's log. An interrupted cleaner has gone
+   * beyond its checkpoint, or has none yet, but never enters the active segment.
+   *
+   * @param compacted whether the topic is known to be compacted
+   */
+  ReplicaLog withCleaner(ReplicaLog scanned, boolean compacted) {
+    boolean mayHaveRun = compacted || checkpoints.cleaned().offset(id).isPresent();
+    return scanned.cleanableIf(mayHaveRun && !scanned.empty(), activeBaseOffset);
+  }
+
   private void read(String wantedTopicId, Optional<Boolean> tiered) {
     try {
       SegmentFiles segments = listed == null ? SegmentFiles.list(folder) : listed;
@@ -189,6 +201,7 @@ final class DiskLog {
         bytes += file.host().stat(file.path()).map(Host.Stat::size).orElse(0L);
       }
       sizeBytes = bytes;
+      activeBaseOffset = segments.present().lastKey();
       readTopicId(wantedTopicId);
       Checkpoint epochs = Checkpoint.ofEpochs(folder.resolve(LogFolder.EPOCH_FILE));
       epochs.fault().ifPresent(ignored::add);

@@ -87,8 +87,6 @@ final class LogScan {
     if (start >= end || (last == null && start >= localStart)) {
       return Observed.known(new ReplicaLog(end, end, List.of(), end, OptionalLong.empty()));
     }
-    // An interrupted cleaner has gone beyond its checkpoint, but not into the active segment.
-    boolean cleaned = directory.cleaned().offset(id).isPresent();
     ReplicaLog log =
         new ReplicaLog(
                 start,
@@ -101,7 +99,6 @@ final class LogScan {
                     : OptionalLong.of(last.maxTimestamp()))
             .offloadedBefore(localStart)
             .possiblyPurgedBefore(mayBePurgedBefore)
-            .cleanableIf(cleaned, segments.present().lastKey())
             .sparseIf(
                 (last != null && last.transactional()) || (first != null && first.transactional()));
     return Observed.known(losesEpochs(log) ? log.withEpochsLost() : log);

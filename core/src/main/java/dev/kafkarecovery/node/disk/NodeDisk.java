@@ -297,9 +297,8 @@ public record NodeDisk(
     if (directories.stream().noneMatch(StorageDirectory::usesTieredStorage)) {
       partitions.forEach(partition -> tiered.put(partition.id().topic(), false));
     }
-    policies.forEach((topic, settings) -> tiered.put(topic, settings.tiered()));
     StoppedBroker stopped = stopped();
-    DiskHints hints = new DiskHints(tiered, 0).with(lastUses.flaws(stopped));
+    DiskHints hints = new DiskHints(tiered, 0).with(policies).with(lastUses.flaws(stopped));
     stopped.scan(partitions, hints);
     List<PartitionState> described = new ArrayList<>(partitions.size());
     for (PartitionState partition : partitions) {

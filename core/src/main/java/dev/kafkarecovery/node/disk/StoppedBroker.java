@@ -133,9 +133,12 @@ record StoppedBroker(List<DirectoryLogs> disks) {
     boolean undated = !folder.plain().undated(start, deletedEnd).isEmpty();
     OptionalLong deleted =
         folder.plain().newestTimestamp(start, undated ? Long.MAX_VALUE : deletedEnd);
+    boolean compacted = hints.compacted().contains(partition.id().topic());
     Replica described =
         replica
-            .withLog(intact ? Replica.State.ON_DISK : Replica.State.ON_DISK_DAMAGED, log)
+            .withLog(
+                intact ? Replica.State.ON_DISK : Replica.State.ON_DISK_DAMAGED,
+                Observed.known(folder.withCleaner(known.value(), compacted)))
             .withStorage(
                 Optional.of(
                     folder

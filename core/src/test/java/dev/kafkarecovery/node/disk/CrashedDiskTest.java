@@ -13,6 +13,7 @@ import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -25,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -200,9 +202,12 @@ class CrashedDiskTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"t, 100", "other, -1"})
-  void a_cleaner_that_has_run_may_have_read_all_closed_segments(String topic, long before)
-      throws Exception {
+  @CsvSource({"t, false, 100", "other, false, -1", "other, true, 100"})
+  void a_cleaner_may_have_read_all_closed_segments_of_a_log_that_is_listed_or_compacted(
+      String topic, boolean compacted, long before) throws Exception {
+    TopicPolicy policy =
+        new TopicPolicy(compacted, false, false, OptionalLong.empty(), OptionalLong.empty());
+    hints = DiskHints.NONE.with(Map.of("t", policy));
     disk.log(P).fill(0, 50).roll().fill(0, 100).roll().fill(0, 130);
     write("cleaner-offset-checkpoint", "0\n1\n" + topic + " 0 50\n", 0);
 
