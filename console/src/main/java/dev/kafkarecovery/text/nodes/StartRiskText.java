@@ -183,12 +183,8 @@ public final class StartRiskText {
       case OTHERS_ARE_NEWER ->
           "%s was the last leader of %s, and has all their records. Start it before this one if its own verdict allows that: nothing has to be saved or restored for them then."
               .formatted(brokers, partitions);
-      case FOLLOWER_MAY_LOSE_KEYS ->
-          "%s will truncate compacted logs of %s, and may have removed the older values of the same keys. Such keys have no value once %s leads, which Kafka's leader rebalance can cause at any time. Stop %s first, and follow its verdict."
-              .formatted(brokers, partitions, brokers, brokers);
-      case EMPTY_FOLLOWER_SKIPS ->
-          "%s has emptied logs of %s, and will not copy the records before their ends. Those are lost once %s leads, which Kafka's leader rebalance can cause at any time. Stop %s first, and follow its verdict."
-              .formatted(brokers, partitions, brokers, brokers);
+      case FOLLOWER_MAY_LOSE_KEYS -> new FollowerText(brokers, partitions, "first").losesKeys();
+      case EMPTY_FOLLOWER_SKIPS -> new FollowerText(brokers, partitions, "first").skipsRecords();
       case NOT_IN_SYNC -> "it is not in sync for %s, which may stay offline.".formatted(partitions);
       case DROPS_UNCOMMITTED ->
           "what is truncated of %s lies above a former leader's high watermark. It may have been acknowledged with acks=1, and with acks=all only if an election was unclean."

@@ -14,6 +14,7 @@ import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.plan.Truncation;
 import dev.kafkarecovery.text.Notice;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.nodes.FollowerText;
 import dev.kafkarecovery.text.nodes.VoterText;
 import dev.kafkarecovery.text.shell.KafkaTools;
 import java.util.ArrayList;
@@ -177,12 +178,8 @@ public final class WarningText {
       case LEADER_LOST_EPOCHS ->
           "Broker %d has lost leader epochs of %s, so its followers will not truncate what differs, and would lead without its records. Run a check right after the election: it names the replicas to replace. Get the verdict of a broker that is down before it starts."
               .formatted(broker, Words.partitions(ids));
-      case EMPTY_FOLLOWER_SKIPS ->
-          "Broker %d has emptied logs of %s, and will not copy the new leader's records before their ends. Those are lost once broker %d leads, which Kafka's leader rebalance can cause at any time. After an earlier unclean election, they can be others than it has deleted. Stop broker %d before you elect, and follow its verdict."
-              .formatted(broker, Words.partitions(ids), broker, broker);
-      case FOLLOWER_MAY_LOSE_KEYS ->
-          "Broker %d truncates compacted logs of %s, and may have removed the older values of the same keys. Such keys have no value once broker %d leads, which Kafka's leader rebalance can cause at any time. Stop broker %d before you elect, and follow its verdict."
-              .formatted(broker, Words.partitions(ids), broker, broker);
+      case EMPTY_FOLLOWER_SKIPS -> Words.capital(follower(broker, ids).skipsRecords());
+      case FOLLOWER_MAY_LOSE_KEYS -> Words.capital(follower(broker, ids).losesKeys());
       case NO_LEADER_EPOCHS ->
           "Logs of %s are in message format v0 or v1, without leader epochs. They are compared by length; if they diverged, more is lost than shown."
               .formatted(partitions);
@@ -190,6 +187,10 @@ public final class WarningText {
           "Free disk space is unknown for the new %s of %s."
               .formatted(ids.size() == 1 ? "leader" : "leaders", partitions);
     };
+  }
+
+  private static FollowerText follower(int broker, List<TopicPartition> ids) {
+    return new FollowerText("broker " + broker, Words.partitions(ids), "before you elect");
   }
 
   public static String staleRemoteReads(List<TopicPartition> ids) {
