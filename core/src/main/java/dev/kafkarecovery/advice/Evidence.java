@@ -60,18 +60,18 @@ public record Evidence(
   }
 
   Optional<SalvageLedger> salvage() {
-    return journals.asOptional().flatMap(JournalState::history).map(IncidentHistory::salvage);
+    return history().map(IncidentHistory::salvage);
+  }
+
+  private Optional<IncidentHistory> history() {
+    return journals.asOptional().flatMap(JournalState::history);
   }
 
   /** Returns the partitions in which Kafka or another tool is known to have elected uncleanly. */
   Set<TopicPartition> electedByOthers() {
     Set<TopicPartition> ids = new HashSet<>();
     for (ExternalElection election :
-        journals
-            .asOptional()
-            .flatMap(JournalState::history)
-            .map(IncidentHistory::externalElections)
-            .orElse(List.of())) {
+        history().map(IncidentHistory::externalElections).orElse(List.of())) {
       if (election.proven()) {
         ids.add(election.id());
       }
@@ -89,7 +89,7 @@ public record Evidence(
    * the live replicas, every journalled flaw may be in all of them.
    */
   List<TopicPartition> holesFilledBy(int node) {
-    Optional<IncidentHistory> history = journals.asOptional().flatMap(JournalState::history);
+    Optional<IncidentHistory> history = history();
     if (cluster.isKnown() && !findings.isKnown() && history.isPresent()) {
       return history.get().observations().hints().flawed().all().stream()
           .filter(flaw -> !history.get().salvage().mayFill(flaw, Set.of(node)).isEmpty())
