@@ -132,14 +132,8 @@ final class DiskLog {
     RecoveredSegments known = recovered;
     if (known == null) {
       NavigableMap<Long, DiskFile> all = SegmentFiles.list(folder).present();
-      NavigableMap<Long, DiskFile> files =
-          plain.closedCleanly() ? new TreeMap<>() : checkpoints.unflushed(id, all);
-      for (Map.Entry<Long, DiskFile> segment : all.entrySet()) {
-        // Kafka also recovers a segment that has no offset index.
-        if (!SegmentFiles.file(folder, segment.getKey(), "index").exists()) {
-          files.put(segment.getKey(), segment.getValue());
-        }
-      }
+      NavigableMap<Long, DiskFile> files = new TreeMap<>(all);
+      files.keySet().removeIf(base -> !plain.isRecovered(base, all));
       known = RecoveredSegments.of(files, cache);
       recovered = known;
     }

@@ -373,6 +373,12 @@ final class LogFlawCollector {
     }
   }
 
+  /** Whether Kafka scans one of the log's segments at its next start. */
+  boolean isRecovered(long base, NavigableMap<Long, DiskFile> all) {
+    long next = Objects.requireNonNullElse(all.higherKey(base), Long.MAX_VALUE);
+    return !flushed(next) || !SegmentFiles.file(folder, base, "index").exists();
+  }
+
   private boolean flushed(long endOffset) {
     return checkpoints.recoveryPoints().offset(id).orElse(0L) >= endOffset || closedCleanly();
   }

@@ -101,20 +101,24 @@ final class LogScan {
             .possiblyPurgedBefore(mayBePurgedBefore)
             .sparseIf(
                 (last != null && last.transactional()) || (first != null && first.transactional()));
-    return Observed.known(losesEpochs(log) ? log.withEpochsLost() : log);
+    return Observed.known(losesEpochs(log, first) ? log.withEpochsLost() : log);
   }
 
   /** Whether Kafka would load this log without the leader epochs of its first records. */
-  private boolean losesEpochs(ReplicaLog log) {
-    if (!epochFile.offsets().isEmpty()) {
-      // Kafka drops an entry at the log end on loading, and recovery adds none before it.
-      return epochFile.epochStarts().firstEntry().getValue() >= log.endOffset();
+  private boolean losesEpochs(ReplicaLog log, @Nullable BatchHeader first) {
+    if (epochFile.offsets().isEmpty()) {
+      // Kafka rebuilds an epoch file only from the segments that it recovers.
+      return !log.epochs().isEmpty()
+          && !plain.isRecovered(segments.present().firstKey(), segments.present());
     }
-    // Kafka rebuilds an epoch file only from the segments that it recovers.
-    boolean unindexed = !SegmentFiles.file(folder, segments.present().firstKey(), "index").exists();
-    boolean activeHasAll = log.epochs().size() == 1 || segments.present().size() == 1;
-    boolean rebuilt = unindexed || (activeHasAll && !plain.closedCleanly());
-    return !log.epochs().isEmpty() && !rebuilt;
+    // Kafka drops an entry at the log end on loading, and a recovery adds none before the first.
+    long entry = epochFile.epochStarts().firstEntry().getValue();
+    return entry >= log.endOffset() || beginsLate(entry, first, log.startOffset());
+  }
+
+  /** Whether records with a leader epoch come before the first entry of the epoch file. */
+  private static boolean beginsLate(long entry, @Nullable BatchHeader first, long start) {
+    return first != null && first.epoch() >= 0 && entry > Math.max(start, first.baseOffset());
   }
 
   private interface SegmentRead {
@@ -251,9 +255,7 @@ final class LogScan {
         && (starts.isEmpty()
             || starts.lastKey() != last.epoch()
             || starts.lastEntry().getValue() >= last.nextOffset()
-            || (first != null
-                && first.epoch() >= 0
-                && starts.firstEntry().getValue() > Math.max(start, first.baseOffset())))) {
+            || beginsLate(starts.firstEntry().getValue(), first, start))) {
       scanEpochs(starts);
     }
     List<EpochEnd> epochs = new ArrayList<>();

@@ -173,8 +173,8 @@ class CrashedDiskTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"129, false, false", "130, false, true", "130, true, true"})
-  void a_log_loses_its_only_epoch_entry_if_that_is_at_its_end(
+  @CsvSource({"0, false, false", "120, true, true", "130, false, true", "130, true, true"})
+  void a_log_has_lost_epochs_if_its_first_entry_comes_after_its_first_batch(
       long entry, boolean clean, boolean lost) throws Exception {
     disk.log(P).fill(0, 130);
     write(EPOCHS, "0\n1\n1 " + entry + "\n", -5);
@@ -188,10 +188,11 @@ class CrashedDiskTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"4, false, false", "4, true, true", "5, false, true"})
+  @CsvSource({"49, false, false", "49, true, true", "50, false, true"})
   void an_epoch_file_is_rebuilt_only_from_the_segments_that_are_recovered(
-      int lastEpoch, boolean clean, boolean lost) throws Exception {
-    disk.log(P).fill(4, 50).roll().fill(lastEpoch, 130);
+      long recoveryPoint, boolean clean, boolean lost) throws Exception {
+    disk.log(P).fill(4, 50).roll().fill(4, 130);
+    write("recovery-point-offset-checkpoint", "0\n1\nt 0 " + recoveryPoint + "\n", 0);
     write(EPOCHS, "0\n0\n", 0);
     if (clean) {
       write(".kafka_cleanshutdown", "", 0);
