@@ -135,16 +135,23 @@ public final class KeepDown {
     if (!stopped.onDisk() || theirs.isEmpty() || !other.flaws().isEmpty()) {
       return false;
     }
-    boolean newer = stopped.latestLog().orElseThrow().isBehind(theirs.get());
-    // A second folder is nearly always a move under way, for which saving is enough.
+    ReplicaLog own = stopped.latestLog().orElseThrow();
+    boolean newer = own.isBehind(theirs.get());
     boolean fillsFlaw =
-        stopped.flaws().stream()
-            .anyMatch(flaw -> flaw.kind() != LogFlaw.Kind.FOLDER && flaw.overlaps(theirs.get()));
+        stopped.flaws().stream().anyMatch(flaw -> isWorthAnElection(flaw, own, theirs.get()));
     // Below the minimum ISR, the last leader is ahead of every ELR member without any fault.
     boolean explained =
         partition.ledLastBy(other.broker())
             || UncertainReplicas.onlyLagged(partition, stopped, theirs.get());
     return (newer && other.online() && !explained) || fillsFlaw;
+  }
+
+  /** Whether another log should lead for the records that it has in place of a flaw. */
+  private static boolean isWorthAnElection(LogFlaw flaw, ReplicaLog own, ReplicaLog theirs) {
+    // A second folder is nearly always a move under way, for which saving is enough.
+    boolean moving = flaw.kind() == LogFlaw.Kind.FOLDER;
+    boolean tradesNewestForOldest = flaw.to() <= own.startOffset() && theirs.isBehind(own);
+    return flaw.overlaps(theirs) && !moving && !tradesNewestForOldest;
   }
 
   /** Whether a replica that was in sync lost records, or has a log that Kafka would set aside. */

@@ -3,7 +3,10 @@ package dev.kafkarecovery.plan;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.LogFlaw;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
@@ -65,6 +68,29 @@ final class LostEpochsTest {
 
     assertThat(verdict.has(StartRisk.Kind.UNUSUAL_LOG)).isEqualTo(risk);
     assertThat(verdict.has(StartRisk.Kind.TRUNCATES_OTHERS)).isFalse();
+  }
+
+  /** Without an epoch file, retention looks like the loss of the first segment. */
+  @ParameterizedTest
+  @CsvSource({"0:15, false", "0:130, true"})
+  void the_oldest_records_are_saved_and_do_not_call_for_a_stale_leader(
+      String live, boolean staysDown) {
+    LogFlaw hole = new LogFlaw(LogFlaw.Kind.HOLE, 0, 10, "a hole");
+    PartitionState offline =
+        Partitions.partition("pay", 0)
+            .onDisk(1, 10, "0:130")
+            .with(disk -> disk.withStorage(Optional.of(new Replica.Storage("d", 1))).withFlaw(hole))
+            .alive(2, live)
+            .isr(1)
+            .build();
+
+    StartVerdict verdict = StartRisks.of(1, snapshot(offline), Map.of());
+
+    assertThat(verdict.has(StartRisk.Kind.TRUNCATES_OTHERS)).isEqualTo(staysDown);
+    assertThat(verdict.unsaved())
+        .filteredOn(tail -> tail.broker() == 2)
+        .map(LogTail::from)
+        .isEqualTo(staysDown ? List.of() : List.of(0L));
   }
 
   @ParameterizedTest
