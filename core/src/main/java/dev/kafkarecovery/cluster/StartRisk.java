@@ -118,6 +118,8 @@ public record StartRisk(
     EMPTY_FOLLOWER_SKIPS(StartVerdict.Kind.SAFE),
     /** Live replicas with compacted logs may follow it without some of its keys. */
     FOLLOWER_MAY_LOSE_KEYS(StartVerdict.Kind.SAFE),
+    /** It has lost its leader epochs, so live replicas would follow it with other records. */
+    FOLLOWER_KEEPS_DIFFERING(StartVerdict.Kind.SAFE),
     /** It is not in sync for offline partitions, so its start does not end their outage. */
     NOT_IN_SYNC(StartVerdict.Kind.SAFE),
     /** It truncates writes that were under way when it handed over the leadership. */

@@ -240,15 +240,9 @@ public final class StartRisks {
     } else {
       KeepDown.wipedLastLeader(partition)
           .ifPresent(broker -> add(StartRisk.Kind.ELECTS_EMPTY_BROKER, partition, List.of(broker)));
-      if (!Truncation.liveFollowers(partition, node, Truncation::isSkipped).isEmpty()) {
-        add(StartRisk.Kind.UNUSUAL_LOG, partition, NO_EPOCH_LOADED);
-      }
-      for (int broker : Truncation.liveFollowers(partition, node, Truncation::keepsEmptyStart)) {
-        add(StartRisk.Kind.EMPTY_FOLLOWER_SKIPS, partition, List.of(broker));
-      }
-      for (int broker : Truncation.liveFollowers(partition, node, Truncation::mayLoseKeys)) {
-        add(StartRisk.Kind.FOLLOWER_MAY_LOSE_KEYS, partition, List.of(broker));
-      }
+      addFollowers(StartRisk.Kind.FOLLOWER_KEEPS_DIFFERING, partition, Truncation::isSkipped);
+      addFollowers(StartRisk.Kind.EMPTY_FOLLOWER_SKIPS, partition, Truncation::keepsEmptyStart);
+      addFollowers(StartRisk.Kind.FOLLOWER_MAY_LOSE_KEYS, partition, Truncation::mayLoseKeys);
     }
     own.flaws().forEach(flaw -> add(StartRisk.Kind.UNUSUAL_LOG, partition, flaw.description()));
     if (staysDown(partition, own)) {
@@ -261,6 +255,14 @@ public final class StartRisks {
       add(StartRisk.Kind.NOT_COMPARED, partition, List.of());
     } else if (own.onDisk() || own.log().isUnknown(Reason.NO_REPLICA)) {
       saveDifferences(partition, own);
+    }
+  }
+
+  /** Adds a risk for each live replica of which a rule holds once it follows this node. */
+  private void addFollowers(
+      StartRisk.Kind kind, PartitionState partition, BiPredicate<ReplicaLog, ReplicaLog> rule) {
+    for (int broker : Truncation.liveFollowers(partition, node, rule)) {
+      add(kind, partition, List.of(broker));
     }
   }
 

@@ -59,14 +59,16 @@ final class LostEpochsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"1, 0:10, false", "2, 0:10, true", "1, 0:10 1:20, true"})
+  @CsvSource({"1, 0:10, false, false", "2, 0:10, true, false", "1, 0:10 1:20, false, true"})
   void without_a_leader_its_start_is_a_risk_as_a_follower_or_to_one_that_differs(
-      int inSync, String live, boolean risk) {
+      int inSync, String live, boolean risk, boolean named) {
     PartitionState offline = diskWithoutEpochs(live).isr(inSync).build();
 
     StartVerdict verdict = StartRisks.of(1, snapshot(offline), Map.of());
 
     assertThat(verdict.has(StartRisk.Kind.UNUSUAL_LOG)).isEqualTo(risk);
+    assertThat(verdict.risk(StartRisk.Kind.FOLLOWER_KEEPS_DIFFERING).map(StartRisk::brokers))
+        .isEqualTo(named ? Optional.of(List.of(2)) : Optional.empty());
     assertThat(verdict.has(StartRisk.Kind.TRUNCATES_OTHERS)).isFalse();
   }
 

@@ -17,6 +17,11 @@ public record FollowerText(String broker, String partitions, String when) {
         .formatted(broker, partitions, onceItLeads());
   }
 
+  public String keepsDiffering() {
+    return "%s has other records in %s, and will not truncate them, because the new leader has lost its leader epochs. The leader's records at those offsets are lost %s"
+        .formatted(broker, partitions, onceItLeads());
+  }
+
   private String onceItLeads() {
     return "once %s leads, which Kafka's leader rebalance can cause at any time. Stop %s %s, and follow its verdict."
         .formatted(broker, broker, when);

@@ -184,6 +184,8 @@ public final class StartRiskText {
           "%s was the last leader of %s, and has all their records. Start it before this one if its own verdict allows that: nothing has to be saved or restored for them then."
               .formatted(brokers, partitions);
       case FOLLOWER_MAY_LOSE_KEYS -> new FollowerText(brokers, partitions, "first").losesKeys();
+      case FOLLOWER_KEEPS_DIFFERING ->
+          new FollowerText(brokers, partitions, "first").keepsDiffering();
       case EMPTY_FOLLOWER_SKIPS -> new FollowerText(brokers, partitions, "first").skipsRecords();
       case NOT_IN_SYNC -> "it is not in sync for %s, which may stay offline.".formatted(partitions);
       case DROPS_UNCOMMITTED ->

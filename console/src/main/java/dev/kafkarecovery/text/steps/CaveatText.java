@@ -61,7 +61,10 @@ record CaveatText(Advice advice, Step step) {
     sentences.add(suspectedElections());
     if (step.action().starts() || step.action() == Action.WAIT) {
       for (StartRisk.Kind kind :
-          List.of(StartRisk.Kind.EMPTY_FOLLOWER_SKIPS, StartRisk.Kind.FOLLOWER_MAY_LOSE_KEYS)) {
+          List.of(
+              StartRisk.Kind.FOLLOWER_KEEPS_DIFFERING,
+              StartRisk.Kind.EMPTY_FOLLOWER_SKIPS,
+              StartRisk.Kind.FOLLOWER_MAY_LOSE_KEYS)) {
         for (StartRisk risk : advice.risks(step.nodes(), kind)) {
           sentences.add(Words.capital(StartRiskText.reason(risk, /* noBlindStart= */ false)));
         }
