@@ -59,6 +59,10 @@ public record StartRisk(
     EMPTIED_AWAITS_LEADER(StartVerdict.Kind.KEEP_DOWN),
     /** Its compacted logs may lack keys of the next leader, and wait to be moved aside. */
     COMPACTED_AWAITS_LEADER(StartVerdict.Kind.KEEP_DOWN),
+    /**
+     * Its logs differ from a next leader's that has lost its epochs, and wait to be moved aside.
+     */
+    DIVERGED_AWAITS_LEADER(StartVerdict.Kind.KEEP_DOWN),
     /** Its disk has a fault. */
     NOT_REPAIRED(StartVerdict.Kind.KEEP_DOWN),
     /**
@@ -152,7 +156,8 @@ public record StartRisk(
       return this == TRUNCATES_STOPPED
           || this == BETTER_LOG_STOPPED
           || this == EMPTIED_AWAITS_LEADER
-          || this == COMPACTED_AWAITS_LEADER;
+          || this == COMPACTED_AWAITS_LEADER
+          || this == DIVERGED_AWAITS_LEADER;
     }
   }
 

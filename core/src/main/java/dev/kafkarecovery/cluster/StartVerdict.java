@@ -95,6 +95,7 @@ public record StartVerdict(
             StartRisk.Kind.HOLE_BESIDE_UNREAD,
             StartRisk.Kind.EMPTIED_AWAITS_LEADER,
             StartRisk.Kind.COMPACTED_AWAITS_LEADER,
+            StartRisk.Kind.DIVERGED_AWAITS_LEADER,
             StartRisk.Kind.OTHERS_ARE_NEWER);
     List<StartRisk> left = new ArrayList<>(risks);
     left.removeIf(risk -> aboutPeers.contains(risk.kind()) && lost.containsAll(risk.brokers()));

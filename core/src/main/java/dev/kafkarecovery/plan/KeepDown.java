@@ -79,7 +79,6 @@ public final class KeepDown {
   static List<Replica> skippedLeaders(PartitionState partition, Replica stopped) {
     ReplicaLog own = stopped.log().asOptional().orElse(null);
     if (own == null
-        || !(own.empty() || own.mayBeCleanedBefore().isPresent())
         || !partition.offline()
         || stopped.online()
         || partition.wasInSync(stopped.broker())) {
@@ -95,7 +94,8 @@ public final class KeepDown {
     }
     // Kafka elects an in-sync replica when it returns. Otherwise the newer log should lead.
     boolean follows = (partition.wasInSync(next.broker()) && !next.online()) || own.isBehind(led);
-    return Truncation.keepsEmptyStart(led, own) || (follows && Truncation.mayLoseKeys(led, own));
+    boolean truncatesWrongly = Truncation.mayLoseKeys(led, own) || Truncation.isSkipped(led, own);
+    return Truncation.keepsEmptyStart(led, own) || (follows && truncatesWrongly);
   }
 
   /** Returns the in-sync replicas, or all if the log of one of those is unknown. */
@@ -106,7 +106,7 @@ public final class KeepDown {
     return known && !inSync.isEmpty() ? inSync : partition.replicas();
   }
 
-  /** Whether an emptied or compacted replica should wait for another stopped broker to lead. */
+  /** Whether one of a replica's {@link #skippedLeaders} is stopped, and should lead first. */
   static boolean awaitsLeader(PartitionState partition, Replica replica) {
     return skippedLeaders(partition, replica).stream().anyMatch(next -> !next.online());
   }

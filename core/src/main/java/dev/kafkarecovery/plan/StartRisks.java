@@ -277,13 +277,19 @@ public final class StartRisks {
       // Of brokers that wait for each other, one with a lower ID starts first.
       boolean mayWaitInTurn = waits(other) || (other > node && awaitsLeader(other));
       if (next.online() || !mayWaitInTurn) {
-        boolean empty = own.latestLog().orElseThrow().empty();
-        add(
-            empty ? StartRisk.Kind.EMPTIED_AWAITS_LEADER : StartRisk.Kind.COMPACTED_AWAITS_LEADER,
-            partition,
-            List.of(other));
+        add(reasonToWait(own, next), partition, List.of(other));
       }
     }
+  }
+
+  private static StartRisk.Kind reasonToWait(Replica own, Replica next) {
+    ReplicaLog log = own.latestLog().orElseThrow();
+    if (log.empty()) {
+      return StartRisk.Kind.EMPTIED_AWAITS_LEADER;
+    }
+    return Truncation.isSkipped(next.latestLog().orElseThrow(), log)
+        ? StartRisk.Kind.DIVERGED_AWAITS_LEADER
+        : StartRisk.Kind.COMPACTED_AWAITS_LEADER;
   }
 
   private boolean awaitsLeader(int broker) {

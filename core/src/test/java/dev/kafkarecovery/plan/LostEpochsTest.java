@@ -16,6 +16,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -70,6 +71,18 @@ final class LostEpochsTest {
     assertThat(verdict.risk(StartRisk.Kind.FOLLOWER_KEEPS_DIFFERING).map(StartRisk::brokers))
         .isEqualTo(named ? Optional.of(List.of(2)) : Optional.empty());
     assertThat(verdict.has(StartRisk.Kind.TRUNCATES_OTHERS)).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0:10 1:20, 0, true", "0:10 1:20, 1, false", "0:10, 0, false"})
+  void a_stopped_log_that_differs_waits_until_it_leads_or_is_lost(
+      String log, int lost, boolean waits) {
+    PartitionState offline = diskWithoutEpochs("0:10").onDisk(3, log).isr(1).build();
+
+    StartVerdict verdict = StartRisks.of(3, snapshot(offline), Map.of());
+
+    assertThat(verdict.withLost(Set.of(lost)).has(StartRisk.Kind.DIVERGED_AWAITS_LEADER))
+        .isEqualTo(waits);
   }
 
   /** Without an epoch file, retention looks like the loss of the first segment. */

@@ -76,6 +76,9 @@ public final class StartRiskText {
       case COMPACTED_AWAITS_LEADER ->
           "its compacted logs of %s would be truncated to those of %s, and could lead later without any value for some keys. Let these partitions get a leader first; its verdict then has the repair."
               .formatted(partitions, brokers);
+      case DIVERGED_AWAITS_LEADER ->
+          "its logs of %s differ from those of %s, which has lost its leader epochs, so it would not truncate them and could lead with other records later. Let these partitions get a leader first; its verdict then has the repair."
+              .formatted(partitions, brokers);
       case TIERED_EPOCHS_MISSING ->
           "its logs of %s have no leader-epoch-checkpoint. If they begin in tiered storage, Kafka deletes the remote segments once it leads. Restore the file from a backup or from a replica with the same log, or let another replica lead and move these folders out of the log directory."
               .formatted(partitions);
