@@ -87,7 +87,7 @@ record Rehearsal(List<StartFault> faults, StartVerdict verdict, Optional<Remedy>
           rehearsed.disk().logs(id).forEach(log -> operations.add(evidence.moveOut(log.path())));
         }
         costs.add(
-            "Logs that lack records are moved aside, and copied again from their leaders (%s)."
+            "Logs that could lead without some records are moved aside, and copied again from their leaders (%s)."
                 .formatted(risk.detail()));
       }
     }
