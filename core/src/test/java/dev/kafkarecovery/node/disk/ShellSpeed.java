@@ -55,6 +55,9 @@ final class ShellSpeed {
   private static final Broker BROKER = new Broker(3, "127.0.0.1", 9092, "", Broker.State.FENCED);
   private static final int ROUNDS = 3;
 
+  /** The epoch in which the broker last led. A log with an earlier one may be an old copy. */
+  private static final int LAST_EPOCH = 1;
+
   private ShellSpeed() {}
 
   private interface Work {
@@ -72,7 +75,7 @@ final class ShellSpeed {
         DiskFolder disk = new DiskFolder(work.resolve("logs-" + count), 3, "c");
         List<PartitionState> partitions = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-          disk.log(new TopicPartition("t", i)).fill(1, 500);
+          disk.log(new TopicPartition("t", i)).fill(LAST_EPOCH, 500);
           partitions.add(partition(i));
         }
         long before = host.roundTrips();
@@ -97,7 +100,7 @@ final class ShellSpeed {
         DiskFolder.TOPIC_ID,
         OptionalInt.empty(),
         false,
-        9,
+        LAST_EPOCH + 1,
         List.of(
             new Replica(3, Replica.State.FENCED, Observed.unknown(Observed.Reason.NOT_LIVE, ""))),
         List.of(3),
@@ -174,7 +177,7 @@ final class ShellSpeed {
   private static void salvage(Path work, BrokerShells shells, ShellCommand command)
       throws Exception {
     DiskFolder disk = new DiskFolder(work.resolve("large"), 3, "c");
-    Path segment = disk.log(new TopicPartition("t", 0)).fill(1, 10).segment();
+    Path segment = disk.log(new TopicPartition("t", 0)).fill(LAST_EPOCH, 10).segment();
     byte[] value = new byte[256 << 10];
     new Random(1).nextBytes(value);
     try (FileChannel file = FileChannel.open(segment, StandardOpenOption.APPEND);
@@ -186,7 +189,7 @@ final class ShellSpeed {
       for (int offset = 10; offset < 10 + 4_096; offset++) {
         index.write(ByteBuffer.allocate(8).putInt(offset).putInt((int) file.size()).flip());
         file.write(
-            MemoryRecords.withRecords(offset, Compression.NONE, 1, new SimpleRecord(value))
+            MemoryRecords.withRecords(offset, Compression.NONE, LAST_EPOCH, new SimpleRecord(value))
                 .buffer());
       }
     }
