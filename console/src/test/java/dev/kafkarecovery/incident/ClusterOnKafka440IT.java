@@ -179,7 +179,7 @@ final class ClusterOnKafka440IT extends ClusterContract {
     if (overrides) {
       shell.await("✎");
     }
-    shell.type(" c").await("Type  " + answer).type(answer).press("Enter");
+    shell.type(" c").await("Type  " + answer).answer(answer).press("Enter");
   }
 
   @Test

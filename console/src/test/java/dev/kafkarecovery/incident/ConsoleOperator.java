@@ -96,17 +96,10 @@ record ConsoleOperator(Shell shell) {
     }
     Matcher consent = CONSENT.matcher(review);
     if (!consent.find()) {
-      shell.type("y");
+      shell.answer("y");
       return "y";
     }
-    String typed = "here: " + consent.group(1);
-    // On a busy machine a review is visible a moment before it takes keys.
-    shell.await(
-        "the consent",
-        screen ->
-            screen.contains(typed)
-                || shell.press("C-u").type(consent.group(1)).screen().contains(typed));
-    shell.press("Enter");
+    shell.answer(consent.group(1)).await("here: " + consent.group(1)).press("Enter");
     return consent.group(1);
   }
 }

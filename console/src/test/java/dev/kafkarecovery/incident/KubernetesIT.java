@@ -132,7 +132,7 @@ final class KubernetesIT {
           .await("R read disks")
           .type("R")
           .await("y apply")
-          .type("y");
+          .answer("y");
       shell.await("has a reader").type("f");
 
       var unused = operator.succeed(shown(shell, "copy the fix for broker 3"));
@@ -281,7 +281,7 @@ final class KubernetesIT {
       Map<String, Long> written = allRecords(lab);
       written.keySet().removeIf(id -> !id.startsWith("orders.events"));
       PodOperator operator = move(lab, PodModel.BITNAMI_COMBINED);
-      recover(operator.console(shell).await("R read disks").type("R").await("y apply").type("y"));
+      recover(operator.console(shell).await("R read disks").type("R").await("y apply").answer("y"));
       assertThat(operator.records()).containsAllEntriesOf(written);
 
       List<String> children = Shell.sh("pgrep -P " + shell.java()).lines().toList();
@@ -416,7 +416,7 @@ final class KubernetesIT {
     shell.await("120 records").type("/orders").press("Enter").await("(6)").type("ac");
     shell
         .await("Type  elect 6")
-        .type("elect 6")
+        .answer("elect 6")
         .press("Enter")
         .await("6 elected")
         .await("120 saved");
@@ -434,7 +434,7 @@ final class KubernetesIT {
           }
           return there;
         });
-    shell.type("c").await("restore 120  here").type("restore 120").press("Enter");
+    shell.type("c").await("restore 120  here").answer("restore 120").press("Enter");
     shell.await("120 put back");
   }
 

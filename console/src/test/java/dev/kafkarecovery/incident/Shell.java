@@ -81,6 +81,19 @@ final class Shell implements AutoCloseable {
     return this;
   }
 
+  /**
+   * Types the answer to the question on screen. The console ignores keys until it has finished
+   * writing the question's first frame, which can be after that frame is visible. A later frame,
+   * forced by a wider window, proves that it has finished.
+   */
+  Shell answer(String text) {
+    int width = Integer.parseInt(tmux("display-message -p #{window_width}").strip());
+    int height = Integer.parseInt(tmux("display-message -p #{window_height}").strip());
+    resize(width + 1, height);
+    await("a wider frame", screen -> screen.lines().anyMatch(line -> line.length() > width));
+    return resize(width, height).type(text);
+  }
+
   /** Presses a key by tmux's name, such as {@code Enter} and {@code C-c}. */
   Shell press(String key) {
     tmux("send-keys " + key);
