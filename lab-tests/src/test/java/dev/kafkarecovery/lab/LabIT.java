@@ -2,8 +2,10 @@ package dev.kafkarecovery.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +50,15 @@ class LabIT {
   @Test
   void a_broker_has_as_many_log_directories_as_wanted() {
     assertThat(lab.logDirs(1)).hasSize(2).allMatch(Files::isDirectory);
+  }
+
+  @Test
+  void a_disk_is_formatted_well_before_its_broker_locks_it() throws IOException {
+    for (Path disk : lab.logDirs(1)) {
+      Instant formatted = Files.getLastModifiedTime(disk.resolve("meta.properties")).toInstant();
+      Instant locked = Files.getLastModifiedTime(disk.resolve(".lock")).toInstant();
+      assertThat(formatted).isBefore(locked.minusSeconds(1));
+    }
   }
 
   @Test

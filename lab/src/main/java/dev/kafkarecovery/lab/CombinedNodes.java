@@ -74,6 +74,7 @@ final class CombinedNodes {
         format.command().addAll(List.of("--initial-controllers", initial));
       }
       Command.succeed(format, dir, limit);
+      folder.dateFormatBack(node);
     }
   }
 

@@ -145,9 +145,9 @@ public final class Lab implements AutoCloseable {
     layKeys();
     String clusterId = Uuid.randomUuid().toString();
     if (!laidOut.zooKeeper()) {
-      laidOut
-          .brokers()
-          .forEach(broker -> NodeFolder.of(dir, broker.id()).format(broker, clusterId));
+      for (LabNode broker : laidOut.brokers()) {
+        NodeFolder.of(dir, broker.id()).format(broker, clusterId, kafkaVersion());
+      }
     }
     // They wait for the controller, and need longer than it.
     ids.forEach(this::startBroker);

@@ -4,12 +4,16 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.Uuid;
 
 /**
  * The folder of one node: its settings, its logs and what it prints.
@@ -19,6 +23,8 @@ import java.util.stream.IntStream;
 record NodeFolder(Path path) {
 
   private static final String METADATA = "metadata";
+  private static final String META_PROPERTIES = "meta.properties";
+  private static final Duration FORMAT_TO_START = Duration.ofSeconds(2);
 
   /** The metadata lie apart from the logs, whose loss would take the broker down else. */
   private static final String COMMON =
@@ -174,17 +180,43 @@ record NodeFolder(Path path) {
   }
 
   /** Makes the disks of a broker part of a cluster, as {@code kafka-storage format} does. */
-  void format(LabNode broker, String clusterId) {
-    List<Path> disks = new ArrayList<>(broker.logDirs());
-    disks.add(path.resolve(METADATA));
+  void format(LabNode broker, String clusterId, String kafkaVersion) {
+    boolean hasDirectoryIds = !kafkaVersion.matches("3\\.[0-6]\\..*");
     try {
-      for (Path disk : disks) {
-        Files.writeString(
-            Files.createDirectories(disk).resolve("meta.properties"),
-            "version=1\ncluster.id=%s\nnode.id=%d\n".formatted(clusterId, broker.id()));
+      for (Path disk : disks(broker)) {
+        String text = "version=1\ncluster.id=%s\nnode.id=%d\n".formatted(clusterId, broker.id());
+        if (hasDirectoryIds) {
+          // A broker that finds no ID writes the file again, just before it takes its lock.
+          text += "directory.id=" + Uuid.randomUuid() + "\n";
+        }
+        Files.writeString(Files.createDirectories(disk).resolve(META_PROPERTIES), text);
       }
     } catch (IOException e) {
       throw new LabException("Cannot format the disks in " + path + ": " + e + ".", e);
     }
+    dateFormatBack(broker);
+  }
+
+  /**
+   * A lab's broker locks its disks sooner after their format than one that Kafka's scripts start.
+   * Without that interval, a disk cannot be told from a fresh copy.
+   */
+  void dateFormatBack(LabNode broker) {
+    FileTime formatted = FileTime.from(Instant.now().minus(FORMAT_TO_START));
+    try {
+      for (Path disk : disks(broker)) {
+        if (Files.exists(disk.resolve(META_PROPERTIES))) {
+          Files.setLastModifiedTime(disk.resolve(META_PROPERTIES), formatted);
+        }
+      }
+    } catch (IOException e) {
+      throw new LabException("Cannot date the disks in " + path + ": " + e + ".", e);
+    }
+  }
+
+  private List<Path> disks(LabNode broker) {
+    List<Path> disks = new ArrayList<>(broker.logDirs());
+    disks.add(path.resolve(METADATA));
+    return disks;
   }
 }
