@@ -375,7 +375,7 @@ public record AdviceStepText(Advice advice, Step step) {
     if (step.action() == Action.START_UNCOMPARED) {
       return advice.controllersRan()
           ? "any unread broker that stopped later comes first"
-          : "the controllers come first, and any unread broker that stopped later";
+          : "controllers and any unread broker that stopped later come first";
     }
     if (step.stage() == Stage.UNREAD) {
       return "an election went without %s logs, which may have unsaved records".formatted(its());

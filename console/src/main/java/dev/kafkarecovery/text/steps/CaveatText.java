@@ -104,21 +104,7 @@ record CaveatText(Advice advice, Step step) {
       sentences.add("If you can, first add the disk of %s.".formatted(Words.brokers(unread)));
     }
     for (StartRisk risk : advice.unverified(step).values()) {
-      String when =
-          risk.kind() == StartRisk.Kind.DISK_ERROR_UNKNOWN
-              ? "If a disk error may have stopped it"
-              : "After a power cut or a disk error";
-      risk.bytes()
-          .ifPresent(
-              bytes ->
-                  sentences.add(
-                      "%s, verify first (%s)%s."
-                          .formatted(
-                              when,
-                              StartRiskText.costOfVerifying(bytes),
-                              step.action() == Action.WAIT
-                                  ? ", and stop the broker if it would serve before that ends"
-                                  : "")));
+      risk.bytes().ifPresent(bytes -> sentences.add(verifyFirst(risk.kind(), bytes)));
       if (!risk.brokers().isEmpty() && step.action() != Action.WAIT) {
         sentences.add(
             "If you do not, keep %s down until you have checked again."
@@ -146,6 +132,19 @@ record CaveatText(Advice advice, Step step) {
     }
     sentences.removeIf(String::isEmpty);
     return String.join(" ", sentences);
+  }
+
+  /** The verdict has the time of a verification. A wait repeats it, since the two are a race. */
+  private String verifyFirst(StartRisk.Kind risk, long bytes) {
+    String when =
+        risk == StartRisk.Kind.DISK_ERROR_UNKNOWN
+            ? "If a disk error may have stopped it"
+            : "After a power cut or a disk error";
+    if (step.action() == Action.WAIT) {
+      return "%s, verify first (%s), and stop the broker if it would serve before that ends."
+          .formatted(when, StartRiskText.costOfVerifying(bytes));
+    }
+    return "%s, verify first (reads %s).".formatted(when, Words.size(bytes));
   }
 
   /**

@@ -26,6 +26,7 @@ import dev.kafkarecovery.node.DiskDifferences;
 import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.progress.LoadingRate;
+import dev.kafkarecovery.plan.UnverifiedLogs;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -64,8 +65,13 @@ final class TotalOutageTest {
 
   /** A stopped broker whose disk was read. */
   private void down(int broker, int partitionsBehind, StartRisk.Kind... risks) {
-    StartVerdict verdict = StartVerdict.of(StartRisk.Kind.NO_CLUSTER, "no broker answers");
-    verdict = verdict.with(Stream.of(risks).map(kind -> StartRisk.of(kind, "why")).toList());
+    down(
+        broker, partitionsBehind, Stream.of(risks).map(kind -> StartRisk.of(kind, "why")).toList());
+  }
+
+  private void down(int broker, int partitionsBehind, List<StartRisk> risks) {
+    StartVerdict verdict =
+        StartVerdict.of(StartRisk.Kind.NO_CLUSTER, "no broker answers").with(risks);
     behind.put(broker, partitionsBehind);
     console.recovery.put(
         broker,
@@ -136,6 +142,21 @@ final class TotalOutageTest {
     assertThat(console.step()).contains("4 min", "broker 3");
     assertThat(console.row("│ 3")).contains("50 %");
     assertThat(console.row("Start order")).contains("2, 1").doesNotContain("3", "controllers");
+  }
+
+  @Test
+  void start_names_the_size_of_a_verification_and_f_its_time() {
+    StartRisk unverified =
+        UnverifiedLogs.notVerified(List.of(new TopicPartition("t", 0)), List.of(), 2L << 30);
+    for (int broker = 1; broker <= 3; broker++) {
+      down(broker, 4 - broker, List.of(unverified));
+    }
+    console.window(120, 35);
+    look();
+
+    assertThat(console.text()).contains("2.0 GiB").doesNotContain("MB/s");
+    assertThat(ScreenWords.of(console.text())).isLessThanOrEqualTo(150);
+    assertThat(console.press("f").text()).contains("MB/s");
   }
 
   @Test
