@@ -13,6 +13,9 @@ record FilePart(Path file, long size, long start, int length, String utility) {
   private static final int SMALLEST_BLOCK = 16;
   private static final int LARGEST_BLOCK = 64 << 10;
 
+  /** So many needless bytes cross a line of 10 MB/s sooner than a host starts {@code dd}. */
+  private static final int NEAR_START = 4 << 10;
+
   /** A part with these bytes and few more, which holds also if the file has grown. */
   static FilePart within(Path file, long size, long position, int length) {
     int block = block(length / 32);
@@ -28,15 +31,17 @@ record FilePart(Path file, long size, long start, int length, String utility) {
 
   /** A part with these bytes. Starts and ends are rounded up, so that many share a command. */
   static FilePart batched(Path file, long size, long position, int length) {
-    if (position > 0 && position + length < size) {
+    boolean atEnd = position > 0 && position + length >= size;
+    if (!atEnd && position > NEAR_START) {
       return within(file, size, position, length);
     }
-    int block = block(length / 4);
-    int most = (length + block - 1) / block * block;
+    int needed = atEnd ? length : (int) position + length;
+    int block = block(needed / 4);
+    int most = (needed + block - 1) / block * block;
     int printed = (int) Math.min(size, most);
-    return position == 0
-        ? new FilePart(file, size, 0, printed, "head -q -c " + most)
-        : new FilePart(file, size, size - printed, printed, "tail -q -c " + most);
+    return atEnd
+        ? new FilePart(file, size, size - printed, printed, "tail -q -c " + most)
+        : new FilePart(file, size, 0, printed, "head -q -c " + most);
   }
 
   private static int block(int wanted) {

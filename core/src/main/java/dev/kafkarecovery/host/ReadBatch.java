@@ -135,11 +135,12 @@ final class ReadBatch {
         return held.getValue().map(bytes -> bytes.slice((int) (position - part.start()), length));
       }
     }
-    running.bytes += length;
+    FilePart part = FilePart.batched(file, size, position, length);
+    running.bytes += part.length();
     if (running.large()) {
       return Optional.empty();
     }
-    running.missed = Optional.of(FilePart.batched(file, size, position, length));
+    running.missed = Optional.of(part);
     throw new Missed();
   }
 

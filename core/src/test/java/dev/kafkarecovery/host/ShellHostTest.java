@@ -68,7 +68,7 @@ final class ShellHostTest {
       Host tree = shell.tree(folder);
       assertThat(tree.names(folder))
           .containsExactlyInAnyOrderElementsOf(Host.local().names(folder));
-      for (long position : new long[] {0, 262_100, 599_990}) {
+      for (long position : new long[] {0, 1_889, 4_096, 4_097, 262_100, 599_990}) {
         Map<Path, ByteBuffer> batched = new HashMap<>();
         tree.batch(files, file -> batched.put(file, read(tree, file, position, 100)));
         for (Path file : files) {
