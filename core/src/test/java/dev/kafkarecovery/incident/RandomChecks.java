@@ -155,7 +155,8 @@ final class RandomChecks {
               .asOptional()
               .map(log -> readable && file != null && file.is(log))
               .orElse(!readable);
-      if (!right || replica.state() == State.ON_DISK_DAMAGED) {
+      boolean mayLookDamaged = file != null && file.belowCheckpoint();
+      if (!right || (replica.state() == State.ON_DISK_DAMAGED && !mayLookDamaged)) {
         wrong.add(replica + " is " + file);
       }
     }

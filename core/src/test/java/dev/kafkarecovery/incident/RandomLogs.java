@@ -43,8 +43,16 @@ final class RandomLogs {
    * @param localRecords how many records its segment files hold
    * @param epochsLost its epoch checkpoint is empty although it has records. That happens when a
    *     broker crashes right after deleting all of them, and it then answers no epoch lookup
+   * @param belowCheckpoint it ends before its checkpointed high watermark. A crash right after a
+   *     truncation leaves that, and so does a segment that has lost its end
    */
-  record DiskLog(long start, long end, List<Entry> entries, long localRecords, boolean epochsLost) {
+  record DiskLog(
+      long start,
+      long end,
+      List<Entry> entries,
+      long localRecords,
+      boolean epochsLost,
+      boolean belowCheckpoint) {
     /** The newest log first; one without records is the oldest. */
     static final Comparator<DiskLog> NEWEST_FIRST =
         Comparator.comparingInt(DiskLog::lastEpoch)
@@ -65,9 +73,11 @@ final class RandomLogs {
 
     boolean is(ReplicaLog seen) {
       boolean purged = seen.mayBePurgedBefore().equals(OptionalLong.of(start));
+      // A disk that leaves a purge of all records in doubt is described with their epochs.
+      boolean allPurged = purged && start == end;
       return (seen.startOffset() == start || purged || (phantom() && seen.empty()))
           && seen.endOffset() == end
-          && (seen.empty() || seen.lastEpoch() == lastEpoch());
+          && (seen.empty() || allPurged || seen.lastEpoch() == lastEpoch());
     }
 
     /**
@@ -78,7 +88,7 @@ final class RandomLogs {
       List<Entry> all = new ArrayList<>(earlier.entries);
       all.removeIf(entry -> entry.offset() >= start || !deleted.test(entry));
       all.addAll(entries);
-      return new DiskLog(start, end, all, localRecords, epochsLost);
+      return new DiskLog(start, end, all, localRecords, epochsLost, belowCheckpoint);
     }
 
     /** Such as {@code 0-120, 20 local, epochs from {0=0, 4=100}}. */
@@ -127,10 +137,12 @@ final class RandomLogs {
     for (int broker : RandomHistory.BROKERS) {
       var held = partitions.stream().filter(id -> folder(broker, id).isPresent()).toList();
       var starts = up.contains(broker) ? liveStarts(broker, held) : diskStarts(broker, held);
+      Map<Path, Long> highWatermarks = checkpoint(broker, "replication-offset-checkpoint");
       starts.forEach(
           (id, start) ->
               lab.replicaLog(broker, id.topic(), id.partition())
-                  .ifPresent(log -> all.get(id).put(broker, log(broker, id, start, log))));
+                  .ifPresent(
+                      log -> all.get(id).put(broker, log(broker, id, start, log, highWatermarks))));
     }
     return all;
   }
@@ -176,16 +188,7 @@ final class RandomLogs {
   /** DeleteRecords moves the epoch checkpoint at once, and the log start checkpoint later. */
   private Map<TopicPartition, Long> diskStarts(int broker, List<TopicPartition> partitions)
       throws IOException {
-    Map<Path, Long> noted = new HashMap<>();
-    for (Path dir : lab.logDirs(broker)) {
-      Path file = dir.resolve("log-start-offset-checkpoint");
-      for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
-        String[] fields = line.split(" ", -1);
-        if (fields.length == 3) {
-          noted.put(dir.resolve(fields[0] + "-" + fields[1]), Long.valueOf(fields[2]));
-        }
-      }
-    }
+    Map<Path, Long> noted = checkpoint(broker, "log-start-offset-checkpoint");
     Map<TopicPartition, Long> starts = new HashMap<>();
     for (TopicPartition id : partitions) {
       var epochs = epochs(broker, id);
@@ -200,6 +203,21 @@ final class RandomLogs {
     return starts;
   }
 
+  /** The offsets in a broker's checkpoint files of this name, by the logs' folders. */
+  private Map<Path, Long> checkpoint(int broker, String name) throws IOException {
+    Map<Path, Long> noted = new HashMap<>();
+    for (Path dir : lab.logDirs(broker)) {
+      Path file = dir.resolve(name);
+      for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
+        String[] fields = line.split(" ", -1);
+        if (fields.length == 3) {
+          noted.put(dir.resolve(fields[0] + "-" + fields[1]), Long.valueOf(fields[2]));
+        }
+      }
+    }
+    return noted;
+  }
+
   private static long firstSegment(Path folder) throws IOException {
     try (Stream<Path> files = Files.list(folder)) {
       return files
@@ -212,7 +230,11 @@ final class RandomLogs {
   }
 
   private DiskLog log(
-      int broker, TopicPartition id, long start, dev.kafkarecovery.lab.ReplicaLog files) {
+      int broker,
+      TopicPartition id,
+      long start,
+      dev.kafkarecovery.lab.ReplicaLog files,
+      Map<Path, Long> highWatermarks) {
     Map<Long, Integer> written = new HashMap<>();
     long records = 0;
     for (LogBatch batch : lab.replicaBatches(broker, id.topic(), id.partition())) {
@@ -236,7 +258,8 @@ final class RandomLogs {
         end,
         entries,
         records,
-        !entries.isEmpty() && epochs(broker, id).isEmpty());
+        !entries.isEmpty() && epochs(broker, id).isEmpty(),
+        end < folder(broker, id).map(highWatermarks::get).orElse(0L));
   }
 
   private NavigableMap<Long, Integer> epochs(int broker, TopicPartition id) {
