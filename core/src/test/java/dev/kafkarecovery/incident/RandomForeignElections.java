@@ -19,8 +19,6 @@ import dev.kafkarecovery.operation.ElectionSearch;
 import dev.kafkarecovery.operation.ExecutionSettings;
 import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.plan.ExternalElection;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -199,7 +197,7 @@ final class RandomForeignElections {
         continue;
       }
       List<LogBatch> kept = lab.replicaBatches(leader, id.topic(), id.partition());
-      long committed = checkpointedHighWatermark(stopped, id);
+      long committed = history.logs.checkpointedHighWatermark(stopped, id);
       for (LogBatch batch : lab.replicaBatches(stopped, id.topic(), id.partition())) {
         boolean replaced =
             kept.stream()
@@ -220,25 +218,5 @@ final class RandomForeignElections {
       }
     }
     return false;
-  }
-
-  private long checkpointedHighWatermark(int broker, TopicPartition id) {
-    try {
-      for (Path directory : lab.logDirs(broker)) {
-        Path file = directory.resolve("replication-offset-checkpoint");
-        String prefix = id.topic() + " " + id.partition() + " ";
-        for (String line :
-            Files.exists(file) && Files.exists(directory.resolve(id.toString()))
-                ? Files.readAllLines(file)
-                : List.<String>of()) {
-          if (line.startsWith(prefix)) {
-            return Long.parseLong(line.substring(prefix.length()));
-          }
-        }
-      }
-      return 0;
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

@@ -7,6 +7,7 @@ import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LogBatch;
 import dev.kafkarecovery.lab.TieredStorage;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -137,12 +138,10 @@ final class RandomLogs {
     for (int broker : RandomHistory.BROKERS) {
       var held = partitions.stream().filter(id -> folder(broker, id).isPresent()).toList();
       var starts = up.contains(broker) ? liveStarts(broker, held) : diskStarts(broker, held);
-      Map<Path, Long> highWatermarks = checkpoint(broker, "replication-offset-checkpoint");
       starts.forEach(
           (id, start) ->
               lab.replicaLog(broker, id.topic(), id.partition())
-                  .ifPresent(
-                      log -> all.get(id).put(broker, log(broker, id, start, log, highWatermarks))));
+                  .ifPresent(log -> all.get(id).put(broker, log(broker, id, start, log))));
     }
     return all;
   }
@@ -203,6 +202,15 @@ final class RandomLogs {
     return starts;
   }
 
+  long checkpointedHighWatermark(int broker, TopicPartition id) {
+    try {
+      Map<Path, Long> noted = checkpoint(broker, "replication-offset-checkpoint");
+      return folder(broker, id).map(noted::get).orElse(0L);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** The offsets in a broker's checkpoint files of this name, by the logs' folders. */
   private Map<Path, Long> checkpoint(int broker, String name) throws IOException {
     Map<Path, Long> noted = new HashMap<>();
@@ -230,11 +238,7 @@ final class RandomLogs {
   }
 
   private DiskLog log(
-      int broker,
-      TopicPartition id,
-      long start,
-      dev.kafkarecovery.lab.ReplicaLog files,
-      Map<Path, Long> highWatermarks) {
+      int broker, TopicPartition id, long start, dev.kafkarecovery.lab.ReplicaLog files) {
     Map<Long, Integer> written = new HashMap<>();
     long records = 0;
     for (LogBatch batch : lab.replicaBatches(broker, id.topic(), id.partition())) {
@@ -259,7 +263,7 @@ final class RandomLogs {
         entries,
         records,
         !entries.isEmpty() && epochs(broker, id).isEmpty(),
-        end < folder(broker, id).map(highWatermarks::get).orElse(0L));
+        end < checkpointedHighWatermark(broker, id));
   }
 
   private NavigableMap<Long, Integer> epochs(int broker, TopicPartition id) {

@@ -232,7 +232,7 @@ final class LogFlawCollector {
       // A start that fails after a crash writes the marker too, but no high watermarks.
       shutDown = checkpoints.highWatermarks().writtenAfter(active.getValue().stat().modified());
     }
-    checkCheckpoints(log, segments.present().firstKey(), epochs.epochStarts());
+    checkStart(log, segments.present().firstKey(), epochs.epochStarts());
     for (Map.Entry<Long, DiskFile> gone : segments.missing().entrySet()) {
       long next = nextBase(gone.getKey());
       flaws.add(
@@ -275,13 +275,8 @@ final class LogFlawCollector {
     }
   }
 
-  private void checkCheckpoints(
+  private void checkStart(
       ReplicaLog log, long firstSegment, NavigableMap<Integer, Long> epochStarts) {
-    long end = log.endOffset();
-    long reached =
-        Math.max(
-            checkpoints.recoveryPoints().offset(id).orElse(0L),
-            checkpoints.highWatermarks().offset(id).orElse(0L));
     long start = checkpoints.logStarts().offset(id).orElse(0L);
     if (start > log.startOffset()) {
       damage(
@@ -290,7 +285,6 @@ final class LogFlawCollector {
               .formatted(folder, start));
     }
     if (!epochStarts.isEmpty()) {
-      reached = Math.max(reached, epochStarts.lastEntry().getValue());
       // Kafka moves the first entry along whenever it deletes segments.
       start = Math.max(start, epochStarts.firstEntry().getValue());
     }
@@ -299,9 +293,6 @@ final class LogFlawCollector {
       missingStart =
           Optional.of(
               new LogFlaw(LogFlaw.Kind.HOLE, start, firstSegment, lacks(start, firstSegment)));
-    }
-    if (reached > end) {
-      damage(end, "%s ends at offset %d, and a checkpoint has %d".formatted(folder, end, reached));
     }
   }
 

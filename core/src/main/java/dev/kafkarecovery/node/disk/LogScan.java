@@ -163,18 +163,22 @@ final class LogScan {
     }
   }
 
-  /** Looks for signs that the log was longer, as after a power failure. */
-  private void checkEnd(long end) throws IOException {
-    DiskFile active = segments.present().lastEntry().getValue();
-    long reached = directory.recoveryPoints().offset(id).orElse(0L);
-    // A high watermark from before the last truncation can be beyond the end of an intact log.
-    if (directory.highWatermarks().writtenAfter(active.stat().modified().plusSeconds(1))) {
-      reached = Math.max(reached, directory.highWatermarks().offset(id).orElse(0L));
+  /**
+   * A log that ends before one of its checkpoints was longer, as before a power cut. The files'
+   * times cannot tell that from a truncation just before a kill: a log recovery truncates too.
+   */
+  private void checkEnd(long end) {
+    long reached =
+        Math.max(
+            directory.recoveryPoints().offset(id).orElse(0L),
+            directory.highWatermarks().offset(id).orElse(0L));
+    for (long epochStart : epochFile.offsets().values()) {
+      reached = Math.max(reached, epochStart);
     }
     if (end < reached) {
-      damage.add(
-          "damaged: %s ends at offset %d, but the log had reached %d"
-              .formatted(active, end, reached));
+      String fault = "ends at offset %d, and a checkpoint has %d".formatted(end, reached);
+      damage.add("damaged: " + segments.present().lastEntry().getValue() + " " + fault);
+      plain.damage(end, folder + " " + fault);
     }
   }
 

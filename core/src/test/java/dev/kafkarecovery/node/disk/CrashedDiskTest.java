@@ -226,13 +226,21 @@ class CrashedDiskTest {
     assertThat(flaws()).containsExactly("DAMAGE 0", "DAMAGE 130");
   }
 
-  @Test
-  void log_that_lost_committed_records_in_a_power_failure_is_damaged() throws Exception {
+  @ParameterizedTest
+  @CsvSource({
+    COMMITTED + ", t 0 500, 20",
+    COMMITTED + ", t 0 500, -3",
+    "recovery-point-offset-checkpoint, t 0 500, -3",
+    EPOCHS + ", 5 500, -3"
+  })
+  void log_that_ends_before_any_checkpoint_is_damaged(String file, String entry, int secondsFromNow)
+      throws Exception {
     Path segment = disk.log(P).fill(4, 130).segment();
-    write(COMMITTED, "0\n1\nt 0 500\n", 20);
+    write(file, "0\n1\n" + entry + "\n", secondsFromNow);
 
     assertThat(replica().state()).isEqualTo(Replica.State.ON_DISK_DAMAGED);
-    assertThat(gaps.get(0).detail()).contains(segment.toString(), "500");
+    assertThat(gaps).singleElement().asString().contains(segment.toString(), "500");
+    assertThat(flaws()).containsExactly("DAMAGE 130");
   }
 
   @ParameterizedTest
