@@ -54,10 +54,25 @@ class LabIT {
 
   @Test
   void a_disk_is_formatted_well_before_its_broker_locks_it() throws IOException {
-    for (Path disk : lab.logDirs(1)) {
+    assertFormattedEarlier(lab.logDirs(1));
+  }
+
+  @Test
+  void a_combined_nodes_disk_is_formatted_well_before_its_lock() throws IOException {
+    LabSpec spec =
+        LabSpec.defaults()
+            .withBrokers(1)
+            .withBrokerConfig(Map.of("process.roles", "broker,controller"));
+    try (Lab combined = Lab.start(spec, Progress.silent())) {
+      assertFormattedEarlier(combined.logDirs(1));
+    }
+  }
+
+  private static void assertFormattedEarlier(List<Path> disks) throws IOException {
+    for (Path disk : disks) {
       Instant formatted = Files.getLastModifiedTime(disk.resolve("meta.properties")).toInstant();
       Instant locked = Files.getLastModifiedTime(disk.resolve(".lock")).toInstant();
-      assertThat(formatted).isBefore(locked.minusSeconds(1));
+      assertThat(formatted).isBefore(locked.minusSeconds(2));
     }
   }
 

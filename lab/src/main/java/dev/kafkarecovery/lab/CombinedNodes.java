@@ -74,7 +74,6 @@ final class CombinedNodes {
         format.command().addAll(List.of("--initial-controllers", initial));
       }
       Command.succeed(format, dir, limit);
-      folder.dateFormatBack(node);
     }
   }
 

@@ -131,10 +131,11 @@ public final class Lab implements AutoCloseable {
   /** Formats and starts all nodes of a prepared lab. */
   void boot(Progress progress) {
     List<Integer> ids = brokerIds();
+    String clusterId = Uuid.randomUuid().toString();
     if (laidOut.combined()) {
       progress.say(
           "Starting Kafka %s: %d combined nodes ...".formatted(kafkaVersion(), ids.size()));
-      CombinedNodes.format(dir, laidOut, toolLog(), Uuid.randomUuid().toString(), TOOL_LIMIT);
+      formatBrokers(clusterId);
       ids.forEach(this::startBroker);
       awaitServing(ids.stream().filter(id -> !isControllerOnly(id)).toList());
       return;
@@ -143,11 +144,8 @@ public final class Lab implements AutoCloseable {
     progress.say(
         "Starting Kafka " + laidOut.kafkaVersion() + ": a controller and " + brokers + " ...");
     layKeys();
-    String clusterId = Uuid.randomUuid().toString();
     if (!laidOut.zooKeeper()) {
-      for (LabNode broker : laidOut.brokers()) {
-        NodeFolder.of(dir, broker.id()).format(broker, clusterId, kafkaVersion());
-      }
+      formatBrokers(clusterId);
     }
     // They wait for the controller, and need longer than it.
     ids.forEach(this::startBroker);
@@ -157,6 +155,19 @@ public final class Lab implements AutoCloseable {
     }
     startBroker(CONTROLLER_ID);
     awaitServing(ids);
+  }
+
+  private void formatBrokers(String clusterId) {
+    if (laidOut.combined()) {
+      CombinedNodes.format(dir, laidOut, toolLog(), clusterId, TOOL_LIMIT);
+    }
+    for (LabNode broker : laidOut.brokers()) {
+      NodeFolder folder = NodeFolder.of(dir, broker.id());
+      if (!laidOut.combined()) {
+        folder.format(broker, clusterId, kafkaVersion());
+      }
+      folder.dateFormatBack(broker);
+    }
   }
 
   /** Starts the nodes of a lab on the disks of an incident, where these brokers ran. */

@@ -194,7 +194,6 @@ record NodeFolder(Path path) {
     } catch (IOException e) {
       throw new LabException("Cannot format the disks in " + path + ": " + e + ".", e);
     }
-    dateFormatBack(broker);
   }
 
   /**
@@ -205,9 +204,7 @@ record NodeFolder(Path path) {
     FileTime formatted = FileTime.from(Instant.now().minus(FORMAT_TO_START));
     try {
       for (Path disk : disks(broker)) {
-        if (Files.exists(disk.resolve(META_PROPERTIES))) {
-          Files.setLastModifiedTime(disk.resolve(META_PROPERTIES), formatted);
-        }
+        Files.setLastModifiedTime(disk.resolve(META_PROPERTIES), formatted);
       }
     } catch (IOException e) {
       throw new LabException("Cannot date the disks in " + path + ": " + e + ".", e);
