@@ -134,7 +134,10 @@ record CaveatText(Advice advice, Step step) {
     return String.join(" ", sentences);
   }
 
-  /** The verdict has the time of a verification. A wait repeats it, since the two are a race. */
+  /**
+   * Only a wait gives the time of a verification, which must end before the starting broker serves.
+   * For other steps, the verdict has it.
+   */
   private String verifyFirst(StartRisk.Kind risk, long bytes) {
     String when =
         risk == StartRisk.Kind.DISK_ERROR_UNKNOWN

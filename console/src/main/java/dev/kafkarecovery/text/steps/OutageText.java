@@ -84,8 +84,7 @@ public final class OutageText {
       }
       lines.add(
           order((toStart.size() == 1 ? "broker " : "brokers ") + Words.few(names, BROKERS_NAMED)));
-      lines.add(
-          "If there may have been an unclean election, copy the disks first: a start truncates.");
+      lines.add("After a possible unclean election, copy the disks first: a start truncates.");
       lines.add(UNCLEAN);
     }
     return lines;

@@ -27,12 +27,15 @@ import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.node.progress.LoadingRate;
 import dev.kafkarecovery.plan.UnverifiedLogs;
+import dev.kafkarecovery.text.records.DifferencesText;
+import dev.kafkarecovery.tui.presenter.StepRow;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -46,6 +49,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The first screen while no broker answers, at 80x24. */
 final class TotalOutageTest {
+  private static final StartRisk UNVERIFIED =
+      UnverifiedLogs.notVerified(List.of(new TopicPartition("t", 0)), List.of(), 2L << 30);
+
   @TempDir private Path folder;
   private ConsoleRig console;
   private final List<Attempt> attempts = new ArrayList<>();
@@ -146,17 +152,41 @@ final class TotalOutageTest {
 
   @Test
   void start_names_the_size_of_a_verification_and_f_its_time() {
-    StartRisk unverified =
-        UnverifiedLogs.notVerified(List.of(new TopicPartition("t", 0)), List.of(), 2L << 30);
     for (int broker = 1; broker <= 3; broker++) {
-      down(broker, 4 - broker, List.of(unverified));
+      down(broker, 4 - broker, List.of(UNVERIFIED));
     }
+    console
+        .session
+        .operations()
+        .finish(StepRow.State.FINISHED, DifferencesText.STEP, "Saved in /saved.", List.of());
     console.window(120, 35);
     look();
 
-    assertThat(console.text()).contains("2.0 GiB").doesNotContain("MB/s");
     assertThat(ScreenWords.of(console.text())).isLessThanOrEqualTo(150);
+    assertThat(console.text()).contains("/saved", "2.0 GiB").doesNotContain("MB/s");
     assertThat(console.press("f").text()).contains("MB/s");
+  }
+
+  @Test
+  void wait_names_the_time_of_a_verification_too() {
+    down(1, 0, List.of(UNVERIFIED));
+    BrokerStart start = Objects.requireNonNull(console.recovery.get(1)).start();
+    console.recovery.put(
+        1,
+        new BrokerRecovery(
+            1,
+            State.RECOVERING,
+            OptionalInt.of(700),
+            OptionalInt.of(1_400),
+            Observed.known(Duration.ofMinutes(4)),
+            /* restarts= */ 0,
+            "",
+            start));
+    console.window(120, 35);
+    look();
+
+    assertThat(console.session.state().advice().steps().get(0).action()).isEqualTo(Action.WAIT);
+    assertThat(console.text()).contains("2.0 GiB", "MB/s");
   }
 
   @Test
