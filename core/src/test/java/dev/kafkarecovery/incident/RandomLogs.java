@@ -141,7 +141,10 @@ final class RandomLogs {
       starts.forEach(
           (id, start) ->
               lab.replicaLog(broker, id.topic(), id.partition())
-                  .ifPresent(log -> all.get(id).put(broker, log(broker, id, start, log))));
+                  .ifPresent(
+                      log ->
+                          all.get(id)
+                              .put(broker, log(broker, id, start, log, up.contains(broker)))));
     }
     return all;
   }
@@ -238,7 +241,11 @@ final class RandomLogs {
   }
 
   private DiskLog log(
-      int broker, TopicPartition id, long start, dev.kafkarecovery.lab.ReplicaLog files) {
+      int broker,
+      TopicPartition id,
+      long start,
+      dev.kafkarecovery.lab.ReplicaLog files,
+      boolean live) {
     Map<Long, Integer> written = new HashMap<>();
     long records = 0;
     for (LogBatch batch : lab.replicaBatches(broker, id.topic(), id.partition())) {
@@ -246,7 +253,8 @@ final class RandomLogs {
       records += batch.records();
     }
     List<Entry> entries = new ArrayList<>();
-    long end = files.logEndOffset();
+    // After a truncation to a log start within a batch, the files end before that start.
+    long end = live ? Math.max(start, files.logEndOffset()) : files.logEndOffset();
     int epoch = files.lastWrittenEpoch();
     for (long offset = end - 1; offset >= start && epoch >= 0; offset--) {
       Entry parent = parents.getOrDefault(id, Map.of()).get(epoch);
