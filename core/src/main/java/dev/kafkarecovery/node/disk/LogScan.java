@@ -164,21 +164,26 @@ final class LogScan {
   }
 
   /**
-   * A log that ends before one of its checkpoints was longer, as before a power cut. The files'
-   * times cannot tell that from a truncation just before a kill: a log recovery truncates too.
+   * A log that ends before one of its checkpoints was longer, and is not plain. Its file is damaged
+   * only if no truncation since that checkpoint can explain the end.
    */
-  private void checkEnd(long end) {
-    long reached =
-        Math.max(
-            directory.recoveryPoints().offset(id).orElse(0L),
-            directory.highWatermarks().offset(id).orElse(0L));
+  private void checkEnd(long end) throws IOException {
+    long flushed = directory.recoveryPoints().offset(id).orElse(0L);
+    long committed = directory.highWatermarks().offset(id).orElse(0L);
+    long reached = Math.max(flushed, committed);
     for (long epochStart : epochFile.offsets().values()) {
       reached = Math.max(reached, epochStart);
     }
-    if (end < reached) {
-      String fault = "ends at offset %d, and a checkpoint has %d".formatted(end, reached);
-      damage.add("damaged: " + segments.present().lastEntry().getValue() + " " + fault);
-      plain.damage(end, folder + " " + fault);
+    if (end >= reached) {
+      return;
+    }
+    String fault = "ends at offset %d, and a checkpoint has %d".formatted(end, reached);
+    plain.damage(end, folder + " " + fault);
+    DiskFile active = segments.present().lastEntry().getValue();
+    boolean unchangedSinceCommit =
+        directory.highWatermarks().writtenAfter(active.stat().modified().plusSeconds(1));
+    if (end < flushed || (end < committed && unchangedSinceCommit)) {
+      damage.add("damaged: " + active + " " + fault);
     }
   }
 

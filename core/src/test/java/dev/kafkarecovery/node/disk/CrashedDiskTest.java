@@ -228,18 +228,20 @@ class CrashedDiskTest {
 
   @ParameterizedTest
   @CsvSource({
-    COMMITTED + ", t 0 500, 20",
-    COMMITTED + ", t 0 500, -3",
-    "recovery-point-offset-checkpoint, t 0 500, -3",
-    EPOCHS + ", 5 500, -3"
+    COMMITTED + ", t 0 500, 20, true",
+    COMMITTED + ", t 0 500, -3, false",
+    "recovery-point-offset-checkpoint, t 0 500, -3, true",
+    EPOCHS + ", 5 500, -3, false"
   })
-  void log_that_ends_before_any_checkpoint_is_damaged(String file, String entry, int secondsFromNow)
-      throws Exception {
+  void log_that_ends_before_a_checkpoint_is_flawed_and_its_file_only_if_not_truncated(
+      String file, String entry, int secondsFromNow, boolean fileDamaged) throws Exception {
     Path segment = disk.log(P).fill(4, 130).segment();
     write(file, "0\n1\n" + entry + "\n", secondsFromNow);
 
     assertThat(replica().state()).isEqualTo(Replica.State.ON_DISK_DAMAGED);
-    assertThat(gaps).singleElement().asString().contains(segment.toString(), "500");
+    assertThat(gaps)
+        .hasSize(fileDamaged ? 1 : 0)
+        .allSatisfy(gap -> assertThat(gap.detail()).contains(segment.toString(), "500"));
     assertThat(flaws()).containsExactly("DAMAGE 130");
   }
 
