@@ -62,6 +62,20 @@ final class DownBrokersTest {
   }
 
   @Test
+  void without_a_cluster_a_log_that_ends_before_its_checkpoint_is_named() throws IOException {
+    DiskFolder only = new DiskFolder(folder.resolve("1"), 1, "c");
+    only.log(partition("cut", 0).dead(1).isr(1).build()).fill(0, 90);
+    only.log(partition("intact", 0).dead(1).isr(1).build()).fill(0, 100);
+    Files.writeString(
+        only.directory.resolve("replication-offset-checkpoint"), "0\n2\ncut 0 100\nintact 0 100\n");
+    rig.variables.put("BARE", "");
+
+    String out = rig.run(RepairCommand::new, "check", "--log-dirs=1=" + only.directory).out();
+
+    assertThat(out).contains("cut-0", "90", "100").doesNotContain("intact-0", "no fault");
+  }
+
+  @Test
   void without_a_cluster_only_what_differs_is_saved_and_then_counts_as_saved() throws IOException {
     PartitionState ledger = partition("ledger", 0).dead(1).dead(2).isr(1).build();
     new DiskFolder(folder.resolve("1"), 1, "c").log(ledger).fill(0, 50).fill(2, 60);

@@ -146,6 +146,11 @@ public final class DiskReplicas {
     }
   }
 
+  /** Returns a partition as one broker's disk shows it, before that is read. */
+  static PartitionState onlyOn(int broker, TopicPartition id) {
+    return leaderless(id, ANY_TOPIC_ID, List.of(withoutLog(broker, Observed.Reason.NOT_LIVE)));
+  }
+
   private static List<Replica> withoutLogs(Collection<Integer> brokers, Observed.Reason why) {
     return brokers.stream().map(broker -> withoutLog(broker, why)).toList();
   }

@@ -2,6 +2,7 @@ package dev.kafkarecovery.node;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -62,6 +63,7 @@ final class DiskVerdict {
     verdict.checkTieredLogs();
     MetadataAge.risk(evidence).ifPresent(verdict.risks::add);
     if (evidence.cluster().isEmpty()) {
+      verdict.checkLogsAlone();
       verdict.checkDiskAlone("no broker answers");
       return new StartVerdict(verdict.risks, List.of(), Set.of(), Set.of());
     }
@@ -182,6 +184,31 @@ final class DiskVerdict {
 
   private static boolean hasPresentTopic(ClusterView cluster, StorageDirectory directory) {
     return directory.logs().values().stream().anyMatch(log -> cluster.partitionOf(log).isPresent());
+  }
+
+  /** Names the logs that may lack records. A start can erase the signs of that. */
+  private void checkLogsAlone() {
+    List<PartitionState> own = new ArrayList<>();
+    for (TopicPartition id : new TreeSet<>(disk.partitions())) {
+      boolean hasCurrentFolder = !disk.logs(id).isEmpty();
+      if (hasCurrentFolder) {
+        own.add(DiskReplicas.onlyOn(disk.node(), id));
+      }
+    }
+    List<TopicPartition> flawed = new ArrayList<>();
+    String first = "";
+    for (PartitionState partition : disk.describe(own)) {
+      List<LogFlaw> flaws = partition.replica(disk.node()).orElseThrow().flaws();
+      Optional<LogFlaw> lack =
+          flaws.stream().filter(flaw -> flaw.seen() && !flaw.repairable()).findFirst();
+      if (lack.isPresent()) {
+        first = flawed.isEmpty() ? lack.get().description() : first;
+        flawed.add(partition.id());
+      }
+    }
+    if (!flawed.isEmpty()) {
+      risks.add(new StartRisk(Kind.UNUSUAL_LOG, flawed, List.of(), first));
+    }
   }
 
   /** The disk's own records of what it held are all that there is to compare it with. */

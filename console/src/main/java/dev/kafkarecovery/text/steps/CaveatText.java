@@ -70,6 +70,9 @@ record CaveatText(Advice advice, Step step) {
         }
       }
     }
+    if (step.action() == Action.START_UNCOMPARED) {
+      addUnusualLogs(sentences);
+    }
     ReleaseText.startOnCopy(advice, step).ifPresent(sentences::add);
     ReleaseText.discardedLogs(advice, step).ifPresent(sentences::add);
     sentences.addAll(ChangedIdText.caveats(advice, step));
@@ -132,6 +135,20 @@ record CaveatText(Advice advice, Step step) {
     }
     sentences.removeIf(String::isEmpty);
     return String.join(" ", sentences);
+  }
+
+  /** Without a cluster nothing is journalled, so no later check can name these logs. */
+  private void addUnusualLogs(List<String> sentences) {
+    Set<TopicPartition> ids = new TreeSet<>();
+    advice
+        .risks(step.nodes(), StartRisk.Kind.UNUSUAL_LOG)
+        .forEach(risk -> ids.addAll(risk.partitions()));
+    if (!ids.isEmpty()) {
+      List<String> names = ids.stream().map(TopicPartition::toString).toList();
+      sentences.add(
+          "Its logs of %s may lack records: note them, since a start erases the signs."
+              .formatted(Words.few(names)));
+    }
   }
 
   /**

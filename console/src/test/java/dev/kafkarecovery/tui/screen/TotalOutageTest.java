@@ -168,6 +168,15 @@ final class TotalOutageTest {
   }
 
   @Test
+  void start_names_the_logs_that_may_lack_records() {
+    List<TopicPartition> cut = List.of(new TopicPartition("cut", 0));
+    down(1, 0, List.of(new StartRisk(StartRisk.Kind.UNUSUAL_LOG, cut, List.of(), "why")));
+    look();
+
+    assertThat(console.text()).contains("cut-0");
+  }
+
+  @Test
   void wait_names_the_time_of_a_verification_too() {
     down(1, 0, List.of(UNVERIFIED));
     BrokerStart start = Objects.requireNonNull(console.recovery.get(1)).start();
