@@ -135,7 +135,8 @@ public final class Lab implements AutoCloseable {
     if (laidOut.combined()) {
       progress.say(
           "Starting Kafka %s: %d combined nodes ...".formatted(kafkaVersion(), ids.size()));
-      formatBrokers(clusterId);
+      CombinedNodes.format(dir, laidOut, toolLog(), clusterId, TOOL_LIMIT);
+      dateFormatsBack();
       ids.forEach(this::startBroker);
       awaitServing(ids.stream().filter(id -> !isControllerOnly(id)).toList());
       return;
@@ -145,7 +146,10 @@ public final class Lab implements AutoCloseable {
         "Starting Kafka " + laidOut.kafkaVersion() + ": a controller and " + brokers + " ...");
     layKeys();
     if (!laidOut.zooKeeper()) {
-      formatBrokers(clusterId);
+      for (LabNode broker : laidOut.brokers()) {
+        NodeFolder.of(dir, broker.id()).format(broker, clusterId, kafkaVersion());
+      }
+      dateFormatsBack();
     }
     // They wait for the controller, and need longer than it.
     ids.forEach(this::startBroker);
@@ -157,16 +161,9 @@ public final class Lab implements AutoCloseable {
     awaitServing(ids);
   }
 
-  private void formatBrokers(String clusterId) {
-    if (laidOut.combined()) {
-      CombinedNodes.format(dir, laidOut, toolLog(), clusterId, TOOL_LIMIT);
-    }
+  private void dateFormatsBack() {
     for (LabNode broker : laidOut.brokers()) {
-      NodeFolder folder = NodeFolder.of(dir, broker.id());
-      if (!laidOut.combined()) {
-        folder.format(broker, clusterId, kafkaVersion());
-      }
-      folder.dateFormatBack(broker);
+      NodeFolder.of(dir, broker.id()).dateFormatBack(broker);
     }
   }
 
