@@ -15,6 +15,8 @@ import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.Advised;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.SalvageContents;
@@ -35,6 +37,8 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Causes and remedies from disks and logs that the test writes. */
 final class DownBrokersTest {
@@ -61,18 +65,63 @@ final class DownBrokersTest {
     return output;
   }
 
+  private String checkWithoutCluster(DiskFolder only) {
+    rig.variables.put("BARE", "");
+    return rig.run(RepairCommand::new, "check", "--log-dirs=1=" + only.directory).out();
+  }
+
+  private static DiskFolder.Log onlyReplica(DiskFolder only, String topic) throws IOException {
+    return only.log(partition(topic, 0).dead(1).isr(1).build());
+  }
+
   @Test
   void without_a_cluster_a_log_that_ends_before_its_checkpoint_is_named() throws IOException {
     DiskFolder only = new DiskFolder(folder.resolve("1"), 1, "c");
-    only.log(partition("cut", 0).dead(1).isr(1).build()).fill(0, 90);
-    only.log(partition("intact", 0).dead(1).isr(1).build()).fill(0, 100);
+    onlyReplica(only, "cut").fill(0, 90);
+    onlyReplica(only, "intact").fill(0, 100);
     Files.writeString(
         only.directory.resolve("replication-offset-checkpoint"), "0\n2\ncut 0 100\nintact 0 100\n");
-    rig.variables.put("BARE", "");
 
-    String out = rig.run(RepairCommand::new, "check", "--log-dirs=1=" + only.directory).out();
+    assertThat(checkWithoutCluster(only)).contains("cut-0", "90", "100").doesNotContain("intact-0");
+  }
 
-    assertThat(out).contains("cut-0", "90", "100").doesNotContain("intact-0", "no fault");
+  @Test
+  void without_a_cluster_a_log_that_has_lost_a_segment_is_named() throws IOException {
+    DiskFolder only = new DiskFolder(folder.resolve("1"), 1, "c");
+    DiskFolder.Log holed = onlyReplica(only, "holed").fill(0, 30).roll().fill(0, 60);
+    Path lost = holed.segment();
+    holed.roll().fill(0, 90);
+    Files.delete(lost);
+    onlyReplica(only, "intact").fill(0, 30).roll().fill(0, 60);
+
+    assertThat(checkWithoutCluster(only)).contains("holed-0").doesNotContain("intact-0");
+  }
+
+  @Test
+  void without_a_cluster_a_stray_folder_is_not_taken_for_a_flawed_log() throws IOException {
+    DiskFolder only = new DiskFolder(folder.resolve("1"), 1, "c");
+    Path moved = onlyReplica(only, "moved").fill(0, 30).folder;
+    Files.move(moved, moved.resolveSibling("moved-0." + "a".repeat(32) + "-stray"));
+    onlyReplica(only, "intact").fill(0, 30);
+
+    assertThat(checkWithoutCluster(only)).contains("start broker 1").doesNotContain("moved-0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void without_a_controller_a_cut_log_is_named_once(boolean stillListedAsLeader)
+      throws IOException {
+    DiskFolder only = new DiskFolder(folder.resolve("4"), 4, FakeCluster.ID);
+    Partitions cut = partition("cut", 0).dead(4).isr(4);
+    if (stillListedAsLeader) {
+      cut = cut.leader(4);
+    }
+    only.log(cut.build()).fill(0, 90);
+    Files.writeString(only.directory.resolve("replication-offset-checkpoint"), "0\n1\ncut 0 100\n");
+    rig.fake.put(cut).loseQuorumWith(4);
+
+    assertThat(rig.verb("check", "--log-dirs=4=" + only.directory).out())
+        .containsOnlyOnce("a checkpoint has 100");
   }
 
   @Test

@@ -95,7 +95,7 @@ final class WholeLogsTest {
     Rig.Run run = save();
 
     assertThat(run.status()).isEqualTo(status);
-    assertThat(run.err().contains(name)).isEqualTo(status == 1);
+    assertThat(run.err()).contains(name);
     assertThat(saved()).extracting(one -> one.range().to()).containsExactly(20L, 20L);
   }
 

@@ -146,9 +146,10 @@ public final class DiskReplicas {
     }
   }
 
-  /** Returns a partition as one broker's disk shows it, before that is read. */
-  static PartitionState onlyOn(int broker, TopicPartition id) {
-    return leaderless(id, ANY_TOPIC_ID, List.of(withoutLog(broker, Observed.Reason.NOT_LIVE)));
+  /** Returns partitions as one broker's disk shows them, before that is read. */
+  static List<PartitionState> onlyOn(int broker, Collection<TopicPartition> ids) {
+    List<Replica> own = List.of(withoutLog(broker, Observed.Reason.NOT_LIVE));
+    return ids.stream().map(id -> leaderless(id, ANY_TOPIC_ID, own)).toList();
   }
 
   private static List<Replica> withoutLogs(Collection<Integer> brokers, Observed.Reason why) {

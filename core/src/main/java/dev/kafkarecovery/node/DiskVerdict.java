@@ -2,7 +2,6 @@ package dev.kafkarecovery.node;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.MissingEvidence;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -20,6 +19,7 @@ import dev.kafkarecovery.node.disk.NodeConfig;
 import dev.kafkarecovery.node.disk.NodeDisk;
 import dev.kafkarecovery.node.disk.RecoveryDamage;
 import dev.kafkarecovery.node.disk.StorageDirectory;
+import dev.kafkarecovery.plan.PartitionRisks;
 import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.plan.UnverifiedLogs;
 import java.util.ArrayList;
@@ -63,8 +63,7 @@ final class DiskVerdict {
     verdict.checkTieredLogs();
     MetadataAge.risk(evidence).ifPresent(verdict.risks::add);
     if (evidence.cluster().isEmpty()) {
-      verdict.checkLogsAlone();
-      verdict.checkDiskAlone("no broker answers");
+      verdict.checkDiskAlone("no broker answers", List.of());
       return new StartVerdict(verdict.risks, List.of(), Set.of(), Set.of());
     }
     return verdict.compare(evidence.cluster().get()).with(verdict.risks);
@@ -186,33 +185,12 @@ final class DiskVerdict {
     return directory.logs().values().stream().anyMatch(log -> cluster.partitionOf(log).isPresent());
   }
 
-  /** Names the logs that may lack records. A start can erase the signs of that. */
-  private void checkLogsAlone() {
-    List<PartitionState> own = new ArrayList<>();
-    for (TopicPartition id : new TreeSet<>(disk.partitions())) {
-      boolean hasCurrentFolder = !disk.logs(id).isEmpty();
-      if (hasCurrentFolder) {
-        own.add(DiskReplicas.onlyOn(disk.node(), id));
-      }
-    }
-    List<TopicPartition> flawed = new ArrayList<>();
-    String first = "";
-    for (PartitionState partition : disk.describe(own)) {
-      List<LogFlaw> flaws = partition.replica(disk.node()).orElseThrow().flaws();
-      Optional<LogFlaw> lack =
-          flaws.stream().filter(flaw -> flaw.seen() && !flaw.repairable()).findFirst();
-      if (lack.isPresent()) {
-        first = flawed.isEmpty() ? lack.get().description() : first;
-        flawed.add(partition.id());
-      }
-    }
-    if (!flawed.isEmpty()) {
-      risks.add(new StartRisk(Kind.UNUSUAL_LOG, flawed, List.of(), first));
-    }
-  }
-
-  /** The disk's own records of what it held are all that there is to compare it with. */
-  private void checkDiskAlone(String why) {
+  /**
+   * The disk's own records of what it held are all that there is to compare it with.
+   *
+   * @param named the logs that are known to be unusual
+   */
+  private void checkDiskAlone(String why, List<TopicPartition> named) {
     add(Kind.NO_CLUSTER, why);
     Set<TopicPartition> expected = new HashSet<>();
     disk.directories().forEach(directory -> expected.addAll(directory.checkpointed()));
@@ -223,15 +201,15 @@ final class DiskVerdict {
       add(Kind.DATA_MISSING, "its directories have no logs");
     }
     RecoveryDamage damage = damage(disk.partitions());
-    if (!damage.offsets().isEmpty()) {
-      // The comparison of the disks with each other has the records behind the damage saved.
-      risks.add(
-          new StartRisk(
-              Kind.UNUSUAL_LOG,
-              List.copyOf(new TreeSet<>(damage.offsets().keySet())),
-              List.of(),
-              "Kafka will truncate them at a damaged batch"));
+    Set<TopicPartition> loaded = new TreeSet<>();
+    disk.directories().forEach(directory -> loaded.addAll(directory.logs().keySet()));
+    named.forEach(loaded::remove);
+    PartitionRisks flawed = new PartitionRisks();
+    for (PartitionState read : disk.describe(DiskReplicas.onlyOn(disk.node(), loaded))) {
+      // The comparison of the disks with each other has the records behind any damage saved.
+      flawed.addFlaws(read, damage.mark(disk.node(), read).replica(disk.node()).orElseThrow());
     }
+    risks.addAll(flawed.all());
     if (!damage.unverified().isEmpty()) {
       addUnverified(
           damage,
@@ -242,9 +220,6 @@ final class DiskVerdict {
 
   private StartVerdict compare(ClusterView cluster) {
     ClusterSnapshot seen = cluster.snapshot();
-    if (seen.has(MissingEvidence.Kind.CONTROLLER)) {
-      checkDiskAlone("no controller responds");
-    }
     if (seen.has(MissingEvidence.Kind.TOPIC)) {
       add(Kind.NOT_COMPARED, "some of its topics are hidden from this user");
     } else {
@@ -279,7 +254,11 @@ final class DiskVerdict {
             .map(partition -> damage.mark(disk.node(), partition))
             .toList();
     StartVerdict verdict = StartRisks.of(disk.node(), seen.with(verified), cluster.topicPolicies());
-    if (!seen.has(MissingEvidence.Kind.CONTROLLER)) {
+    if (seen.has(MissingEvidence.Kind.CONTROLLER)) {
+      checkDiskAlone(
+          "no controller responds",
+          verdict.risk(Kind.UNUSUAL_LOG).map(StartRisk::partitions).orElse(List.of()));
+    } else {
       List<PartitionState> inDoubt =
           verified.stream()
               .filter(partition -> damage.unverified().containsKey(partition.id()))

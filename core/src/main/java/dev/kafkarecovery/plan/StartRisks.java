@@ -11,12 +11,9 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
-import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,9 +34,6 @@ import java.util.function.BiPredicate;
  * still be made the leader, because records in a topic are worth more than saved ones.
  */
 public final class StartRisks {
-  /** The partitions with the same risk and the same other brokers are reported together. */
-  private record Group(StartRisk.Kind kind, List<Integer> brokers) {}
-
   /** The default {@code replica.fetch.max.bytes}. */
   private static final long ONE_FETCH_BYTES = 1 << 20;
 
@@ -49,8 +43,7 @@ public final class StartRisks {
   private final int node;
   private final ClusterSnapshot snapshot;
   private final Map<String, TopicPolicy> policies;
-  private final Map<Group, List<TopicPartition>> risks = new LinkedHashMap<>();
-  private final Map<StartRisk.Kind, String> details = new EnumMap<>(StartRisk.Kind.class);
+  private final PartitionRisks found = new PartitionRisks();
   private final Map<Integer, Boolean> waiting = new HashMap<>();
   private final Map<Integer, Boolean> skipping = new HashMap<>();
   private final List<LogTail> unsaved = new ArrayList<>();
@@ -115,12 +108,7 @@ public final class StartRisks {
         withoutLeader(partition, own.get());
       }
     }
-    List<StartRisk> all = new ArrayList<>();
-    risks.forEach(
-        (group, ids) ->
-            all.add(
-                new StartRisk(
-                    group.kind(), ids, group.brokers(), details.getOrDefault(group.kind(), ""))));
+    List<StartRisk> all = new ArrayList<>(found.all());
     all.addAll(AutomaticElections.risks(node, snapshot));
     for (MissingEvidence gap : snapshot.gaps(MissingEvidence.Kind.KEEP_DOWN)) {
       if (gap.subject().equals(String.valueOf(node))) {
@@ -133,7 +121,7 @@ public final class StartRisks {
 
   private void withLeader(PartitionState partition, Replica own) {
     if (own.log().isUnknown(Reason.FAILED)) {
-      add(StartRisk.Kind.NOT_COMPARED, partition, List.of());
+      found.add(StartRisk.Kind.NOT_COMPARED, partition, List.of());
     }
     if (!(own.log() instanceof Observed.Known<ReplicaLog> known)) {
       return;
@@ -149,7 +137,7 @@ public final class StartRisks {
       return;
     }
     if (led.isEmpty()) {
-      add(StartRisk.Kind.NOT_COMPARED, partition, leader < 0 ? List.of() : List.of(leader));
+      found.add(StartRisk.Kind.NOT_COMPARED, partition, leader < 0 ? List.of() : List.of(leader));
       return;
     }
     long from = ReplicaDifferences.firstLacking(partition, own, expiry(partition));
@@ -158,7 +146,7 @@ public final class StartRisks {
     }
     if (from < led.get().startOffset()
         && expiry(partition).refuted(own, partition.replica(leader).orElseThrow())) {
-      add(StartRisk.Kind.DELETED_EARLY, partition, List.of());
+      found.add(StartRisk.Kind.DELETED_EARLY, partition, List.of());
     }
     checkFollower(partition, own, log, led.get());
   }
@@ -174,11 +162,11 @@ public final class StartRisks {
     Replica leader = partition.replica(partition.leader().orElseThrow()).orElseThrow();
     boolean uncommitted = inFlight(partition, own, from) && own.flaws().isEmpty();
     if (uncommitted && failover.controlled(own, leader)) {
-      add(StartRisk.Kind.TRUNCATES_IN_FLIGHT, partition, List.of());
+      found.add(StartRisk.Kind.TRUNCATES_IN_FLIGHT, partition, List.of());
       return;
     }
     if (uncommitted && failover.direct(own, leader)) {
-      add(StartRisk.Kind.DROPS_UNCOMMITTED, partition, List.of());
+      found.add(StartRisk.Kind.DROPS_UNCOMMITTED, partition, List.of());
     }
     unsaved.add(LogTail.of(partition, own, from));
   }
@@ -191,24 +179,24 @@ public final class StartRisks {
       return;
     }
     if (Truncation.isSkipped(led, log)) {
-      add(
+      found.add(
           StartRisk.Kind.INCOMPLETE_FOLLOWER,
           partition,
           "a leader has lost its epochs, so Kafka would not truncate what differs");
     }
     if (log.epochsLost().isPresent()) {
-      add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, NO_EPOCH_LOADED);
+      found.add(StartRisk.Kind.INCOMPLETE_FOLLOWER, partition, NO_EPOCH_LOADED);
     }
     // The leader's records may have expired, but a live broker tells only the age of its last one.
     if (Truncation.keepsEmptyStart(led, log)) {
-      add(
+      found.add(
           StartRisk.Kind.INCOMPLETE_FOLLOWER,
           partition,
           "Kafka would copy nothing before offset %d, where an empty log ends"
               .formatted(log.endOffset()));
     }
     if (Truncation.mayLoseKeys(led, log)) {
-      add(
+      found.add(
           StartRisk.Kind.INCOMPLETE_FOLLOWER,
           partition,
           "compaction may have removed values for newer ones that a start truncates");
@@ -222,7 +210,7 @@ public final class StartRisks {
             flaw.kind() != LogFlaw.Kind.FOLDER
                 && flaw.from() < log.endOffset()
                 && flaw.overlaps(led);
-        add(
+        found.add(
             stays ? StartRisk.Kind.INCOMPLETE_FOLLOWER : StartRisk.Kind.UNUSUAL_LOG,
             partition,
             flaw.description());
@@ -232,27 +220,28 @@ public final class StartRisks {
 
   private void withoutLeader(PartitionState partition, Replica own) {
     if (!partition.wasInSync(node)) {
-      add(StartRisk.Kind.NOT_IN_SYNC, partition, List.of());
+      found.add(StartRisk.Kind.NOT_IN_SYNC, partition, List.of());
       awaitLeader(partition, own);
       if (own.log().asOptional().flatMap(ReplicaLog::epochsLost).isPresent()) {
-        add(StartRisk.Kind.UNUSUAL_LOG, partition, NO_EPOCH_LOADED);
+        found.add(StartRisk.Kind.UNUSUAL_LOG, partition, NO_EPOCH_LOADED);
       }
     } else {
       KeepDown.wipedLastLeader(partition)
-          .ifPresent(broker -> add(StartRisk.Kind.ELECTS_EMPTY_BROKER, partition, List.of(broker)));
+          .ifPresent(
+              broker -> found.add(StartRisk.Kind.ELECTS_EMPTY_BROKER, partition, List.of(broker)));
       addFollowers(StartRisk.Kind.FOLLOWER_KEEPS_DIFFERING, partition, Truncation::isSkipped);
       addFollowers(StartRisk.Kind.EMPTY_FOLLOWER_SKIPS, partition, Truncation::keepsEmptyStart);
       addFollowers(StartRisk.Kind.FOLLOWER_MAY_LOSE_KEYS, partition, Truncation::mayLoseKeys);
     }
-    own.flaws().forEach(flaw -> add(StartRisk.Kind.UNUSUAL_LOG, partition, flaw.description()));
+    found.addFlaws(partition, own);
     if (staysDown(partition, own)) {
       // What has to be saved is decided once the better replica leads.
       return;
     }
     if (own.log().isUnknown(Reason.NOT_SUPPLIED)) {
-      add(StartRisk.Kind.LOGS_NOT_FOUND, partition, List.of());
+      found.add(StartRisk.Kind.LOGS_NOT_FOUND, partition, List.of());
     } else if (own.log().isUnknown(Reason.FAILED)) {
-      add(StartRisk.Kind.NOT_COMPARED, partition, List.of());
+      found.add(StartRisk.Kind.NOT_COMPARED, partition, List.of());
     } else if (own.onDisk() || own.log().isUnknown(Reason.NO_REPLICA)) {
       saveDifferences(partition, own);
     }
@@ -262,7 +251,7 @@ public final class StartRisks {
   private void addFollowers(
       StartRisk.Kind kind, PartitionState partition, BiPredicate<ReplicaLog, ReplicaLog> rule) {
     for (int broker : Truncation.liveFollowers(partition, node, rule)) {
-      add(kind, partition, List.of(broker));
+      found.add(kind, partition, List.of(broker));
     }
   }
 
@@ -277,7 +266,7 @@ public final class StartRisks {
       // Of brokers that wait for each other, one with a lower ID starts first.
       boolean mayWaitInTurn = waits(other) || (other > node && awaitsLeader(other));
       if (next.online() || !mayWaitInTurn) {
-        add(reasonToWait(own, next), partition, List.of(other));
+        found.add(reasonToWait(own, next), partition, List.of(other));
       }
     }
   }
@@ -300,7 +289,7 @@ public final class StartRisks {
     List<Replica> better = KeepDown.betterReplicas(partition, own);
     if (better.isEmpty()) {
       if (partition.wasInSync(node) && KeepDown.withoutLog(own)) {
-        add(StartRisk.Kind.LEADS_EMPTY, partition, List.of());
+        found.add(StartRisk.Kind.LEADS_EMPTY, partition, List.of());
       }
       return false;
     }
@@ -322,16 +311,16 @@ public final class StartRisks {
     if (lastResort) {
       awaitBetterLog(partition, own, first);
     } else if (!first.isEmpty()) {
-      add(StartRisk.Kind.TRUNCATES_STOPPED, partition, first);
+      found.add(StartRisk.Kind.TRUNCATES_STOPPED, partition, first);
     } else if (anyLive) {
-      add(StartRisk.Kind.TRUNCATES_OTHERS, partition, List.of());
+      found.add(StartRisk.Kind.TRUNCATES_OTHERS, partition, List.of());
     }
     return anyLive || !first.isEmpty();
   }
 
   /** Adds also what a start has to wait for once the better replicas are declared lost. */
   private void awaitBetterLog(PartitionState partition, Replica own, List<Integer> better) {
-    add(StartRisk.Kind.BETTER_LOG_STOPPED, partition, better);
+    found.add(StartRisk.Kind.BETTER_LOG_STOPPED, partition, better);
     Expiry expiry = expiry(partition);
     List<Integer> unread = new ArrayList<>(ReplicaDifferences.of(partition, expiry).unread());
     unread.removeAll(better);
@@ -367,7 +356,7 @@ public final class StartRisks {
     for (int broker : unread) {
       // A live replica cannot be kept down: it truncates as soon as there is a leader.
       boolean live = partition.replica(broker).orElseThrow().online();
-      add(live ? StartRisk.Kind.NOT_COMPARED : stopped, partition, List.of(broker));
+      found.add(live ? StartRisk.Kind.NOT_COMPARED : stopped, partition, List.of(broker));
     }
   }
 
@@ -383,7 +372,7 @@ public final class StartRisks {
         return;
       }
       if (lacking.stream().allMatch(tail -> uncommittedBefore(own, partition, tail))) {
-        add(StartRisk.Kind.DROPS_UNCOMMITTED, partition, List.of());
+        found.add(StartRisk.Kind.DROPS_UNCOMMITTED, partition, List.of());
         unsaved.addAll(lacking);
         return;
       }
@@ -392,7 +381,7 @@ public final class StartRisks {
       Replica other = partition.replica(tail.broker()).orElseThrow();
       boolean coversAll = differences.tails().stream().allMatch(rest -> rest.from() >= tail.from());
       if (coversAll && lastLeaderHasAll(partition, other)) {
-        add(StartRisk.Kind.OTHERS_ARE_NEWER, partition, List.of(other.broker()));
+        found.add(StartRisk.Kind.OTHERS_ARE_NEWER, partition, List.of(other.broker()));
         unsaved.add(tail);
         return;
       }
@@ -438,18 +427,5 @@ public final class StartRisks {
   private Expiry expiry(PartitionState partition) {
     return new Expiry(
         Optional.ofNullable(policies.get(partition.id().topic())), snapshot.takenAt());
-  }
-
-  private void add(StartRisk.Kind kind, PartitionState partition, String detail) {
-    details.putIfAbsent(kind, detail);
-    add(kind, partition, List.of());
-  }
-
-  private void add(StartRisk.Kind kind, PartitionState partition, List<Integer> others) {
-    List<TopicPartition> ids =
-        risks.computeIfAbsent(new Group(kind, others), group -> new ArrayList<>());
-    if (ids.isEmpty() || !ids.get(ids.size() - 1).equals(partition.id())) {
-      ids.add(partition.id());
-    }
   }
 }

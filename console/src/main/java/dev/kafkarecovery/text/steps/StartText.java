@@ -72,16 +72,9 @@ public record StartText(Advice advice, String connection) {
       return LogRecoveryText.state(recovery)
           + (recovery.detail().isEmpty() ? "" : " (%s)".formatted(recovery.detail()));
     }
-    if (!recovery.start().diskChecked()) {
-      return unknown(recovery);
-    }
-    boolean unusual =
-        recovery
-            .start()
-            .verdict()
-            .filter(known -> known.has(StartRisk.Kind.UNUSUAL_LOG))
-            .isPresent();
-    return unusual ? "down; its disk has unusual logs" : "down; its disk shows no fault";
+    return recovery.start().diskChecked()
+        ? "down; its disk shows no fault that would stop Kafka"
+        : unknown(recovery);
   }
 
   private static String unknown(BrokerRecovery recovery) {
