@@ -3,6 +3,7 @@ package dev.kafkarecovery.cli;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
@@ -16,7 +17,6 @@ import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeCluster;
-import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.SalvageContents;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Causes and remedies from disks and logs that the test writes. */
 final class DownBrokersTest {
@@ -67,7 +67,7 @@ final class DownBrokersTest {
 
   private String checkWithoutCluster(DiskFolder only) {
     rig.variables.put("BARE", "");
-    return rig.run(RepairCommand::new, "check", "--log-dirs=1=" + only.directory).out();
+    return rig.verb("check", "--log-dirs=1=" + only.directory).out();
   }
 
   private static DiskFolder.Log onlyReplica(DiskFolder only, String topic) throws IOException {
@@ -108,20 +108,20 @@ final class DownBrokersTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void without_a_controller_a_cut_log_is_named_once(boolean stillListedAsLeader)
-      throws IOException {
-    DiskFolder only = new DiskFolder(folder.resolve("4"), 4, FakeCluster.ID);
-    Partitions cut = partition("cut", 0).dead(4).isr(4);
-    if (stillListedAsLeader) {
-      cut = cut.leader(4);
-    }
-    only.log(cut.build()).fill(0, 90);
+  @CsvSource({"0:90, LOG_DAMAGED", "0:100, ''"})
+  void a_log_that_was_seen_cut_without_a_cluster_counts_once_a_leader_lacks_its_end(
+      String led, String cause) throws IOException {
+    DiskFolder only = new DiskFolder(folder.resolve("1"), 1, FakeCluster.ID);
+    onlyReplica(only, "cut").fill(0, 90);
     Files.writeString(only.directory.resolve("replication-offset-checkpoint"), "0\n1\ncut 0 100\n");
-    rig.fake.put(cut).loseQuorumWith(4);
+    checkWithoutCluster(only);
+    rig.variables.remove("BARE");
+    rig.fake.remove(new TopicPartition("foo", 0));
+    rig.fake.put(partition("cut", 0).alive(1, led + " 2:120").leader(1).isr(1));
 
-    assertThat(rig.verb("check", "--log-dirs=4=" + only.directory).out())
-        .containsOnlyOnce("a checkpoint has 100");
+    JsonNode json = rig.verb("check --output json").tree();
+
+    assertThat(String.join(" ", json.findValuesAsText("cause"))).isEqualTo(cause);
   }
 
   @Test

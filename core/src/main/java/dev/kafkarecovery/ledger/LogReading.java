@@ -245,6 +245,15 @@ public record LogReading(
     return tree.history(lastEpoch(), start, end);
   }
 
+  /** Whether its disk shows an offset without a flaw. A live replica shows no flaws. */
+  boolean isSoundAt(long offset) {
+    return is(Mark.ON_DISK)
+        && start <= offset
+        && offset < end
+        && flawed.orElse(List.of()).stream()
+            .noneMatch(flaw -> flaw.from() <= offset && offset < flaw.to());
+  }
+
   /** Returns the offsets that are missing between its segments. */
   OffsetSet holes() {
     return Offsets.setOf(

@@ -14,7 +14,7 @@ import java.util.Set;
  * @param clusterId that of most of the disks
  * @param unread the brokers with a log that could not be compared
  * @param directory a new salvage directory for the tails; empty if none is known
- * @param differing the partitions of the tails, saved or not
+ * @param differing the partitions of the tails, saved or not, and those with a damaged log
  */
 public record DiskDifferences(
     String clusterId,

@@ -190,7 +190,7 @@ public final class DiskReplicas {
     for (PartitionState partition : partitions) {
       ReplicaDifferences found = ReplicaDifferences.of(partition);
       tails.addAll(found.tails());
-      if (!found.tails().isEmpty()) {
+      if (!found.tails().isEmpty() || !partition.brokers(Replica::damaged).isEmpty()) {
         differing.add(partition);
       }
       unread.addAll(found.unread());

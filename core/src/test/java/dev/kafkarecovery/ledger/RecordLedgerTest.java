@@ -327,6 +327,41 @@ final class RecordLedgerTest {
     assertThat(ledger().unacknowledged().size()).isEqualTo(unacknowledged);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "DAMAGE, 90, 0:80, 90, true",
+    "DAMAGE, 90, 0:90, 90, true",
+    "DAMAGE, 90, 0:100, 90, false",
+    "DAMAGE, 90, 0:80, 100, false",
+    "HOLE, 30, 0:20, 100, true",
+    "HOLE, 30, 0:90, 90, false",
+    "FOLDER, 30, 0:20, 90, false"
+  })
+  void a_flaw_that_was_seen_without_a_cluster_leaves_unknown_what_no_other_log_has(
+      LogFlaw.Kind kind, long from, String other, long inherited, boolean unknown) {
+    LogFlaw flaw = new LogFlaw(kind, from, kind == LogFlaw.Kind.HOLE ? 60 : Long.MAX_VALUE, "");
+    seen.add(
+        PartitionReading.withoutCluster(
+            pay().onDisk(1, other).onDisk(3, "0:90").with(disk -> disk.withFlaw(flaw)).build()));
+    answer(2, 0, Map.of(0, new EpochEnd(0, inherited)));
+
+    assertThat(ledger().otherCuts().get(0).unread())
+        .isEqualTo(unknown ? Map.of(3, UnknownLoss.Cause.LOG_DAMAGED) : Map.of());
+  }
+
+  @Test
+  void records_that_a_cut_log_has_written_since_do_not_settle_its_loss() {
+    LogFlaw cut = LogFlaw.onwards(90, LogFlaw.Kind.DAMAGE, "");
+    seen.add(
+        PartitionReading.withoutCluster(
+            pay().onDisk(3, "0:90").with(disk -> disk.withFlaw(cut)).build()));
+    answer(2, 0, Map.of(0, new EpochEnd(0, 90)));
+    seen.add(PartitionReading.withoutCluster(pay().onDisk(3, "0:90 2:150").build()));
+
+    assertThat(ledger().otherCuts().get(0).unread())
+        .isEqualTo(Map.of(3, UnknownLoss.Cause.LOG_DAMAGED));
+  }
+
   private OffsetSet servedAfter(LogFlaw flaw, Partitions readAgain) {
     seen.clear();
     for (Partitions logs :

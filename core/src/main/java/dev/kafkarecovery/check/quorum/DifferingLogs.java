@@ -48,8 +48,8 @@ public record DifferingLogs(Function<String, IncidentLog> logs) {
   }
 
   /**
-   * Journals the logs that differ, so that the next leaders can be asked which of their records
-   * they have.
+   * Journals the logs that differ or are damaged, so that the next leaders can be asked which of
+   * their records they have.
    */
   public void journal(DiskDifferences found) {
     if (found.differing().isEmpty()) {
