@@ -108,16 +108,18 @@ final class DownBrokersTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"0:90, LOG_DAMAGED", "0:100, ''"})
-  void a_log_that_was_seen_cut_without_a_cluster_counts_once_a_leader_lacks_its_end(
-      String led, String cause) throws IOException {
+  @CsvSource({"100, LOG_DAMAGED", "90, ''"})
+  void a_log_that_was_seen_cut_without_a_cluster_leaves_its_loss_unknown(
+      int checkpoint, String cause) throws IOException {
     DiskFolder only = new DiskFolder(folder.resolve("1"), 1, FakeCluster.ID);
     onlyReplica(only, "cut").fill(0, 90);
-    Files.writeString(only.directory.resolve("replication-offset-checkpoint"), "0\n1\ncut 0 100\n");
+    Files.writeString(
+        only.directory.resolve("replication-offset-checkpoint"),
+        "0\n1\ncut 0 " + checkpoint + "\n");
     checkWithoutCluster(only);
     rig.variables.remove("BARE");
     rig.fake.remove(new TopicPartition("foo", 0));
-    rig.fake.put(partition("cut", 0).alive(1, led + " 2:120").leader(1).isr(1));
+    rig.fake.put(partition("cut", 0).alive(1, "0:90 2:120").leader(1).isr(1));
 
     JsonNode json = rig.verb("check --output json").tree();
 

@@ -245,13 +245,11 @@ public record LogReading(
     return tree.history(lastEpoch(), start, end);
   }
 
-  /** Whether its disk shows an offset without a flaw. A live replica shows no flaws. */
-  boolean isSoundAt(long offset) {
-    return is(Mark.ON_DISK)
-        && start <= offset
-        && offset < end
-        && flawed.orElse(List.of()).stream()
-            .noneMatch(flaw -> flaw.from() <= offset && offset < flaw.to());
+  /** Whether its disk has all these offsets, without a flaw. A live replica shows no flaws. */
+  boolean holds(OffsetSet offsets) {
+    OffsetSet sound =
+        OffsetSet.plain(start, end).minusOffsets(Offsets.setOf(flawed.orElse(List.of())));
+    return is(Mark.ON_DISK) && offsets.minusOffsets(sound).isEmpty();
   }
 
   /** Returns the offsets that are missing between its segments. */

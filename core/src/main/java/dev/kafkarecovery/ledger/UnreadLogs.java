@@ -2,7 +2,6 @@ package dev.kafkarecovery.ledger;
 
 import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.OffsetSet;
-import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -19,14 +18,6 @@ record UnreadLogs(OfflinePeriod period, KeptRecords leaders) {
     if (period.over && !period.compared && period.witnesses().isEmpty()) {
       for (LogReading log : period.logs()) {
         if (period.damaged(log) && period.inSync().contains(log.broker())) {
-          causes.put(log.broker(), UnknownLoss.Cause.LOG_DAMAGED);
-        }
-      }
-    }
-    if (period.compared && !period.seenByCluster()) {
-      // The ISR is unknown, so any of the disks may be the one that counts.
-      for (LogReading log : period.logs()) {
-        if (!log.is(LogReading.Mark.REPAIRABLE) && lacksWhatNoneHas(log)) {
           causes.put(log.broker(), UnknownLoss.Cause.LOG_DAMAGED);
         }
       }
@@ -60,22 +51,6 @@ record UnreadLogs(OfflinePeriod period, KeptRecords leaders) {
       brokers.forEach(broker -> causes.put(broker, cause(broker)));
     }
     return causes;
-  }
-
-  /** Whether a log has a flaw at an offset that no other log, and no leader, is shown to have. */
-  private boolean lacksWhatNoneHas(LogReading log) {
-    // A log of a later epoch may have other records at those offsets.
-    List<LogReading> others =
-        period.laterLogs.stream().filter(other -> other.lastEpoch() <= period.epoch).toList();
-    for (Offsets flaw : log.flawed().orElse(List.of())) {
-      long offset = flaw.from();
-      // A leader's epochs show where a log has ended, and no hole before that.
-      boolean inherited = offset >= log.end() && leaders.kept().contains(log.lastEpoch(), offset);
-      if (!inherited && others.stream().noneMatch(other -> other.isSoundAt(offset))) {
-        return true;
-      }
-    }
-    return false;
   }
 
   /** Whether an in-sync broker is back, and the leader has the newest log that was read. */

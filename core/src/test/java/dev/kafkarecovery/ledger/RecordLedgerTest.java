@@ -327,36 +327,58 @@ final class RecordLedgerTest {
     assertThat(ledger().unacknowledged().size()).isEqualTo(unacknowledged);
   }
 
-  @ParameterizedTest
-  @CsvSource({
-    "DAMAGE, 90, 0:80, 90, true",
-    "DAMAGE, 90, 0:90, 90, true",
-    "DAMAGE, 90, 0:100, 90, false",
-    "DAMAGE, 90, 0:80, 100, false",
-    "HOLE, 30, 0:20, 100, true",
-    "HOLE, 30, 0:90, 90, false",
-    "FOLDER, 30, 0:20, 90, false"
-  })
-  void a_flaw_that_was_seen_without_a_cluster_leaves_unknown_what_no_other_log_has(
-      LogFlaw.Kind kind, long from, String other, long inherited, boolean unknown) {
+  /** Broker 3's log ends at 90, and is the only one with a flaw. */
+  private void readWithoutCluster(LogFlaw.Kind kind, long from, String other) {
     LogFlaw flaw = new LogFlaw(kind, from, kind == LogFlaw.Kind.HOLE ? 60 : Long.MAX_VALUE, "");
     seen.add(
         PartitionReading.withoutCluster(
             pay().onDisk(1, other).onDisk(3, "0:90").with(disk -> disk.withFlaw(flaw)).build()));
-    answer(2, 0, Map.of(0, new EpochEnd(0, inherited)));
+  }
 
-    assertThat(ledger().otherCuts().get(0).unread())
+  private void ledBy(int broker) {
+    Observation first = seen.get(0);
+    Map<Integer, EpochEnd> ends = Map.of(0, new EpochEnd(0, 90));
+    seen.add(
+        new LeaderAnswer(
+            first.id(),
+            first.topicId(),
+            2,
+            broker,
+            0,
+            ends,
+            List.of(1, 3),
+            /* electionsListed= */ false));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "DAMAGE, 90, 0:90, 3, 0, true",
+    "DAMAGE, 90, 0:95, 1, 0, true",
+    "DAMAGE, 30, 0:90, 1, 0, false",
+    "HOLE, 30, 0:50, 1, 0, true",
+    "HOLE, 30, 0:90, 1, 0, false",
+    "HOLE, 30, 0:90, 3, 0, true",
+    "HOLE, 30, 0:90, 3, 50, true",
+    "HOLE, 30, 0:90, 3, 60, false",
+    "FOLDER, 30, 0:20, 3, 0, false"
+  })
+  void a_flaw_that_was_seen_without_a_cluster_counts_unless_its_offsets_are_in_the_topic(
+      LogFlaw.Kind kind, long from, String other, int leader, long restoredTo, boolean unknown) {
+    readWithoutCluster(kind, from, other);
+    ledBy(leader);
+
+    RecordLedger ledger =
+        new RecordLedger(seen, changes, List.of(), OffsetSet.of(0, 0, restoredTo));
+
+    assertThat(ledger.otherCuts().get(0).unread())
         .isEqualTo(unknown ? Map.of(3, UnknownLoss.Cause.LOG_DAMAGED) : Map.of());
   }
 
   @Test
-  void records_that_a_cut_log_has_written_since_do_not_settle_its_loss() {
-    LogFlaw cut = LogFlaw.onwards(90, LogFlaw.Kind.DAMAGE, "");
-    seen.add(
-        PartitionReading.withoutCluster(
-            pay().onDisk(3, "0:90").with(disk -> disk.withFlaw(cut)).build()));
-    answer(2, 0, Map.of(0, new EpochEnd(0, 90)));
-    seen.add(PartitionReading.withoutCluster(pay().onDisk(3, "0:90 2:150").build()));
+  void records_that_were_written_since_do_not_settle_a_hole() {
+    readWithoutCluster(LogFlaw.Kind.HOLE, 30, "0:20");
+    ledBy(1);
+    seen.add(PartitionReading.withoutCluster(pay().onDisk(1, "0:20 2:150").build()));
 
     assertThat(ledger().otherCuts().get(0).unread())
         .isEqualTo(Map.of(3, UnknownLoss.Cause.LOG_DAMAGED));
