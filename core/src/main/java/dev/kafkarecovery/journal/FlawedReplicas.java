@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 public final class FlawedReplicas {
   private final Map<TopicPartition, Set<FlawedReplica>> open = new TreeMap<>();
 
+  private final Set<FlawedReplica> untested = new LinkedHashSet<>();
   private final EmptiedLogs emptied = new EmptiedLogs();
 
   FlawedReplicas() {}
@@ -31,6 +32,7 @@ public final class FlawedReplicas {
     if (event instanceof IncidentEvent.ReplicaFlawed seen) {
       Set<FlawedReplica> flaws =
           open.computeIfAbsent(seen.replica().id(), any -> new LinkedHashSet<>());
+      untested.removeIf(seen.replica()::samePlace);
       if (seen.ended()) {
         flaws.remove(seen.replica());
       } else {
@@ -42,6 +44,7 @@ public final class FlawedReplicas {
       }
     } else if (event instanceof IncidentEvent.Read read) {
       emptied.take(read.reading());
+      untested.addAll(read.reading().holesToTest());
     } else if (event instanceof IncidentEvent.Emptied seen) {
       emptied.take(seen);
     } else if (event instanceof IncidentEvent.Answered answered) {
@@ -73,6 +76,11 @@ public final class FlawedReplicas {
 
   public synchronized List<FlawedReplica> all() {
     return open.values().stream().flatMap(Set::stream).toList();
+  }
+
+  /** Returns the holes that were seen on a disk, and not looked for in its live replica since. */
+  public synchronized List<FlawedReplica> untested() {
+    return List.copyOf(untested);
   }
 
   /** Returns the logs of a partition that may skip records, or may have done so unseen. */

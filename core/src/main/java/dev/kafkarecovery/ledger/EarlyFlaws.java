@@ -1,5 +1,6 @@
 package dev.kafkarecovery.ledger;
 
+import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.util.List;
@@ -9,10 +10,8 @@ import java.util.TreeSet;
 /**
  * Judges the flaws of disks that were read while no broker answered. The ISR is unknown then, so
  * any of the disks may be the one that counts.
- *
- * @param restored the offsets that restores have written
  */
-record EarlyFlaws(OfflinePeriod period, OffsetSet restored) {
+record EarlyFlaws(OfflinePeriod period) {
 
   /** Returns the brokers whose flaws may have cost records. */
   Set<Integer> unsettled() {
@@ -35,10 +34,16 @@ record EarlyFlaws(OfflinePeriod period, OffsetSet restored) {
       // Nothing shows how long the log was. Even its checkpoints lag behind.
       return false;
     }
-    OffsetSet lacking = OffsetSet.plain(flaw.from(), Math.min(flaw.to(), log.end()));
-    if (lacking.minusOffsets(restored).isEmpty()) {
-      return true;
+    for (PartitionReading reading : period.readings) {
+      for (FlawedReplica hole : reading.holesToTest()) {
+        boolean covers = hole.from() <= flaw.from() && flaw.to() <= hole.to();
+        if (covers && hole.broker() == log.broker()) {
+          // A check tests the live replica, and the hole counts as its flaw until that ends.
+          return true;
+        }
+      }
     }
+    OffsetSet lacking = OffsetSet.plain(flaw.from(), Math.min(flaw.to(), log.end()));
     boolean leads = period.answer.filter(first -> first.leader() == log.broker()).isPresent();
     // A log of a later epoch may have other records at those offsets.
     return !leads

@@ -1,6 +1,9 @@
 package dev.kafkarecovery.ledger;
 
 import dev.kafkarecovery.cluster.ElectionSources;
+import dev.kafkarecovery.cluster.EpochRange;
+import dev.kafkarecovery.cluster.FlawedReplica;
+import dev.kafkarecovery.cluster.OffsetSet;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
@@ -136,6 +139,35 @@ public record PartitionReading(
     List<LogReading> marked = new ArrayList<>(stopped());
     marked.add(log(leader.orElseThrow()).orElseThrow().withFlaws(holes));
     return new PartitionReading(id, topicId, leaderEpoch, leader, inSync, unread, marked);
+  }
+
+  /**
+   * Returns the holes inside a log that another disk could fill, if no broker answered. No remedy
+   * is offered then, so the log may come back with them.
+   */
+  public List<FlawedReplica> holesToTest() {
+    List<FlawedReplica> holes = new ArrayList<>();
+    for (LogReading log : leaderEpoch < 0 ? logs : List.<LogReading>of()) {
+      for (EpochRange hole : log.holes().ranges()) {
+        OffsetSet offsets = OffsetSet.of(hole);
+        boolean onOtherDisk =
+            logs.stream()
+                .anyMatch(other -> other.holds(offsets) && !other.is(LogReading.Mark.SPARSE));
+        if (onOtherDisk && hole.from() >= log.start()) {
+          holes.add(
+              new FlawedReplica(
+                  id,
+                  topicId,
+                  log.broker(),
+                  ReplicaLog.NO_EPOCH,
+                  /* compacted= */ false,
+                  hole.from(),
+                  hole.to(),
+                  OptionalInt.empty()));
+        }
+      }
+    }
+    return holes;
   }
 
   /** Present after a full read of the leader. */

@@ -65,7 +65,6 @@ public final class RecordLedger {
   private final List<Observation> observations;
   private final List<OfflinePeriod> periods;
   private final KeptRecords leaders;
-  private final OffsetSet restored;
   private final Map<Integer, LogReading> latest = new TreeMap<>();
   private final Set<Integer> asked = new HashSet<>();
   private final Map<OfflinePeriod, Cut> cuts = new HashMap<>();
@@ -90,7 +89,6 @@ public final class RecordLedger {
       List<LeaderChange> changes,
       List<SavedOffsets> saves,
       OffsetSet restored) {
-    this.restored = restored;
     observations = PartitionReading.afterRepairs(recorded);
     periods = OfflinePeriod.of(changes, observations);
     periods.forEach(period -> tree.add(period.electedEpochs(), 0, /* complete= */ true));
@@ -545,7 +543,7 @@ public final class RecordLedger {
   private Cut findCut(OfflinePeriod period) {
     Map<Integer, UnknownLoss.Cause> unread = new UnreadLogs(period, leaders).find();
     new SkippedRecords(period).find().forEach(unread::putIfAbsent);
-    for (int broker : new EarlyFlaws(period, restored).unsettled()) {
+    for (int broker : new EarlyFlaws(period).unsettled()) {
       unread.putIfAbsent(broker, UnknownLoss.Cause.LOG_DAMAGED);
     }
     Set<Integer> stopped = new TreeSet<>();

@@ -352,25 +352,20 @@ final class RecordLedgerTest {
 
   @ParameterizedTest
   @CsvSource({
-    "DAMAGE, 90, 0:90, 3, 0, true",
-    "DAMAGE, 90, 0:95, 1, 0, true",
-    "DAMAGE, 30, 0:90, 1, 0, false",
-    "HOLE, 30, 0:50, 1, 0, true",
-    "HOLE, 30, 0:90, 1, 0, false",
-    "HOLE, 30, 0:90, 3, 0, true",
-    "HOLE, 30, 0:90, 3, 50, true",
-    "HOLE, 30, 0:90, 3, 60, false",
-    "FOLDER, 30, 0:20, 3, 0, false"
+    "DAMAGE, 90, 0:90, 3, true",
+    "DAMAGE, 90, 0:95, 1, true",
+    "DAMAGE, 30, 0:90, 1, false",
+    "DAMAGE, 30, 0:90, 3, true",
+    "HOLE, 30, 0:50, 1, true",
+    "HOLE, 30, 0:90, 3, false",
+    "FOLDER, 30, 0:20, 3, false"
   })
-  void a_flaw_that_was_seen_without_a_cluster_counts_unless_its_offsets_are_in_the_topic(
-      LogFlaw.Kind kind, long from, String other, int leader, long restoredTo, boolean unknown) {
+  void a_flaw_that_was_seen_without_a_cluster_counts_unless_another_disk_makes_up_for_it(
+      LogFlaw.Kind kind, long from, String other, int leader, boolean unknown) {
     readWithoutCluster(kind, from, other);
     ledBy(leader);
 
-    RecordLedger ledger =
-        new RecordLedger(seen, changes, List.of(), OffsetSet.of(0, 0, restoredTo));
-
-    assertThat(ledger.otherCuts().get(0).unread())
+    assertThat(ledger().otherCuts().get(0).unread())
         .isEqualTo(unknown ? Map.of(3, UnknownLoss.Cause.LOG_DAMAGED) : Map.of());
   }
 

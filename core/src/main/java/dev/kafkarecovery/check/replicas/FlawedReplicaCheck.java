@@ -10,6 +10,7 @@ import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.FlawedReplica;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.FlawedReplicas;
 import dev.kafkarecovery.journal.IncidentEvent;
 import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.operation.RecoveryContext;
@@ -38,7 +39,14 @@ public record FlawedReplicaCheck(RecoveryContext context) {
   /** Adds the findings, and returns the history with the flaws that have spread or ended. */
   public IncidentHistory run(IncidentHistory history, ClusterHealth health, FindingList found)
       throws InterruptedException {
-    List<FlawedReplica> known = history.observations().hints().flawed().all();
+    FlawedReplicas flawed = history.observations().hints().flawed();
+    List<FlawedReplica> journalled = flawed.all();
+    List<FlawedReplica> known = new ArrayList<>(journalled);
+    for (FlawedReplica hole : flawed.untested()) {
+      if (isBackInSync(hole, health)) {
+        known.add(hole);
+      }
+    }
     if (known.isEmpty()) {
       return history;
     }
@@ -68,7 +76,7 @@ public record FlawedReplicaCheck(RecoveryContext context) {
           onlyOnDisks.add(
               new UnsavedHole(left.on(broker), mayHave(left, partition, disks, history)));
         }
-        if (known.stream().noneMatch(left.on(broker)::samePlace)) {
+        if (journalled.stream().noneMatch(left.on(broker)::samePlace)) {
           news.add(new IncidentEvent.ReplicaFlawed(left.on(broker), /* ended= */ false));
         }
       }
@@ -92,6 +100,14 @@ public record FlawedReplicaCheck(RecoveryContext context) {
     found.add(HOLES_UNSAVED, List.copyOf(onlyOnDisks), FindingAction.VERIFY_LEADERS);
     found.add(REPLICAS_FLAWED, List.copyOf(replaceable), FindingAction.REPLACE_REPLICAS);
     return context.withEvents(history, List.copyOf(news), found::notJournalled);
+  }
+
+  private static boolean isBackInSync(FlawedReplica hole, ClusterHealth health) {
+    return health.liveBrokers().contains(hole.broker())
+        && health
+            .partition(hole.id())
+            .filter(partition -> !partition.offline() && partition.isr().contains(hole.broker()))
+            .isPresent();
   }
 
   /** Returns the stopped replicas, and former ones on supplied disks, that may have the records. */

@@ -115,7 +115,8 @@ record StoppedBroker(List<DirectoryLogs> disks) {
     flaws.addAll(folder.plain().flaws(hints.tiered().getOrDefault(partition.id().topic(), true)));
     hints.flaws().before(partition, replica.broker(), known.value()).ifPresent(flaws::add);
     boolean anyGap = flaws.stream().anyMatch(flaw -> flaw.kind() == LogFlaw.Kind.GAP);
-    if (anyGap && partition.offline() && !folder.damage().isEmpty()) {
+    boolean anyHole = flaws.stream().anyMatch(flaw -> flaw.kind() == LogFlaw.Kind.HOLE);
+    if (anyGap && !anyHole && partition.offline() && !folder.damage().isEmpty()) {
       // A live replica can explain the gaps, and the log must count as damaged all the same.
       String damage = folder.damage().iterator().next();
       flaws.add(LogFlaw.onwards(known.value().endOffset(), LogFlaw.Kind.HOLE, damage));
