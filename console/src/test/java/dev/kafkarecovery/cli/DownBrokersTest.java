@@ -127,10 +127,8 @@ final class DownBrokersTest {
     assertThat(String.join(" ", json.findValuesAsText("cause"))).isEqualTo(cause);
   }
 
-  @ParameterizedTest
-  @CsvSource({"true, REPLICA_FLAWED", "false, ''"})
-  void a_hole_that_was_seen_without_a_cluster_is_looked_for_once_its_broker_is_in_sync(
-      boolean stillThere, String cause) throws IOException {
+  /** Broker 2 lacks the offsets from 30 to 59, which broker 1 has. */
+  private void seeHoleWithoutCluster() throws IOException {
     PartitionState pay = partition("pay", 0).dead(1).dead(2).isr(1).build();
     new DiskFolder(folder.resolve("1"), 1, FakeCluster.ID).log(pay).fill(0, 90);
     DiskFolder.Log holed = new DiskFolder(folder.resolve("2"), 2, FakeCluster.ID).log(pay);
@@ -141,6 +139,23 @@ final class DownBrokersTest {
     rig.verb("check --log-dirs=1=@1,2=@2");
     rig.variables.remove("BARE");
     rig.fake.remove(new TopicPartition("foo", 0));
+  }
+
+  @Test
+  void electing_a_replica_whose_hole_was_seen_without_a_cluster_is_not_lossless()
+      throws IOException {
+    seeHoleWithoutCluster();
+    rig.fake.put(partition("pay", 0).alive(2, "0:90").onDisk(1, "0:90").isr(1));
+
+    assertThat(rig.verb("elect --all-offline-partitions --yes --max-loss 0").status()).isEqualTo(1);
+    assertThat(rig.fake.elections()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, REPLICA_FLAWED", "false, ''"})
+  void a_hole_that_was_seen_without_a_cluster_is_looked_for_once_its_broker_is_in_sync(
+      boolean stillThere, String cause) throws IOException {
+    seeHoleWithoutCluster();
     rig.fake.put(partition("pay", 0).alive(1, "0:90").alive(2, "0:90").leader(1).isr(1, 2));
     rig.fake.logs(
         (id, broker, offset, bytes) -> {

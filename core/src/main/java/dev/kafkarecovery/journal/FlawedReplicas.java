@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The flaws that were found in live replicas, and that have not ended. They outlast their incident.
@@ -109,14 +110,17 @@ public final class FlawedReplicas {
     return events;
   }
 
-  /** Returns a snapshot with these flaws, so that elections go by them. */
+  /** Returns a snapshot with these flaws and the untested holes, so that elections go by them. */
   ClusterSnapshot mark(ClusterSnapshot snapshot) {
-    if (all().isEmpty()) {
+    Map<TopicPartition, List<FlawedReplica>> flaws =
+        Stream.concat(all().stream(), untested().stream())
+            .collect(Collectors.groupingBy(FlawedReplica::id));
+    if (flaws.isEmpty()) {
       return snapshot;
     }
     List<PartitionState> marked = new ArrayList<>();
     for (PartitionState partition : snapshot.partitions()) {
-      for (FlawedReplica flaw : of(partition.id())) {
+      for (FlawedReplica flaw : flaws.getOrDefault(partition.id(), List.of())) {
         partition = flaw.mark(partition);
       }
       marked.add(partition);
