@@ -137,7 +137,7 @@ record CaveatText(Advice advice, Step step) {
     return String.join(" ", sentences);
   }
 
-  /** Flaws that are seen without a cluster are not journalled, so later checks may miss them. */
+  /** Not every run journals the flaws that it sees, so later checks may miss them. */
   private void addUnusualLogs(List<String> sentences) {
     Set<TopicPartition> ids = new TreeSet<>();
     advice
