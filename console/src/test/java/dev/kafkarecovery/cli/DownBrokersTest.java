@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -82,8 +81,12 @@ final class DownBrokersTest {
     onlyReplica(only, "intact").fill(0, 100);
     Files.writeString(
         only.directory.resolve("replication-offset-checkpoint"), "0\n2\ncut 0 100\nintact 0 100\n");
+    rig.variables.put("BARE", "");
 
-    assertThat(checkWithoutCluster(only)).contains("cut-0", "90", "100").doesNotContain("intact-0");
+    String out = rig.run(RepairCommand::new, "check", "--log-dirs=1=" + only.directory).out();
+
+    assertThat(out).contains("cut-0", "90", "100").doesNotContain("intact-0");
+    assertThat(out).as("an unqualified all-clear").doesNotContainPattern("no fault(?! that)");
   }
 
   @Test
@@ -125,49 +128,6 @@ final class DownBrokersTest {
     JsonNode json = rig.verb("check --output json").tree();
 
     assertThat(String.join(" ", json.findValuesAsText("cause"))).isEqualTo(cause);
-  }
-
-  /** Broker 2 lacks the offsets from 30 to 59, which broker 1 has. */
-  private void seeHoleWithoutCluster() throws IOException {
-    PartitionState pay = partition("pay", 0).dead(1).dead(2).isr(1).build();
-    new DiskFolder(folder.resolve("1"), 1, FakeCluster.ID).log(pay).fill(0, 90);
-    DiskFolder.Log holed = new DiskFolder(folder.resolve("2"), 2, FakeCluster.ID).log(pay);
-    Path lost = holed.fill(0, 30).roll().fill(0, 60).segment();
-    holed.roll().fill(0, 90);
-    Files.delete(lost);
-    rig.variables.put("BARE", "");
-    rig.verb("check --log-dirs=1=@1,2=@2");
-    rig.variables.remove("BARE");
-    rig.fake.remove(new TopicPartition("foo", 0));
-  }
-
-  @Test
-  void electing_a_replica_whose_hole_was_seen_without_a_cluster_is_not_lossless()
-      throws IOException {
-    seeHoleWithoutCluster();
-    rig.fake.put(partition("pay", 0).alive(2, "0:90").onDisk(1, "0:90").isr(1));
-
-    assertThat(rig.verb("elect --all-offline-partitions --yes --max-loss 0").status()).isEqualTo(1);
-    assertThat(rig.fake.elections()).isEmpty();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"true, REPLICA_FLAWED", "false, ''"})
-  void a_hole_that_was_seen_without_a_cluster_is_looked_for_once_its_broker_is_in_sync(
-      boolean stillThere, String cause) throws IOException {
-    seeHoleWithoutCluster();
-    rig.fake.put(partition("pay", 0).alive(1, "0:90").alive(2, "0:90").leader(1).isr(1, 2));
-    rig.fake.logs(
-        (id, broker, offset, bytes) -> {
-          long first = stillThere && broker == 2 && offset == 30 ? 60 : offset;
-          return Observed.known(new LogChunk(RestoreRig.plain(0, first, "a").buffer(), 0, 90));
-        });
-
-    JsonNode json = rig.verb("check --output json").tree();
-
-    assertThat(String.join(" ", json.findValuesAsText("cause"))).isEqualTo(cause);
-    assertThat(json.get("steps").findValuesAsText("finding").contains("REPLICAS_FLAWED"))
-        .isEqualTo(stillThere);
   }
 
   @Test

@@ -96,6 +96,9 @@ final class WholeLogsTest {
 
     assertThat(run.status()).isEqualTo(status);
     assertThat(run.err()).contains(name);
+    assertThat(
+            run.err().lines().filter(line -> line.startsWith("Not saved") && line.contains(name)))
+        .hasSize(role.equals("stray") ? 1 : 0);
     assertThat(saved()).extracting(one -> one.range().to()).containsExactly(20L, 20L);
   }
 

@@ -14,6 +14,7 @@ import dev.kafkarecovery.journal.IncidentHistory;
 import dev.kafkarecovery.node.causes.Causes;
 import dev.kafkarecovery.node.log.ServerLogSources;
 import dev.kafkarecovery.plan.AutomaticElections;
+import dev.kafkarecovery.plan.LastKnownLeader;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.plan.UnsavedRecords;
@@ -119,8 +120,9 @@ final class Verdicts {
     if (outOfDate) {
       verdict = verdict.afterElections(node, StartVerdict.offlineOn(node, own));
     }
+    List<StartRisk> holes = holeRisks(node, own, evidence);
     UnaryOperator<StartVerdict> limited =
-        known -> withLimits(withHoles(node, known.withLost(lost), evidence), outOfDate, evidence);
+        known -> withLimits(known.withLost(lost).with(holes), outOfDate, evidence);
     Optional<Remedy> remedy =
         start
             .remedy()
@@ -309,11 +311,14 @@ final class Verdicts {
     return false;
   }
 
-  private static StartVerdict withHoles(int node, StartVerdict verdict, Evidence evidence) {
-    List<TopicPartition> ids = evidence.holesFilledBy(node);
-    return ids.isEmpty()
-        ? verdict
-        : verdict.with(List.of(new StartRisk(StartRisk.Kind.MAY_FILL_HOLE, ids, List.of(), "")));
+  /** Returns the risks from the holes of live replicas, which only the journals know. */
+  private static List<StartRisk> holeRisks(int node, List<PartitionState> own, Evidence evidence) {
+    List<StartRisk> risks = new ArrayList<>(LastKnownLeader.holeRisks(node, own));
+    List<TopicPartition> filled = evidence.holesFilledBy(node);
+    if (!filled.isEmpty()) {
+      risks.add(new StartRisk(StartRisk.Kind.MAY_FILL_HOLE, filled, List.of(), ""));
+    }
+    return risks;
   }
 
   private static StartVerdict withLimits(

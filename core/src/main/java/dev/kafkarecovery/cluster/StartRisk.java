@@ -106,6 +106,8 @@ public record StartRisk(
     JOURNAL_UNREAD(StartVerdict.Kind.UNKNOWN),
     /** It may have the last copy of records that every in-sync replica lacks. */
     MAY_FILL_HOLE(StartVerdict.Kind.UNKNOWN),
+    /** Its return can make Kafka elect a live broker whose log is known to have a hole. */
+    ELECTS_HOLED_BROKER(StartVerdict.Kind.UNKNOWN),
     /** Logs of it are not plain. */
     UNUSUAL_LOG(StartVerdict.Kind.UNKNOWN),
     /** Segments that Kafka will recover may be damaged, which would cost records. */

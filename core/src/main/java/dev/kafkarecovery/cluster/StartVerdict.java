@@ -25,6 +25,7 @@ public record StartVerdict(
           StartRisk.Kind.REPLICAS_UNREAD,
           StartRisk.Kind.JOURNAL_UNREAD,
           StartRisk.Kind.MAY_FILL_HOLE,
+          StartRisk.Kind.ELECTS_HOLED_BROKER,
           StartRisk.Kind.UNUSUAL_LOG,
           StartRisk.Kind.SEGMENTS_NOT_VERIFIED);
 

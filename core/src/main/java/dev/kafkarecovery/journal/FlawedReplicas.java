@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 public final class FlawedReplicas {
   private final Map<TopicPartition, Set<FlawedReplica>> open = new TreeMap<>();
 
-  private final Set<FlawedReplica> untested = new LinkedHashSet<>();
+  private final Map<TopicPartition, List<FlawedReplica>> untested = new TreeMap<>();
   private final EmptiedLogs emptied = new EmptiedLogs();
 
   FlawedReplicas() {}
@@ -33,7 +33,7 @@ public final class FlawedReplicas {
     if (event instanceof IncidentEvent.ReplicaFlawed seen) {
       Set<FlawedReplica> flaws =
           open.computeIfAbsent(seen.replica().id(), any -> new LinkedHashSet<>());
-      untested.removeIf(seen.replica()::samePlace);
+      toTest(seen.replica().id()).removeIf(seen.replica()::samePlace);
       if (seen.ended()) {
         flaws.remove(seen.replica());
       } else {
@@ -45,7 +45,12 @@ public final class FlawedReplicas {
       }
     } else if (event instanceof IncidentEvent.Read read) {
       emptied.take(read.reading());
-      untested.addAll(read.reading().holesToTest());
+      for (FlawedReplica hole : read.reading().holesToTest()) {
+        toTest(hole.id()).removeIf(hole::samePlace);
+        if (of(hole.id()).stream().noneMatch(hole::samePlace)) {
+          toTest(hole.id()).add(hole);
+        }
+      }
     } else if (event instanceof IncidentEvent.Emptied seen) {
       emptied.take(seen);
     } else if (event instanceof IncidentEvent.Answered answered) {
@@ -55,6 +60,10 @@ public final class FlawedReplicas {
       open.get(log.id())
           .removeIf(flaw -> log.brokers().contains(flaw.broker()) && flaw.from() < log.until());
     }
+  }
+
+  private List<FlawedReplica> toTest(TopicPartition id) {
+    return untested.computeIfAbsent(id, any -> new ArrayList<>());
   }
 
   public synchronized List<FlawedReplica> of(TopicPartition id) {
@@ -81,7 +90,11 @@ public final class FlawedReplicas {
 
   /** Returns the holes that were seen on a disk, and not looked for in its live replica since. */
   public synchronized List<FlawedReplica> untested() {
-    return List.copyOf(untested);
+    return untested.values().stream().flatMap(List::stream).toList();
+  }
+
+  private synchronized List<FlawedReplica> withUntested() {
+    return Stream.concat(all().stream(), untested().stream()).toList();
   }
 
   /** Returns the logs of a partition that may skip records, or may have done so unseen. */
@@ -103,7 +116,9 @@ public final class FlawedReplicas {
   /** Returns the events that later incidents still need. */
   synchronized List<IncidentEvent> events() {
     List<IncidentEvent> events = new ArrayList<>();
-    all().forEach(flaw -> events.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false)));
+    for (FlawedReplica flaw : withUntested()) {
+      events.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false));
+    }
     for (List<EmptiedLog> logs : emptied.all().values()) {
       logs.forEach(log -> events.add(new IncidentEvent.Emptied(log, /* left= */ false)));
     }
@@ -113,8 +128,7 @@ public final class FlawedReplicas {
   /** Returns a snapshot with these flaws and the untested holes, so that elections go by them. */
   ClusterSnapshot mark(ClusterSnapshot snapshot) {
     Map<TopicPartition, List<FlawedReplica>> flaws =
-        Stream.concat(all().stream(), untested().stream())
-            .collect(Collectors.groupingBy(FlawedReplica::id));
+        withUntested().stream().collect(Collectors.groupingBy(FlawedReplica::id));
     if (flaws.isEmpty()) {
       return snapshot;
     }

@@ -245,11 +245,9 @@ public record LogReading(
     return tree.history(lastEpoch(), start, end);
   }
 
-  /** Whether its disk has all these offsets, without a flaw. A live replica shows no flaws. */
-  boolean holds(OffsetSet offsets) {
-    OffsetSet sound =
-        OffsetSet.plain(start, end).minusOffsets(Offsets.setOf(flawed.orElse(List.of())));
-    return is(Mark.ON_DISK) && offsets.minusOffsets(sound).isEmpty();
+  /** Returns its offsets outside the flaws. A live replica may have flaws that it does not show. */
+  OffsetSet soundOffsets() {
+    return OffsetSet.plain(start, end).minusOffsets(Offsets.setOf(flawed.orElse(List.of())));
   }
 
   /** Returns the offsets that are missing between its segments. */

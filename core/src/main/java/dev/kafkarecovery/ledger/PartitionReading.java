@@ -142,32 +142,46 @@ public record PartitionReading(
   }
 
   /**
-   * Returns the holes inside a log that another disk could fill, if no broker answered. No remedy
-   * is offered then, so the log may come back with them.
+   * Returns the holes inside the disks' logs that another replica could fill. A broker that starts
+   * keeps them, and its disk is not read again.
    */
   public List<FlawedReplica> holesToTest() {
     List<FlawedReplica> holes = new ArrayList<>();
-    for (LogReading log : leaderEpoch < 0 ? logs : List.<LogReading>of()) {
-      for (EpochRange hole : log.holes().ranges()) {
-        OffsetSet offsets = OffsetSet.of(hole);
-        boolean onOtherDisk =
-            logs.stream()
-                .anyMatch(other -> other.holds(offsets) && !other.is(LogReading.Mark.SPARSE));
-        if (onOtherDisk && hole.from() >= log.start()) {
-          holes.add(
-              new FlawedReplica(
-                  id,
-                  topicId,
-                  log.broker(),
-                  ReplicaLog.NO_EPOCH,
-                  /* compacted= */ false,
-                  hole.from(),
-                  hole.to(),
-                  OptionalInt.empty()));
-        }
+    for (LogReading log : logs) {
+      for (EpochRange hole : fillableHoles(log).ranges()) {
+        holes.add(
+            new FlawedReplica(
+                id,
+                topicId,
+                log.broker(),
+                leader.isPresent() ? leaderEpoch : ReplicaLog.NO_EPOCH,
+                /* compacted= */ false,
+                hole.from(),
+                hole.to(),
+                OptionalInt.empty()));
       }
     }
     return holes;
+  }
+
+  /** Returns the offsets of one log's {@link #holesToTest}. */
+  OffsetSet fillableHoles(LogReading log) {
+    if (log.flawed().isEmpty() || !log.is(LogReading.Mark.ON_DISK)) {
+      return OffsetSet.EMPTY;
+    }
+    OffsetSet elsewhere = OffsetSet.EMPTY;
+    for (LogReading other : logs) {
+      if (!other.is(LogReading.Mark.SPARSE)) {
+        elsewhere = elsewhere.union(other.soundOffsets());
+      }
+    }
+    List<EpochRange> holes = new ArrayList<>();
+    for (EpochRange hole : log.holes().ranges()) {
+      if (hole.from() >= log.start() && OffsetSet.of(hole).minusOffsets(elsewhere).isEmpty()) {
+        holes.add(hole);
+      }
+    }
+    return new OffsetSet(holes);
   }
 
   /** Present after a full read of the leader. */

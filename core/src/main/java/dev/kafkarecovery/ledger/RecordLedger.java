@@ -543,9 +543,6 @@ public final class RecordLedger {
   private Cut findCut(OfflinePeriod period) {
     Map<Integer, UnknownLoss.Cause> unread = new UnreadLogs(period, leaders).find();
     new SkippedRecords(period).find().forEach(unread::putIfAbsent);
-    for (int broker : new EarlyFlaws(period).unsettled()) {
-      unread.putIfAbsent(broker, UnknownLoss.Cause.LOG_DAMAGED);
-    }
     Set<Integer> stopped = new TreeSet<>();
     unread.forEach(
         (broker, cause) -> {

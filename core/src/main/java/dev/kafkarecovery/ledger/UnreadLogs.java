@@ -2,6 +2,7 @@ package dev.kafkarecovery.ledger;
 
 import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.OffsetSet;
+import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -15,9 +16,9 @@ record UnreadLogs(OfflinePeriod period, KeptRecords leaders) {
   /** Returns why that is unknown, by broker. */
   Map<Integer, UnknownLoss.Cause> find() {
     Map<Integer, UnknownLoss.Cause> causes = new TreeMap<>();
-    if (period.over && !period.compared && period.witnesses().isEmpty()) {
-      for (LogReading log : period.logs()) {
-        if (period.damaged(log) && period.inSync().contains(log.broker())) {
+    for (PartitionReading reading : period.readings) {
+      for (LogReading log : reading.logs()) {
+        if (damageCounts(reading, log)) {
           causes.put(log.broker(), UnknownLoss.Cause.LOG_DAMAGED);
         }
       }
@@ -51,6 +52,40 @@ record UnreadLogs(OfflinePeriod period, KeptRecords leaders) {
       brokers.forEach(broker -> causes.put(broker, cause(broker)));
     }
     return causes;
+  }
+
+  /** Whether a log's damage may have cost records, whoever led next. */
+  private boolean damageCounts(PartitionReading reading, LogReading log) {
+    if (period.compared) {
+      // Without a cluster the ISR is unknown, so any of the disks may be the one that counts.
+      return !period.seenByCluster() && hasUnsettledFlaw(reading, log);
+    }
+    return period.over
+        && period.damaged(log)
+        && period.inSync().contains(log.broker())
+        && period.witnesses().isEmpty();
+  }
+
+  private boolean hasUnsettledFlaw(PartitionReading reading, LogReading log) {
+    List<Offsets> flaws = log.flawed().orElse(List.of());
+    if (flaws.isEmpty() || log.is(LogReading.Mark.REPAIRABLE)) {
+      return false;
+    }
+    if (flaws.stream().anyMatch(flaw -> flaw.from() >= log.end())) {
+      // Nothing shows how long the log was. Even its checkpoints lag behind.
+      return true;
+    }
+    // The check of flawed replicas answers for the holes that another replica could fill.
+    OffsetSet lacking =
+        Offsets.setOf(flaws).before(log.end()).minusOffsets(reading.fillableHoles(log));
+    boolean leads = period.answer.filter(first -> first.leader() == log.broker()).isPresent();
+    for (LogReading other : period.laterLogs) {
+      // A log of a later epoch may have other records at those offsets.
+      if (!leads && other.is(LogReading.Mark.ON_DISK) && other.lastEpoch() <= period.epoch) {
+        lacking = lacking.minusOffsets(other.soundOffsets());
+      }
+    }
+    return !lacking.isEmpty();
   }
 
   /** Whether an in-sync broker is back, and the leader has the newest log that was read. */

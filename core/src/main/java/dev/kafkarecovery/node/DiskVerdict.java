@@ -63,7 +63,9 @@ final class DiskVerdict {
     verdict.checkTieredLogs();
     MetadataAge.risk(evidence).ifPresent(verdict.risks::add);
     if (evidence.cluster().isEmpty()) {
-      verdict.checkDiskAlone("no broker answers", List.of());
+      NodeDisk disk = evidence.disk();
+      verdict.checkDiskAlone(
+          "no broker answers", disk.describe(DiskReplicas.onlyOn(disk.node(), verdict.loaded())));
       return new StartVerdict(verdict.risks, List.of(), Set.of(), Set.of());
     }
     return verdict.compare(evidence.cluster().get()).with(verdict.risks);
@@ -188,9 +190,9 @@ final class DiskVerdict {
   /**
    * The disk's own records of what it held are all that there is to compare it with.
    *
-   * @param named the logs that are known to be unusual
+   * @param described the partitions whose flaws are still to be named, with this disk's logs
    */
-  private void checkDiskAlone(String why, List<TopicPartition> named) {
+  private void checkDiskAlone(String why, List<PartitionState> described) {
     add(Kind.NO_CLUSTER, why);
     Set<TopicPartition> expected = new HashSet<>();
     disk.directories().forEach(directory -> expected.addAll(directory.checkpointed()));
@@ -201,13 +203,13 @@ final class DiskVerdict {
       add(Kind.DATA_MISSING, "its directories have no logs");
     }
     RecoveryDamage damage = damage(disk.partitions());
-    Set<TopicPartition> loaded = new TreeSet<>();
-    disk.directories().forEach(directory -> loaded.addAll(directory.logs().keySet()));
-    named.forEach(loaded::remove);
     PartitionRisks flawed = new PartitionRisks();
-    for (PartitionState read : disk.describe(DiskReplicas.onlyOn(disk.node(), loaded))) {
+    for (PartitionState read : described) {
       // The comparison of the disks with each other has the records behind any damage saved.
-      flawed.addFlaws(read, damage.mark(disk.node(), read).replica(disk.node()).orElseThrow());
+      damage
+          .mark(disk.node(), read)
+          .replica(disk.node())
+          .ifPresent(own -> flawed.addFlaws(read, own));
     }
     risks.addAll(flawed.all());
     if (!damage.unverified().isEmpty()) {
@@ -216,6 +218,13 @@ final class DiskVerdict {
           UnverifiedLogs.notVerified(
               List.copyOf(damage.unverified().keySet()), List.of(), damage.unverifiedBytes()));
     }
+  }
+
+  /** Returns the partitions that have a folder which Kafka loads. */
+  private Set<TopicPartition> loaded() {
+    Set<TopicPartition> ids = new TreeSet<>();
+    disk.directories().forEach(directory -> ids.addAll(directory.logs().keySet()));
+    return ids;
   }
 
   private StartVerdict compare(ClusterView cluster) {
@@ -255,9 +264,11 @@ final class DiskVerdict {
             .toList();
     StartVerdict verdict = StartRisks.of(disk.node(), seen.with(verified), cluster.topicPolicies());
     if (seen.has(MissingEvidence.Kind.CONTROLLER)) {
+      Set<TopicPartition> unnamed = loaded();
+      verdict.risk(Kind.UNUSUAL_LOG).ifPresent(risk -> risk.partitions().forEach(unnamed::remove));
       checkDiskAlone(
           "no controller responds",
-          verdict.risk(Kind.UNUSUAL_LOG).map(StartRisk::partitions).orElse(List.of()));
+          described.stream().filter(partition -> unnamed.contains(partition.id())).toList());
     } else {
       List<PartitionState> inDoubt =
           verified.stream()

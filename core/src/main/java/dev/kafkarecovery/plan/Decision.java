@@ -92,7 +92,7 @@ public record Decision(
                 .replica(brokers.get(0))
                 .filter(replica -> KeepDown.returnsWithLess(partition, replica))
                 .isEmpty()
-            && KeepDown.wipedLastLeader(partition).isEmpty()
+            && LastKnownLeader.wiped(partition).isEmpty()
             && partition.lastInSync().contains(brokers.get(0))
         ? OptionalInt.of(brokers.get(0))
         : OptionalInt.empty();

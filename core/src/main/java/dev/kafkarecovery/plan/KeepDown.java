@@ -2,7 +2,6 @@ package dev.kafkarecovery.plan;
 
 import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.MissingEvidence;
-import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -161,26 +160,7 @@ public final class KeepDown {
             && partition.lastInSync().contains(replica.broker()));
   }
 
-  /**
-   * The last known leader, if it is live again without its records while ELR members are down. A
-   * member that crashed leaves the ELR when it returns, and Kafka then elects the last known
-   * leader.
-   */
-  public static Optional<Integer> wipedLastLeader(PartitionState partition) {
-    if (partition.lastKnownElr().size() != 1 || !partition.isr().isEmpty()) {
-      return Optional.empty();
-    }
-    Replica last = partition.replica(partition.lastKnownElr().get(0)).orElse(null);
-    boolean wiped =
-        last != null
-            && last.online()
-            && !partition.lastInSync().contains(last.broker())
-            && last.log() instanceof Observed.Known<ReplicaLog> log
-            && UncertainReplicas.lacksCommitted(partition, log.value());
-    return wiped ? Optional.of(partition.lastKnownElr().get(0)) : Optional.empty();
-  }
-
-  /** The same finding for partitions that a snapshot will not contain. */
+  /** Returns the brokers to keep down for partitions that a snapshot will not contain. */
   public static List<MissingEvidence> gaps(Collection<PartitionState> unlisted) {
     return of(unlisted, Set.of()).entrySet().stream()
         .map(

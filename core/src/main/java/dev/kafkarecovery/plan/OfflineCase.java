@@ -265,7 +265,7 @@ public record OfflineCase(
         (what, brokers) ->
             new OfflineCase(
                 decision.kind(), cause, decision.brokers(), evidence, what, brokers, List.of());
-    Optional<Integer> wiped = KeepDown.wipedLastLeader(decision.partition());
+    Optional<Integer> wiped = LastKnownLeader.wiped(decision.partition());
     if (wiped.isPresent()) {
       return next.apply(Recommendation.STOP_FIRST, List.of(wiped.get()));
     }

@@ -226,7 +226,7 @@ public final class StartRisks {
         found.add(StartRisk.Kind.UNUSUAL_LOG, partition, NO_EPOCH_LOADED);
       }
     } else {
-      KeepDown.wipedLastLeader(partition)
+      LastKnownLeader.wiped(partition)
           .ifPresent(
               broker -> found.add(StartRisk.Kind.ELECTS_EMPTY_BROKER, partition, List.of(broker)));
       addFollowers(StartRisk.Kind.FOLLOWER_KEEPS_DIFFERING, partition, Truncation::isSkipped);

@@ -46,12 +46,16 @@ final class RecordLedgerTest {
   }
 
   private void answer(int leaderEpoch, long start, Map<Integer, EpochEnd> ends) {
+    answerOf(3, leaderEpoch, start, ends);
+  }
+
+  private void answerOf(int leader, int leaderEpoch, long start, Map<Integer, EpochEnd> ends) {
     seen.add(
         new LeaderAnswer(
             seen.get(0).id(),
             seen.get(0).topicId(),
             leaderEpoch,
-            3,
+            leader,
             start,
             ends,
             List.of(1, 3),
@@ -336,18 +340,7 @@ final class RecordLedgerTest {
   }
 
   private void ledBy(int broker) {
-    Observation first = seen.get(0);
-    Map<Integer, EpochEnd> ends = Map.of(0, new EpochEnd(0, 90));
-    seen.add(
-        new LeaderAnswer(
-            first.id(),
-            first.topicId(),
-            2,
-            broker,
-            0,
-            ends,
-            List.of(1, 3),
-            /* electionsListed= */ false));
+    answerOf(broker, 2, 0, Map.of(0, new EpochEnd(0, 90)));
   }
 
   @ParameterizedTest

@@ -8,7 +8,7 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.plan.ControllerRule;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.KeepDown;
+import dev.kafkarecovery.plan.LastKnownLeader;
 import dev.kafkarecovery.plan.LostWrites;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.text.Words;
@@ -56,7 +56,7 @@ public final class DecisionText {
   private static List<String> sentences(
       Decision decision, Map<Integer, BrokerRecovery> recovery, boolean withCounts) {
     List<String> sentences = new ArrayList<>();
-    KeepDown.wipedLastLeader(decision.partition())
+    LastKnownLeader.wiped(decision.partition())
         .ifPresent(broker -> sentences.add(stopFirst(broker)));
     for (Replica replica : decision.partition().replicas()) {
       beforeStart(decision, replica, sentences);

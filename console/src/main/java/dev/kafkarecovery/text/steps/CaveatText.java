@@ -62,6 +62,7 @@ record CaveatText(Advice advice, Step step) {
     if (step.action().starts() || step.action() == Action.WAIT) {
       for (StartRisk.Kind kind :
           List.of(
+              StartRisk.Kind.ELECTS_HOLED_BROKER,
               StartRisk.Kind.FOLLOWER_KEEPS_DIFFERING,
               StartRisk.Kind.EMPTY_FOLLOWER_SKIPS,
               StartRisk.Kind.FOLLOWER_MAY_LOSE_KEYS)) {

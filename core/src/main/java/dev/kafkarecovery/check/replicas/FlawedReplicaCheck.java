@@ -43,7 +43,7 @@ public record FlawedReplicaCheck(RecoveryContext context) {
     List<FlawedReplica> journalled = flawed.all();
     List<FlawedReplica> known = new ArrayList<>(journalled);
     for (FlawedReplica hole : flawed.untested()) {
-      if (isBackInSync(hole, health)) {
+      if (health.partition(hole.id()).filter(PartitionHealth::offline).isEmpty()) {
         known.add(hole);
       }
     }
@@ -100,14 +100,6 @@ public record FlawedReplicaCheck(RecoveryContext context) {
     found.add(HOLES_UNSAVED, List.copyOf(onlyOnDisks), FindingAction.VERIFY_LEADERS);
     found.add(REPLICAS_FLAWED, List.copyOf(replaceable), FindingAction.REPLACE_REPLICAS);
     return context.withEvents(history, List.copyOf(news), found::notJournalled);
-  }
-
-  private static boolean isBackInSync(FlawedReplica hole, ClusterHealth health) {
-    return health.liveBrokers().contains(hole.broker())
-        && health
-            .partition(hole.id())
-            .filter(partition -> !partition.offline() && partition.isr().contains(hole.broker()))
-            .isPresent();
   }
 
   /** Returns the stopped replicas, and former ones on supplied disks, that may have the records. */

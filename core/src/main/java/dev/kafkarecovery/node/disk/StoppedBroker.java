@@ -114,9 +114,7 @@ record StoppedBroker(List<DirectoryLogs> disks) {
     List<LogFlaw> flaws = folderFlaws(folder, known.value(), partition);
     flaws.addAll(folder.plain().flaws(hints.tiered().getOrDefault(partition.id().topic(), true)));
     hints.flaws().before(partition, replica.broker(), known.value()).ifPresent(flaws::add);
-    boolean anyGap = flaws.stream().anyMatch(flaw -> flaw.kind() == LogFlaw.Kind.GAP);
-    boolean anyHole = flaws.stream().anyMatch(flaw -> flaw.kind() == LogFlaw.Kind.HOLE);
-    if (anyGap && !anyHole && partition.offline() && !folder.damage().isEmpty()) {
+    if (partition.offline() && !folder.damage().isEmpty() && lacksOnlyGaps(flaws)) {
       // A live replica can explain the gaps, and the log must count as damaged all the same.
       String damage = folder.damage().iterator().next();
       flaws.add(LogFlaw.onwards(known.value().endOffset(), LogFlaw.Kind.HOLE, damage));
@@ -153,6 +151,11 @@ record StoppedBroker(List<DirectoryLogs> disks) {
       described = described.withFlaw(flaw);
     }
     return described;
+  }
+
+  private static boolean lacksOnlyGaps(List<LogFlaw> flaws) {
+    List<LogFlaw.Kind> kinds = flaws.stream().map(LogFlaw::kind).toList();
+    return kinds.contains(LogFlaw.Kind.GAP) && !kinds.contains(LogFlaw.Kind.HOLE);
   }
 
   /** A plain log is the one current folder. Kafka never loads a stray one beside it. */
