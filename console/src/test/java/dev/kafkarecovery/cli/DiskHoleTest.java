@@ -94,20 +94,66 @@ final class DiskHoleTest {
     assertThat(findingsOfSteps()).contains("REPLICAS_FLAWED");
   }
 
-  @Test
-  void a_hole_that_was_seen_beside_a_cluster_is_found_after_its_broker_has_started_anyway() {
+  /** Broker 2's disk lacks the offsets from 30 to 59, and broker 1 is live with this log. */
+  private void seeHoleBeside(String other, boolean compacted) {
     LogFlaw hole = new LogFlaw(LogFlaw.Kind.HOLE, 30, 60, "");
     rig.fake.put(
         partition("pay", 0)
-            .alive(1, "0:90")
+            .alive(1, other)
+            .with(live -> live.withLog(live.log().map(log -> log.sparseIf(compacted))))
             .onDisk(2, "0:90")
-            .with(log -> log.withFlaw(hole))
+            .with(disk -> disk.withFlaw(hole))
             .isr(2));
-    serveHole(2);
     rig.verb("check");
+  }
+
+  private boolean countsAsFlawed() {
+    return rig.verb("check --output json")
+        .tree()
+        .findValuesAsText("cause")
+        .contains("REPLICA_FLAWED");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0:90, false", "0:90, true", "0:50, false"})
+  void a_hole_that_was_seen_beside_a_cluster_is_found_after_its_broker_has_started_anyway(
+      String other, boolean compacted) {
+    seeHoleBeside(other, compacted);
+    serveHole(2);
     rig.fake.put(partition("pay", 0).alive(1, "0:90").alive(2, "0:90").leader(2).isr(1, 2));
 
     assertThat(findingsOfSteps()).contains("REPLICAS_FLAWED");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, true", "true, false"})
+  void offsets_that_every_replica_lacks_are_no_flaw_if_they_are_compacted(
+      boolean compacted, boolean flawed) {
+    seeHoleBeside("0:90", compacted);
+    serveHole(1, 2);
+    rig.fake.put(partition("pay", 0).alive(1, "0:90").alive(2, "0:90").leader(2).isr(1, 2));
+
+    assertThat(countsAsFlawed()).isEqualTo(flawed);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, 2, false", "2, 1, true"})
+  void a_lone_leader_that_lacks_compacted_offsets_is_flawed_only_if_its_own_disk_had_the_hole(
+      int leader, int down, boolean flawed) {
+    seeHoleBeside("0:90", /* compacted= */ true);
+    serveHole(1, 2);
+    rig.fake.put(partition("pay", 0).alive(leader, "0:90").dead(down).leader(leader).isr(leader));
+
+    assertThat(countsAsFlawed()).isEqualTo(flawed);
+  }
+
+  @Test
+  void a_follower_that_was_cleaned_first_is_not_blamed_for_the_hole_of_a_stopped_broker() {
+    seeHoleBeside("0:90", /* compacted= */ true);
+    serveHole(3);
+    rig.fake.put(partition("pay", 0).alive(1, "0:90").dead(2).alive(3, "0:90").leader(1).isr(1, 3));
+
+    assertThat(countsAsFlawed()).isFalse();
   }
 
   @Test

@@ -93,10 +93,6 @@ public final class FlawedReplicas {
     return untested.values().stream().flatMap(List::stream).toList();
   }
 
-  private synchronized List<FlawedReplica> withUntested() {
-    return Stream.concat(all().stream(), untested().stream()).toList();
-  }
-
   /** Returns the logs of a partition that may skip records, or may have done so unseen. */
   public synchronized List<EmptiedLog> emptied(PartitionHealth partition) {
     return emptied.of(partition.id()).stream()
@@ -116,7 +112,10 @@ public final class FlawedReplicas {
   /** Returns the events that later incidents still need. */
   synchronized List<IncidentEvent> events() {
     List<IncidentEvent> events = new ArrayList<>();
-    for (FlawedReplica flaw : withUntested()) {
+    List<FlawedReplica> flaws = new ArrayList<>(all());
+    // In a compacted topic, the cleaner's later work would pass for a copy of an untested hole.
+    untested().stream().filter(hole -> !hole.compacted()).forEach(flaws::add);
+    for (FlawedReplica flaw : flaws) {
       events.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false));
     }
     for (List<EmptiedLog> logs : emptied.all().values()) {
@@ -128,7 +127,8 @@ public final class FlawedReplicas {
   /** Returns a snapshot with these flaws and the untested holes, so that elections go by them. */
   ClusterSnapshot mark(ClusterSnapshot snapshot) {
     Map<TopicPartition, List<FlawedReplica>> flaws =
-        withUntested().stream().collect(Collectors.groupingBy(FlawedReplica::id));
+        Stream.concat(all().stream(), untested().stream())
+            .collect(Collectors.groupingBy(FlawedReplica::id));
     if (flaws.isEmpty()) {
       return snapshot;
     }

@@ -142,8 +142,8 @@ public record PartitionReading(
   }
 
   /**
-   * Returns the holes inside the disks' logs that another replica could fill. A broker that starts
-   * keeps them, and its disk is not read again.
+   * Returns the offsets that are missing inside the disks' logs, and within another log. A broker
+   * that starts keeps them, and its disk is not read again.
    */
   public List<FlawedReplica> holesToTest() {
     List<FlawedReplica> holes = new ArrayList<>();
@@ -155,7 +155,7 @@ public record PartitionReading(
                 topicId,
                 log.broker(),
                 leader.isPresent() ? leaderEpoch : ReplicaLog.NO_EPOCH,
-                /* compacted= */ false,
+                logs.stream().anyMatch(any -> any.is(LogReading.Mark.SPARSE)),
                 hole.from(),
                 hole.to(),
                 OptionalInt.empty()));
@@ -171,17 +171,9 @@ public record PartitionReading(
     }
     OffsetSet elsewhere = OffsetSet.EMPTY;
     for (LogReading other : logs) {
-      if (!other.is(LogReading.Mark.SPARSE)) {
-        elsewhere = elsewhere.union(other.soundOffsets());
-      }
+      elsewhere = elsewhere.union(other.soundOffsets());
     }
-    List<EpochRange> holes = new ArrayList<>();
-    for (EpochRange hole : log.holes().ranges()) {
-      if (hole.from() >= log.start() && OffsetSet.of(hole).minusOffsets(elsewhere).isEmpty()) {
-        holes.add(hole);
-      }
-    }
-    return new OffsetSet(holes);
+    return log.holes().from(log.start()).atOffsets(elsewhere);
   }
 
   /** Present after a full read of the leader. */

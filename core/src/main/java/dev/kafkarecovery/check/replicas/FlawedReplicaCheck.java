@@ -43,7 +43,7 @@ public record FlawedReplicaCheck(RecoveryContext context) {
     List<FlawedReplica> journalled = flawed.all();
     List<FlawedReplica> known = new ArrayList<>(journalled);
     for (FlawedReplica hole : flawed.untested()) {
-      if (health.partition(hole.id()).filter(PartitionHealth::offline).isEmpty()) {
+      if (health.partition(hole.id()).map(partition -> canTest(hole, partition)).orElse(true)) {
         known.add(hole);
       }
     }
@@ -67,7 +67,9 @@ public record FlawedReplicaCheck(RecoveryContext context) {
       }
       Map<Integer, Records> replicas = readings.of(flaw, partition);
       List<Integer> lacking = lacking(flaw, partition, replicas);
-      boolean removed = removedEverywhere(flaw, partition, replicas);
+      boolean removed =
+          removedEverywhere(flaw, partition, replicas)
+              || (mayBeCleaning(flaw, partition, replicas) && !journalled.contains(flaw));
       FlawedReplica left = readings.narrowed(flaw, partition);
       for (int broker : removed ? List.<Integer>of() : lacking) {
         if (!lacking.containsAll(partition.isr())) {
@@ -100,6 +102,28 @@ public record FlawedReplicaCheck(RecoveryContext context) {
     found.add(HOLES_UNSAVED, List.copyOf(onlyOnDisks), FindingAction.VERIFY_LEADERS);
     found.add(REPLICAS_FLAWED, List.copyOf(replaceable), FindingAction.REPLACE_REPLICAS);
     return context.withEvents(history, List.copyOf(news), found::notJournalled);
+  }
+
+  /** Cleaners run at different times, so other compacted replicas alone would show nothing. */
+  private static boolean canTest(FlawedReplica hole, PartitionHealth partition) {
+    boolean outOfSync =
+        partition.replicas().contains(hole.broker()) && !partition.isr().contains(hole.broker());
+    return !partition.offline() && !(hole.compacted() && outOfSync);
+  }
+
+  /**
+   * Whether a hole from a disk needs no repair in a compacted topic: its own replica has the
+   * records, or all do without them, or another leader does.
+   */
+  private static boolean mayBeCleaning(
+      FlawedReplica hole, PartitionHealth partition, Map<Integer, Records> replicas) {
+    boolean filled = replicas.getOrDefault(hole.broker(), Records.SERVED) == Records.SERVED;
+    boolean otherLeaderRead =
+        partition.leader() != hole.broker() && replicas.get(partition.leader()) != Records.UNKNOWN;
+    boolean nobodyServes =
+        !replicas.containsValue(Records.SERVED)
+            && (otherLeaderRead || !replicas.containsValue(Records.UNKNOWN));
+    return hole.compacted() && (filled || nobodyServes);
   }
 
   /** Returns the stopped replicas, and former ones on supplied disks, that may have the records. */
