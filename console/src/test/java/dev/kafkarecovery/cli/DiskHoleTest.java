@@ -147,6 +147,20 @@ final class DiskHoleTest {
     assertThat(countsAsFlawed()).isEqualTo(flawed);
   }
 
+  @ParameterizedTest
+  @CsvSource({"pay, false", "other, true"})
+  void without_a_cluster_a_cleaner_checkpoint_shows_that_a_gap_may_be_copied(
+      String cleaned, boolean flawed) throws IOException {
+    Files.writeString(
+        Files.createDirectories(folder.resolve("1")).resolve("cleaner-offset-checkpoint"),
+        "0\n1\n" + cleaned + " 0 60\n");
+    seeHoleWithoutCluster();
+    serveHole(1, 2);
+    rig.fake.put(partition("pay", 0).alive(1, "0:90").alive(2, "0:90").leader(1).isr(1, 2));
+
+    assertThat(countsAsFlawed()).isEqualTo(flawed);
+  }
+
   @Test
   void a_follower_that_was_cleaned_first_is_not_blamed_for_the_hole_of_a_stopped_broker() {
     seeHoleBeside("0:90", /* compacted= */ true);

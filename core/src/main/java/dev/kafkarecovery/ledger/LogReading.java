@@ -151,7 +151,10 @@ public record LogReading(
         .isPresent()) {
       marks.add(Mark.FLUSHED);
     }
-    if (replica.latestLog().flatMap(ReplicaLog::sparse).isPresent()) {
+    // Without a cluster, only a disk's cleaner checkpoint shows that its topic is compacted.
+    boolean cleaned =
+        replica.latestLog().filter(log -> log.mayBeCleanedBefore().isPresent()).isPresent();
+    if (cleaned || replica.latestLog().flatMap(ReplicaLog::sparse).isPresent()) {
       marks.add(Mark.SPARSE);
     }
     if (replica.storage().flatMap(Replica.Storage::trimmed).isPresent()) {
