@@ -94,13 +94,19 @@ final class DiskHoleTest {
     assertThat(findingsOfSteps()).contains("REPLICAS_FLAWED");
   }
 
-  /** Broker 2's disk lacks the offsets from 30 to 59, and broker 1 is live with this log. */
+  /**
+   * Broker 2's disk lacks the offsets from 30 to 59, and broker 1 is live with this log, which has
+   * transaction markers.
+   */
   private void seeHoleBeside(String other, boolean compacted) {
     LogFlaw hole = new LogFlaw(LogFlaw.Kind.HOLE, 30, 60, "");
     rig.fake.put(
         partition("pay", 0)
             .alive(1, other)
-            .with(live -> live.withLog(live.log().map(log -> log.sparseIf(compacted))))
+            .with(
+                live ->
+                    live.withLog(
+                        live.log().map(log -> log.sparseIf(true).cleanableIf(compacted, 90))))
             .onDisk(2, "0:90")
             .with(disk -> disk.withFlaw(hole))
             .isr(2));
@@ -168,6 +174,34 @@ final class DiskHoleTest {
     rig.fake.put(partition("pay", 0).alive(1, "0:90").dead(2).alive(3, "0:90").leader(1).isr(1, 3));
 
     assertThat(countsAsFlawed()).isFalse();
+  }
+
+  @Test
+  void a_hole_of_a_transactional_log_is_found_in_a_replica_that_has_copied_it() {
+    seeHoleBeside("0:90", /* compacted= */ false);
+    serveHole(3);
+    rig.fake.put(
+        partition("pay", 0)
+            .alive(1, "0:90")
+            .alive(2, "0:90")
+            .alive(3, "0:90")
+            .leader(1)
+            .isr(1, 2, 3));
+
+    assertThat(countsAsFlawed()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1, false", "2, true"})
+  void a_named_hole_ends_if_the_leader_that_had_its_records_cleans_them(int leader, boolean stays) {
+    seeHoleBeside("0:90", /* compacted= */ true);
+    serveHole(2);
+    rig.fake.put(partition("pay", 0).alive(1, "0:90").alive(2, "0:90").leader(leader).isr(1, 2));
+    assertThat(countsAsFlawed()).isTrue();
+
+    serveHole(1, 2);
+
+    assertThat(countsAsFlawed()).isEqualTo(stays);
   }
 
   @Test

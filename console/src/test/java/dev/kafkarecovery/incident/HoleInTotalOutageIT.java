@@ -14,10 +14,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
@@ -33,7 +31,7 @@ final class HoleInTotalOutageIT {
   @TempDir private Path folder;
 
   @Test
-  void the_start_that_elects_the_hole_warns_and_the_steps_bring_every_record_back()
+  void the_start_that_elects_the_hole_warns_and_removing_that_replica_serves_every_record()
       throws Exception {
     Prerequisite.OPENSSH.require();
     try (Lab lab = Lab.start(LabSpec.defaults().withBrokers(3), Progress.silent())) {
@@ -63,7 +61,7 @@ final class HoleInTotalOutageIT {
       assertThat(firstStep(operator, disks).path("finding").asText()).isEqualTo("REPLICAS_FLAWED");
       lab.startBroker(1);
       lab.awaitServing(1);
-      reassign(lab, List.of(2, 1));
+      new Topics(lab.admin()).reassign(Map.of(PAY, List.of(2, 1)));
 
       operator.follow(disks).sum().assertNoLoss();
 
@@ -73,17 +71,6 @@ final class HoleInTotalOutageIT {
 
   private static JsonNode firstStep(VerbOperator operator, String disks) throws Exception {
     return new ObjectMapper().readTree(operator.check(disks).out()).at("/steps/0");
-  }
-
-  private static void reassign(Lab lab, List<Integer> replicas) throws Exception {
-    lab.admin()
-        .alterPartitionReassignments(
-            Map.of(PAY, Optional.of(new NewPartitionReassignment(replicas))))
-        .all()
-        .get();
-    new Topics(lab.admin())
-        .await(
-            "the new replicas", Set.of(PAY), info -> Topics.ids(info.replicas()).equals(replicas));
   }
 
   /** Fills three segments. */

@@ -138,6 +138,11 @@ public record FlawedReplica(
         id, topicId, broker, leaderEpoch, compacted, offset, to, ownEpoch, assumed);
   }
 
+  /** Returns the same flaw, once the leader of this epoch was seen to have its records. */
+  public FlawedReplica intactIn(int epoch) {
+    return new FlawedReplica(id, topicId, broker, epoch, compacted, from, to, ownEpoch, assumed);
+  }
+
   LogFlaw asHole() {
     return new LogFlaw(
         LogFlaw.Kind.HOLE, from, to, "records were found to be missing from offset " + from);

@@ -113,7 +113,7 @@ public final class FlawedReplicas {
   synchronized List<IncidentEvent> events() {
     List<IncidentEvent> events = new ArrayList<>();
     List<FlawedReplica> flaws = new ArrayList<>(all());
-    // In a compacted topic, the cleaner's later work would pass for a copy of an untested hole.
+    // These events make a flaw of a hole, which in a compacted log only a test may do.
     untested().stream().filter(hole -> !hole.compacted()).forEach(flaws::add);
     for (FlawedReplica flaw : flaws) {
       events.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false));

@@ -59,7 +59,8 @@ public record LogReading(
     TRIMMED,
     /** Offsets may outnumber records. */
     SPARSE,
-
+    /** It has {@link ReplicaLog#mayBeCleanedBefore}. */
+    COMPACTED,
     /** It has flaws, and each is {@link LogFlaw#repairable}. */
     REPAIRABLE,
     /** Its broker misstates where an epoch ends, so that followers truncate too little. */
@@ -151,11 +152,11 @@ public record LogReading(
         .isPresent()) {
       marks.add(Mark.FLUSHED);
     }
-    // Without a cluster, only a disk's cleaner checkpoint shows that its topic is compacted.
-    boolean cleaned =
-        replica.latestLog().filter(log -> log.mayBeCleanedBefore().isPresent()).isPresent();
-    if (cleaned || replica.latestLog().flatMap(ReplicaLog::sparse).isPresent()) {
+    if (replica.latestLog().flatMap(ReplicaLog::sparse).isPresent()) {
       marks.add(Mark.SPARSE);
+    }
+    if (replica.latestLog().filter(seen -> seen.mayBeCleanedBefore().isPresent()).isPresent()) {
+      marks.add(Mark.COMPACTED);
     }
     if (replica.storage().flatMap(Replica.Storage::trimmed).isPresent()) {
       marks.add(Mark.TRIMMED);

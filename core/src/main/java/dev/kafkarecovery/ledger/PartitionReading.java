@@ -155,7 +155,7 @@ public record PartitionReading(
                 topicId,
                 log.broker(),
                 leader.isPresent() ? leaderEpoch : ReplicaLog.NO_EPOCH,
-                logs.stream().anyMatch(any -> any.is(LogReading.Mark.SPARSE)),
+                logs.stream().anyMatch(any -> any.is(LogReading.Mark.COMPACTED)),
                 hole.from(),
                 hole.to(),
                 OptionalInt.empty()));

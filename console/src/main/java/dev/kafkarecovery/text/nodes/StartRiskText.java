@@ -181,7 +181,7 @@ public final class StartRiskText {
           "it may have the last copy of records that are missing from %s, and a start can remove those. Save them first, with --verify-leaders."
               .formatted(partitions);
       case ELECTS_HOLED_BROKER ->
-          "%s has a hole in %s, and Kafka may elect it when this one returns. Consumers would skip the missing records. Stop those consumers first, and resume them once the steps have replaced that replica."
+          "%s has a hole in %s, and Kafka may elect it when this one returns. Consumers would skip the missing records. Stop those consumers first. A later step asks you to replace that replica; resume them after that."
               .formatted(brokers, partitions);
       case UNUSUAL_LOG ->
           "its logs of %s are unusual (%s), so records may be missing from them."

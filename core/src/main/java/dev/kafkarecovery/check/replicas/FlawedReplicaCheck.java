@@ -41,12 +41,9 @@ public record FlawedReplicaCheck(RecoveryContext context) {
       throws InterruptedException {
     FlawedReplicas flawed = history.observations().hints().flawed();
     List<FlawedReplica> journalled = flawed.all();
+    List<FlawedReplica> untested = flawed.untested();
     List<FlawedReplica> known = new ArrayList<>(journalled);
-    for (FlawedReplica hole : flawed.untested()) {
-      if (health.partition(hole.id()).map(partition -> canTest(hole, partition)).orElse(true)) {
-        known.add(hole);
-      }
-    }
+    known.addAll(untested);
     if (known.isEmpty()) {
       return history;
     }
@@ -56,7 +53,15 @@ public record FlawedReplicaCheck(RecoveryContext context) {
     Set<UnsavedHole> onlyOnDisks = new LinkedHashSet<>();
     Set<FlawedReplica> replaceable = new LinkedHashSet<>();
     Set<IncidentEvent> news = new LinkedHashSet<>();
-    for (FlawedReplica flaw : known) {
+    List<FlawedReplica> flaws = new ArrayList<>(journalled);
+    for (FlawedReplica hole : untested) {
+      switch (HoleVerdict.of(hole, health, readings)) {
+        case COUNTS -> flaws.add(hole);
+        case CLEANED -> news.add(new IncidentEvent.ReplicaFlawed(hole, /* ended= */ true));
+        case TOO_EARLY -> {}
+      }
+    }
+    for (FlawedReplica flaw : flaws) {
       PartitionHealth partition = health.partition(flaw.id()).orElse(null);
       if (partition == null || !partition.topicId().equals(flaw.topicId())) {
         // A topic that this user cannot see may still exist.
@@ -67,9 +72,7 @@ public record FlawedReplicaCheck(RecoveryContext context) {
       }
       Map<Integer, Records> replicas = readings.of(flaw, partition);
       List<Integer> lacking = lacking(flaw, partition, replicas);
-      boolean removed =
-          removedEverywhere(flaw, partition, replicas)
-              || (mayBeCleaning(flaw, partition, replicas) && !journalled.contains(flaw));
+      boolean removed = removedEverywhere(flaw, partition, replicas);
       FlawedReplica left = readings.narrowed(flaw, partition);
       for (int broker : removed ? List.<Integer>of() : lacking) {
         if (!lacking.containsAll(partition.isr())) {
@@ -79,7 +82,9 @@ public record FlawedReplicaCheck(RecoveryContext context) {
               new UnsavedHole(left.on(broker), mayHave(left, partition, disks, history)));
         }
         if (journalled.stream().noneMatch(left.on(broker)::samePlace)) {
-          news.add(new IncidentEvent.ReplicaFlawed(left.on(broker), /* ended= */ false));
+          boolean leaderServes = replicas.get(partition.leader()) == Records.SERVED;
+          FlawedReplica named = leaderServes ? left.intactIn(partition.leaderEpoch()) : left;
+          news.add(new IncidentEvent.ReplicaFlawed(named.on(broker), /* ended= */ false));
         }
       }
       // Until every live replica is read, one may have copied the flaw.
@@ -102,28 +107,6 @@ public record FlawedReplicaCheck(RecoveryContext context) {
     found.add(HOLES_UNSAVED, List.copyOf(onlyOnDisks), FindingAction.VERIFY_LEADERS);
     found.add(REPLICAS_FLAWED, List.copyOf(replaceable), FindingAction.REPLACE_REPLICAS);
     return context.withEvents(history, List.copyOf(news), found::notJournalled);
-  }
-
-  /** Cleaners run at different times, so other compacted replicas alone would show nothing. */
-  private static boolean canTest(FlawedReplica hole, PartitionHealth partition) {
-    boolean outOfSync =
-        partition.replicas().contains(hole.broker()) && !partition.isr().contains(hole.broker());
-    return !partition.offline() && !(hole.compacted() && outOfSync);
-  }
-
-  /**
-   * Whether a hole from a disk needs no repair in a compacted topic: its own replica has the
-   * records, or all do without them, or another leader does.
-   */
-  private static boolean mayBeCleaning(
-      FlawedReplica hole, PartitionHealth partition, Map<Integer, Records> replicas) {
-    boolean filled = replicas.getOrDefault(hole.broker(), Records.SERVED) == Records.SERVED;
-    boolean otherLeaderRead =
-        partition.leader() != hole.broker() && replicas.get(partition.leader()) != Records.UNKNOWN;
-    boolean nobodyServes =
-        !replicas.containsValue(Records.SERVED)
-            && (otherLeaderRead || !replicas.containsValue(Records.UNKNOWN));
-    return hole.compacted() && (filled || nobodyServes);
   }
 
   /** Returns the stopped replicas, and former ones on supplied disks, that may have the records. */

@@ -114,7 +114,7 @@ record StoppedBroker(List<DirectoryLogs> disks) {
     List<LogFlaw> flaws = folderFlaws(folder, known.value(), partition);
     flaws.addAll(folder.plain().flaws(hints.tiered().getOrDefault(partition.id().topic(), true)));
     hints.flaws().before(partition, replica.broker(), known.value()).ifPresent(flaws::add);
-    if (partition.offline() && !folder.damage().isEmpty() && lacksOnlyGaps(flaws)) {
+    if (partition.offline() && !folder.damage().isEmpty() && hasGapButNoHole(flaws)) {
       // A live replica can explain the gaps, and the log must count as damaged all the same.
       String damage = folder.damage().iterator().next();
       flaws.add(LogFlaw.onwards(known.value().endOffset(), LogFlaw.Kind.HOLE, damage));
@@ -153,7 +153,7 @@ record StoppedBroker(List<DirectoryLogs> disks) {
     return described;
   }
 
-  private static boolean lacksOnlyGaps(List<LogFlaw> flaws) {
+  private static boolean hasGapButNoHole(List<LogFlaw> flaws) {
     List<LogFlaw.Kind> kinds = flaws.stream().map(LogFlaw::kind).toList();
     return kinds.contains(LogFlaw.Kind.GAP) && !kinds.contains(LogFlaw.Kind.HOLE);
   }
