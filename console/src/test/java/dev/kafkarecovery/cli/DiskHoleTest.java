@@ -11,6 +11,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -193,7 +194,8 @@ final class DiskHoleTest {
 
   @ParameterizedTest
   @CsvSource({"1, false", "2, true"})
-  void a_named_hole_ends_if_the_leader_that_had_its_records_cleans_them(int leader, boolean stays) {
+  void a_named_hole_that_all_replicas_lack_later_ends_only_if_the_leader_had_its_records(
+      int leader, boolean stays) {
     seeHoleBeside("0:90", /* compacted= */ true);
     serveHole(2);
     rig.fake.put(partition("pay", 0).alive(1, "0:90").alive(2, "0:90").leader(leader).isr(1, 2));
@@ -202,6 +204,25 @@ final class DiskHoleTest {
     serveHole(1, 2);
 
     assertThat(countsAsFlawed()).isEqualTo(stays);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void a_corrupt_batch_is_not_taken_for_the_work_of_the_cleaner(boolean named, boolean refused) {
+    seeHoleBeside("0:90", /* compacted= */ true);
+    serveHole(2);
+    rig.fake.put(partition("pay", 0).alive(1, "0:90").alive(2, "0:90").leader(1).isr(1, 2));
+    if (named) {
+      rig.verb("check");
+    }
+
+    rig.fake.logs(
+        (id, broker, offset, bytes) ->
+            refused
+                ? LogChunk.CORRUPT
+                : Observed.known(new LogChunk(ByteBuffer.allocate(1), 0, 90)));
+
+    assertThat(countsAsFlawed()).isTrue();
   }
 
   @Test

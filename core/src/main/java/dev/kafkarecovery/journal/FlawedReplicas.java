@@ -113,7 +113,7 @@ public final class FlawedReplicas {
   synchronized List<IncidentEvent> events() {
     List<IncidentEvent> events = new ArrayList<>();
     List<FlawedReplica> flaws = new ArrayList<>(all());
-    // These events make a flaw of a hole, which in a compacted log only a test may do.
+    // A hole that is carried over counts as a flaw, and a compacted log's may be a harmless gap.
     untested().stream().filter(hole -> !hole.compacted()).forEach(flaws::add);
     for (FlawedReplica flaw : flaws) {
       events.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ false));

@@ -130,7 +130,7 @@ public final class RecordLedger {
       tree.add(answer.epochs(), answer.start(), /* complete= */ false);
     } else if (observation instanceof PartitionReading reading) {
       for (LogReading log : reading.logs()) {
-        sparse |= log.is(LogReading.Mark.SPARSE);
+        sparse |= log.is(LogReading.Mark.SPARSE) || log.is(LogReading.Mark.COMPACTED);
         tree.add(log.epochs(), log.start(), log.is(LogReading.Mark.ON_DISK));
         for (LogReading other : reading.logs()) {
           if (other.lastEpoch() < log.lastEpoch()) {

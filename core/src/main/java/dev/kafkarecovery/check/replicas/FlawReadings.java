@@ -31,6 +31,8 @@ final class FlawReadings {
     /** Retention has passed them. */
     EXPIRED,
     MISSING,
+    /** The log has a damaged batch there, which no cleaner leaves. */
+    CORRUPT,
     UNKNOWN
   }
 
@@ -121,7 +123,7 @@ final class FlawReadings {
   private static Records judge(FlawedReplica flaw, long offset, Observed<LogChunk> answer) {
     LogChunk chunk = answer.asOptional().orElse(null);
     if (chunk == null) {
-      return answer.equals(LogChunk.CORRUPT) ? Records.MISSING : Records.UNKNOWN;
+      return answer.equals(LogChunk.CORRUPT) ? Records.CORRUPT : Records.UNKNOWN;
     }
     if (chunk.endOffset() <= flaw.from()) {
       // A log that was truncated or created again has no flaw. The ledger counts what it lacks.
@@ -140,6 +142,9 @@ final class FlawReadings {
     if (chunk.startOffset() > offset) {
       // A corrupt batch is gone with its segment.
       return flaw.to() == Long.MAX_VALUE ? Records.SERVED : Records.DELETED;
+    }
+    if (chunk.batches().hasRemaining() && HoleSearch.firstBatch(chunk).isEmpty()) {
+      return Records.CORRUPT;
     }
     return HoleSearch.beginsBefore(chunk, flaw.to()) ? Records.SERVED : Records.MISSING;
   }

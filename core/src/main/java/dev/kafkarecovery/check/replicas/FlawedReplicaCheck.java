@@ -41,7 +41,8 @@ public record FlawedReplicaCheck(RecoveryContext context) {
       throws InterruptedException {
     FlawedReplicas flawed = history.observations().hints().flawed();
     List<FlawedReplica> journalled = flawed.all();
-    List<FlawedReplica> untested = flawed.untested();
+    DiskHoles holes = new DiskHoles(health);
+    List<FlawedReplica> untested = flawed.untested().stream().filter(holes::canTest).toList();
     List<FlawedReplica> known = new ArrayList<>(journalled);
     known.addAll(untested);
     if (known.isEmpty()) {
@@ -55,10 +56,10 @@ public record FlawedReplicaCheck(RecoveryContext context) {
     Set<IncidentEvent> news = new LinkedHashSet<>();
     List<FlawedReplica> flaws = new ArrayList<>(journalled);
     for (FlawedReplica hole : untested) {
-      switch (HoleVerdict.of(hole, health, readings)) {
-        case COUNTS -> flaws.add(hole);
-        case CLEANED -> news.add(new IncidentEvent.ReplicaFlawed(hole, /* ended= */ true));
-        case TOO_EARLY -> {}
+      if (holes.isHarmless(hole, readings)) {
+        news.add(new IncidentEvent.ReplicaFlawed(hole, /* ended= */ true));
+      } else {
+        flaws.add(hole);
       }
     }
     for (FlawedReplica flaw : flaws) {
@@ -74,6 +75,8 @@ public record FlawedReplicaCheck(RecoveryContext context) {
       List<Integer> lacking = lacking(flaw, partition, replicas);
       boolean removed = removedEverywhere(flaw, partition, replicas);
       FlawedReplica left = readings.narrowed(flaw, partition);
+      boolean leaderServes = replicas.get(partition.leader()) == Records.SERVED;
+      FlawedReplica current = leaderServes ? left.intactIn(partition.leaderEpoch()) : left;
       for (int broker : removed ? List.<Integer>of() : lacking) {
         if (!lacking.containsAll(partition.isr())) {
           replaceable.add(left.on(broker));
@@ -82,9 +85,7 @@ public record FlawedReplicaCheck(RecoveryContext context) {
               new UnsavedHole(left.on(broker), mayHave(left, partition, disks, history)));
         }
         if (journalled.stream().noneMatch(left.on(broker)::samePlace)) {
-          boolean leaderServes = replicas.get(partition.leader()) == Records.SERVED;
-          FlawedReplica named = leaderServes ? left.intactIn(partition.leaderEpoch()) : left;
-          news.add(new IncidentEvent.ReplicaFlawed(named.on(broker), /* ended= */ false));
+          news.add(new IncidentEvent.ReplicaFlawed(current.on(broker), /* ended= */ false));
         }
       }
       // Until every live replica is read, one may have copied the flaw.
@@ -100,7 +101,7 @@ public record FlawedReplicaCheck(RecoveryContext context) {
         news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ true));
       } else if (!left.equals(flaw)) {
         news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ true));
-        news.add(new IncidentEvent.ReplicaFlawed(left, /* ended= */ false));
+        news.add(new IncidentEvent.ReplicaFlawed(current, /* ended= */ false));
       }
     }
     onlyOnDisks.removeIf(hole -> hole.stopped().isEmpty());
@@ -137,7 +138,8 @@ public record FlawedReplicaCheck(RecoveryContext context) {
               records == Records.UNKNOWN
                   && broker == flaw.broker()
                   && partition.isr().contains(broker);
-          if (records == Records.MISSING || lastSeenFlawed || (beginsLater && !mayBeRetention)) {
+          boolean notServed = records == Records.MISSING || records == Records.CORRUPT;
+          if (notServed || lastSeenFlawed || (beginsLater && !mayBeRetention)) {
             brokers.add(broker);
           }
         });
