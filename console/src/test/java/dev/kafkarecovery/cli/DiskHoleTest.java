@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.node.disk.DiskFolder;
 import java.io.IOException;
@@ -16,11 +17,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalInt;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A hole that was seen on a disk is remembered after its broker has started. */
 final class DiskHoleTest {
@@ -35,13 +38,17 @@ final class DiskHoleTest {
   }
 
   /** Broker 2 lacks the offsets from 30 to 59, which broker 1 has. */
-  private void seeHoleWithoutCluster() throws IOException {
+  private void writeDisks() throws IOException {
     PartitionState pay = partition("pay", 0).dead(1).dead(2).isr(1).build();
     new DiskFolder(folder.resolve("1"), 1, FakeCluster.ID).log(pay).fill(0, 90);
     DiskFolder.Log holed = new DiskFolder(folder.resolve("2"), 2, FakeCluster.ID).log(pay);
     Path lost = holed.fill(0, 30).roll().fill(0, 60).segment();
     holed.roll().fill(0, 90);
     Files.delete(lost);
+  }
+
+  private void seeHoleWithoutCluster() throws IOException {
+    writeDisks();
     rig.variables.put("BARE", "");
     rig.verb("check --log-dirs=1=@1,2=@2");
     rig.variables.remove("BARE");
@@ -223,6 +230,41 @@ final class DiskHoleTest {
                 : Observed.known(new LogChunk(ByteBuffer.allocate(1), 0, 90)));
 
     assertThat(countsAsFlawed()).isTrue();
+  }
+
+  @Test
+  void a_named_hole_ends_if_a_later_leader_that_had_its_records_cleans_them() {
+    seeHoleBeside("0:90", /* compacted= */ true);
+    serveHole(2);
+    rig.fake.put(partition("pay", 0).alive(1, "0:90").alive(2, "0:90").leader(2).isr(1, 2));
+    assertThat(countsAsFlawed()).isTrue();
+    rig.fake.lead(new TopicPartition("pay", 0), OptionalInt.of(1));
+    assertThat(countsAsFlawed()).isTrue();
+
+    serveHole(1, 2);
+
+    assertThat(countsAsFlawed()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void a_hole_that_was_seen_beside_a_leader_is_named_if_its_broker_starts_without_the_remedy(
+      boolean stillThere) throws IOException {
+    writeDisks();
+    rig.checkDisks();
+    rig.fake.put(
+        partition("pay", 0)
+            .alive(1, "0:90")
+            .onDisk(2, "0:90")
+            .with(disk -> disk.withFlaw(new LogFlaw(LogFlaw.Kind.HOLE, 30, 60, "")))
+            .leader(1)
+            .isr(1));
+    serveHole(stillThere ? 2 : -1);
+    rig.verb("check --log-dirs=2=@2");
+
+    rig.fake.put(partition("pay", 0).alive(1, "0:90").alive(2, "0:90").leader(1).isr(1, 2));
+
+    assertThat(rig.findings()).isEqualTo(stillThere ? List.of("REPLICAS_FLAWED") : List.of());
   }
 
   @Test

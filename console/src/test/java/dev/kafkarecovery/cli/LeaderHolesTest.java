@@ -201,6 +201,23 @@ final class LeaderHolesTest {
     assertThat(unknown.at("/0/brokers")).hasToString("[1]");
   }
 
+  @ParameterizedTest
+  @CsvSource({"false, REPLICAS_FLAWED", "true, NOT_RESTORED"})
+  void a_saved_hole_is_restored_only_if_the_replica_that_joins_has_it_too(
+      boolean copied, String firstStep) {
+    rig.cluster.put(partition("pay", 0).alive(1, "0:10").onDisk(3, "0:10").leader(1).isr(1));
+    assertThat(records("--verify-leaders")).isEqualTo(7);
+    assertThat(rig.tools.findings()).doesNotContain("REPLICAS_FLAWED", "HOLES_UNSAVED");
+    if (copied) {
+      withHole.add(3);
+    }
+
+    rig.cluster.put(partition("pay", 0).alive(1, "0:10").alive(3, "0:10").leader(1).isr(1, 3));
+
+    assertThat(rig.tools.verb("check --output json").tree().at("/steps/0/finding").asText())
+        .isEqualTo(firstStep);
+  }
+
   @Test
   void damage_that_the_leader_reports_is_saved_too() {
     rig.cluster.logs(

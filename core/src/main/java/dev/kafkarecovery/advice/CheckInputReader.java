@@ -155,10 +155,7 @@ final class CheckInputReader {
     for (BrokerRecovery broker : stopped.values()) {
       if (broker.start().logsCompared()) {
         Set<TopicPartition> ids = new TreeSet<>();
-        broker
-            .start()
-            .verdict()
-            .ifPresent(verdict -> verdict.unsaved().forEach(tail -> ids.add(tail.id())));
+        broker.start().verdict().ifPresent(verdict -> ids.addAll(verdict.differing()));
         differing.put(broker.broker(), ids);
       }
     }

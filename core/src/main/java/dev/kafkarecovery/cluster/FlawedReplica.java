@@ -25,6 +25,7 @@ public record FlawedReplica(
     long to,
     OptionalInt ownEpoch,
     Optional<Boolean> assumed) {
+  private static final int HOLES_TESTED = 10;
 
   public FlawedReplica(
       TopicPartition id,
@@ -36,6 +37,11 @@ public record FlawedReplica(
       long to,
       OptionalInt ownEpoch) {
     this(id, topicId, broker, leaderEpoch, compacted, from, to, ownEpoch, Optional.empty());
+  }
+
+  /** Returns those of a log's holes that checks keep testing. Each costs a fetch per replica. */
+  public static <T> List<T> latest(List<T> holes) {
+    return holes.subList(Math.max(0, holes.size() - HOLES_TESTED), holes.size());
   }
 
   /** Returns a flaw that was just found in a partition with a leader. */

@@ -111,6 +111,14 @@ public record StartVerdict(
     return risks.stream().filter(risk -> risk.kind() == kind).findFirst();
   }
 
+  /** Returns the partitions of which the node has more than their leaders, or would keep less. */
+  public Set<TopicPartition> differing() {
+    Set<TopicPartition> ids = new HashSet<>();
+    unsaved.forEach(tail -> ids.add(tail.id()));
+    risk(StartRisk.Kind.INCOMPLETE_FOLLOWER).ifPresent(risk -> ids.addAll(risk.partitions()));
+    return ids;
+  }
+
   public StartVerdict with(List<StartRisk> more) {
     if (risks.isEmpty()) {
       return new StartVerdict(more, unsaved, offline, live);

@@ -25,6 +25,7 @@ public final class FlawedReplicas {
   private final Map<TopicPartition, Set<FlawedReplica>> open = new TreeMap<>();
 
   private final Map<TopicPartition, List<FlawedReplica>> untested = new TreeMap<>();
+  private final Set<FlawedReplica> ofLeaders = new LinkedHashSet<>();
   private final EmptiedLogs emptied = new EmptiedLogs();
 
   FlawedReplicas() {}
@@ -34,6 +35,7 @@ public final class FlawedReplicas {
       Set<FlawedReplica> flaws =
           open.computeIfAbsent(seen.replica().id(), any -> new LinkedHashSet<>());
       toTest(seen.replica().id()).removeIf(seen.replica()::samePlace);
+      ofLeaders.removeIf(seen.replica()::samePlace);
       if (seen.ended()) {
         flaws.remove(seen.replica());
       } else {
@@ -45,6 +47,7 @@ public final class FlawedReplicas {
       }
     } else if (event instanceof IncidentEvent.Read read) {
       emptied.take(read.reading());
+      ofLeaders.addAll(FlawedReplica.latest(read.reading().holesOfLeader()));
       for (FlawedReplica hole : read.reading().holesToTest()) {
         toTest(hole.id()).removeIf(hole::samePlace);
         if (of(hole.id()).stream().noneMatch(hole::samePlace)) {
@@ -91,6 +94,16 @@ public final class FlawedReplicas {
   /** Returns the holes that were seen on a disk, and not looked for in its live replica since. */
   public synchronized List<FlawedReplica> untested() {
     return untested.values().stream().flatMap(List::stream).toList();
+  }
+
+  /**
+   * Returns the holes that a full read has found in a leader, while no live replica was seen to
+   * have their records. The ledger counts them.
+   */
+  public synchronized List<FlawedReplica> ofLeaders() {
+    return ofLeaders.stream()
+        .filter(hole -> of(hole.id()).stream().noneMatch(hole::samePlace))
+        .toList();
   }
 
   /** Returns the logs of a partition that may skip records, or may have done so unseen. */

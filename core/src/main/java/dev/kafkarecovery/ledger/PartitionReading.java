@@ -149,19 +149,26 @@ public record PartitionReading(
     List<FlawedReplica> holes = new ArrayList<>();
     for (LogReading log : logs) {
       for (EpochRange hole : fillableHoles(log).ranges()) {
-        holes.add(
-            new FlawedReplica(
-                id,
-                topicId,
-                log.broker(),
-                leader.isPresent() ? leaderEpoch : ReplicaLog.NO_EPOCH,
-                logs.stream().anyMatch(any -> any.is(LogReading.Mark.COMPACTED)),
-                hole.from(),
-                hole.to(),
-                OptionalInt.empty()));
+        int intactIn = leader.isPresent() ? leaderEpoch : ReplicaLog.NO_EPOCH;
+        holes.add(flaw(log.broker(), intactIn, hole.from(), hole.to()));
       }
     }
     return holes;
+  }
+
+  /** Returns the {@link #flawsOfLeader} as flaws of its replica. */
+  public List<FlawedReplica> holesOfLeader() {
+    List<FlawedReplica> holes = new ArrayList<>();
+    for (SavedRange.Offsets hole : flawsOfLeader().orElse(List.of())) {
+      holes.add(flaw(leader.orElseThrow(), ReplicaLog.NO_EPOCH, hole.from(), hole.to()));
+    }
+    return holes;
+  }
+
+  private FlawedReplica flaw(int broker, int intactIn, long from, long to) {
+    boolean compacted = logs.stream().anyMatch(log -> log.is(LogReading.Mark.COMPACTED));
+    return new FlawedReplica(
+        id, topicId, broker, intactIn, compacted, from, to, OptionalInt.empty());
   }
 
   /** Returns the offsets of one log's {@link #holesToTest}. */

@@ -136,13 +136,26 @@ final class DivergentTails {
         && last.logs().stream().anyMatch(log -> log.broker() == broker && log.intact());
   }
 
-  /** Returns the readings of these partitions, which {@link #disks} has listed. */
-  List<PartitionReading> readings(Set<TopicPartition> ids) {
+  /**
+   * Returns the readings of what {@link #disks} lists, and of the differing logs with a hole, since
+   * their brokers may start without the remedy.
+   */
+  List<PartitionReading> readings(
+      ClusterHealth health,
+      Set<TopicPartition> recorded,
+      Map<Integer, Set<TopicPartition>> differing) {
+    Set<TopicPartition> listed = disks(health, recorded).keySet();
+    Set<TopicPartition> candidates = new HashSet<>(listed);
+    differing.values().forEach(candidates::addAll);
     List<PartitionReading> readings = new ArrayList<>();
-    for (TopicPartition id : new TreeSet<>(ids)) {
+    for (TopicPartition id : new TreeSet<>(disks(health, candidates).keySet())) {
       PartitionState partition = Objects.requireNonNull(comparisons.get(id)).partition();
-      if (!partition.brokers(Replica::onDisk).isEmpty()) {
-        readings.add(PartitionReading.besideLeader(partition, sources));
+      if (partition.brokers(Replica::onDisk).isEmpty()) {
+        continue;
+      }
+      PartitionReading reading = PartitionReading.besideLeader(partition, sources);
+      if (listed.contains(id) || !reading.holesToTest().isEmpty()) {
+        readings.add(reading);
       }
     }
     return readings;

@@ -111,7 +111,8 @@ public final class ElectionSearch {
   /**
    * Joins the traces, the disks and the journals.
    *
-   * @param differing for brokers whose disks were compared already, the partitions with a tail
+   * @param differing for brokers whose disks were compared already, the partitions that differ from
+   *     their leaders
    * @param notJournalled takes the failure, if the journal cannot be written
    */
   public synchronized Result run(
@@ -176,7 +177,7 @@ public final class ElectionSearch {
     suspected.dropRuledOut(traces);
     suspected.dropCompared(sources, tails);
     suspected.news().ifPresent(events::add);
-    for (PartitionReading reading : tails.readings(tails.disks(health, elected).keySet())) {
+    for (PartitionReading reading : tails.readings(health, elected, differing)) {
       if (history.observations().isNews(reading)) {
         events.add(new IncidentEvent.Read(reading));
       }

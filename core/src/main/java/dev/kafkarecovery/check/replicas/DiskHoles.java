@@ -7,8 +7,9 @@ import dev.kafkarecovery.cluster.PartitionHealth;
 import java.util.Map;
 
 /**
- * Decides whether a hole that was only seen on a disk counts as a flaw. In a compacted log it may
- * be a gap that the broker copied from a cleaned leader, and its disk does not tell the two apart.
+ * Decides whether a hole that was found with a stopped broker's disk counts as a flaw of the live
+ * replicas. In a compacted log, a disk does not tell a hole from a gap that its broker copied from
+ * a cleaned leader.
  */
 record DiskHoles(ClusterHealth health) {
 
@@ -41,5 +42,15 @@ record DiskHoles(ClusterHealth health) {
         partition.leader() != hole.broker() && replicas.get(partition.leader()) != Records.UNKNOWN;
     boolean allRead = !replicas.containsValue(Records.UNKNOWN);
     return !replicas.containsValue(Records.SERVED) && (otherLeaderRead || allRead);
+  }
+
+  /** Whether no replica that was read has a hole's records, and retention has not passed them. */
+  boolean inAllReplicas(FlawedReplica hole, FlawReadings readings) {
+    PartitionHealth partition = health.partition(hole.id()).orElse(null);
+    if (partition == null || !partition.topicId().equals(hole.topicId())) {
+      return false;
+    }
+    Map<Integer, Records> replicas = readings.of(hole, partition);
+    return !replicas.containsValue(Records.SERVED) && !replicas.containsValue(Records.EXPIRED);
   }
 }

@@ -43,8 +43,10 @@ public record FlawedReplicaCheck(RecoveryContext context) {
     List<FlawedReplica> journalled = flawed.all();
     DiskHoles holes = new DiskHoles(health);
     List<FlawedReplica> untested = flawed.untested().stream().filter(holes::canTest).toList();
+    List<FlawedReplica> ofLeaders = flawed.ofLeaders().stream().filter(holes::canTest).toList();
     List<FlawedReplica> known = new ArrayList<>(journalled);
     known.addAll(untested);
+    known.addAll(ofLeaders);
     if (known.isEmpty()) {
       return history;
     }
@@ -59,6 +61,12 @@ public record FlawedReplicaCheck(RecoveryContext context) {
       if (holes.isHarmless(hole, readings)) {
         news.add(new IncidentEvent.ReplicaFlawed(hole, /* ended= */ true));
       } else {
+        flaws.add(hole);
+      }
+    }
+    for (FlawedReplica hole : ofLeaders) {
+      // A saved hole needs no remedy until an in-sync replica has its records.
+      if (!holes.inAllReplicas(hole, readings)) {
         flaws.add(hole);
       }
     }
@@ -88,19 +96,12 @@ public record FlawedReplicaCheck(RecoveryContext context) {
           news.add(new IncidentEvent.ReplicaFlawed(current.on(broker), /* ended= */ false));
         }
       }
-      // Until every live replica is read, one may have copied the flaw.
-      boolean allRead =
-          !partition.offline()
-              && replicas.entrySet().stream()
-                  .noneMatch(
-                      replica ->
-                          replica.getValue() == Records.UNKNOWN
-                              && !partition.down().contains(replica.getKey()));
-      boolean replaced = replicas.getOrDefault(flaw.broker(), Records.SERVED) == Records.SERVED;
-      if (removed || (replaced && allRead)) {
+      if (removed || isReplaced(flaw, partition, replicas)) {
         news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ true));
       } else if (!left.equals(flaw)) {
         news.add(new IncidentEvent.ReplicaFlawed(flaw, /* ended= */ true));
+        news.add(new IncidentEvent.ReplicaFlawed(current, /* ended= */ false));
+      } else if (!current.equals(flaw) && journalled.contains(flaw)) {
         news.add(new IncidentEvent.ReplicaFlawed(current, /* ended= */ false));
       }
     }
@@ -108,6 +109,18 @@ public record FlawedReplicaCheck(RecoveryContext context) {
     found.add(HOLES_UNSAVED, List.copyOf(onlyOnDisks), FindingAction.VERIFY_LEADERS);
     found.add(REPLICAS_FLAWED, List.copyOf(replaceable), FindingAction.REPLACE_REPLICAS);
     return context.withEvents(history, List.copyOf(news), found::notJournalled);
+  }
+
+  private static boolean isReplaced(
+      FlawedReplica flaw, PartitionHealth partition, Map<Integer, Records> replicas) {
+    for (Map.Entry<Integer, Records> replica : replicas.entrySet()) {
+      // Until every live replica is read, one may have copied the flaw.
+      if (replica.getValue() == Records.UNKNOWN && !partition.down().contains(replica.getKey())) {
+        return false;
+      }
+    }
+    return !partition.offline()
+        && replicas.getOrDefault(flaw.broker(), Records.SERVED) == Records.SERVED;
   }
 
   /** Returns the stopped replicas, and former ones on supplied disks, that may have the records. */

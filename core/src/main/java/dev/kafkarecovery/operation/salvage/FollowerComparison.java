@@ -69,12 +69,12 @@ record FollowerComparison(
     if (!own.isEmpty()) {
       failed.accept(unfitToLead(follower, own.get(0).from()));
     }
-    for (EpochRange hole : latest(own)) {
+    for (EpochRange hole : FlawedReplica.latest(own)) {
       flaws.add(FlawedReplica.of(partition, follower, compacted(), hole.from(), hole.to()));
     }
     List<TruncatedRange> ranges = verification.shared(partition, follower);
     boolean inSync = !ranges.isEmpty() && partition.isr().contains(follower);
-    for (Offsets hole : latest(holesOfLeader)) {
+    for (Offsets hole : FlawedReplica.latest(holesOfLeader)) {
       if (inSync && search.serves(LeaderVerification.span(ranges), hole)) {
         flaws.add(FlawedReplica.of(partition, leader(), compacted(), hole.from(), hole.to()));
       }
@@ -162,9 +162,5 @@ record FollowerComparison(
   private static String unfitToLead(int broker, long offset) {
     return "broker %d lacks records from offset %d, and must not lead: do what a check says about that replica, and repeat this"
         .formatted(broker, offset);
-  }
-
-  private static <T> List<T> latest(List<T> holes) {
-    return holes.subList(Math.max(0, holes.size() - LeaderVerification.GAPS_KEPT), holes.size());
   }
 }

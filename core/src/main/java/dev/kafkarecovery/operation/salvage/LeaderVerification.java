@@ -48,7 +48,7 @@ import java.util.stream.Collectors;
 public record LeaderVerification(
     ClusterSnapshot snapshot, Set<Integer> brokers, Observations journalled) {
   /** A topic that was once compacted has countless gaps. */
-  static final int GAPS_KEPT = 10;
+  private static final int GAPS_KEPT = 10;
 
   /**
    * What the reading found.
